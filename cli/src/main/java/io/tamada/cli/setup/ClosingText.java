@@ -2,6 +2,7 @@ package io.tamada.cli.setup;
 
 import io.tamada.command.ShellWord;
 import io.tamada.config.AgentSettings;
+import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.net.HostPort;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -10,13 +11,50 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The text that `tamada setup` prints at its end: how to connect, which replication mode the
-/// cluster has, and how to add the next node.
+/// cluster has, whether it has backups, and how to add the next node.
 ///
 /// @param servers the PostgreSQL servers of the other members.
+/// @param config the dynamic configuration of the cluster.
+/// @param backups the lines about backups.
 record ClosingText(
-        NodePlan plan, AgentSettings settings, NodeService service, List<HostPort> servers) {
+        NodePlan plan,
+        AgentSettings settings,
+        NodeService service,
+        List<HostPort> servers,
+        ClusterConfig config,
+        List<String> backups) {
+
+    /// Returns the lines about the backups of a new cluster.
+    ///
+    /// @param destination null if the operator has chosen no repository.
+    /// @param isSetUp whether `tamada backup setup` has succeeded.
+    static List<String> aboutBackups(
+            @Nullable RepositoryAccess destination,
+            boolean isSetUp,
+            boolean isRestored,
+            NodeService service) {
+        if (destination == null && isRestored) {
+            return List.of(
+                    "The cluster has no backups. To enable them, with a repository that the original does not use:",
+                    "  " + service.command("backup setup --to REPOSITORY"));
+        } else if (destination == null) {
+            return List.of(
+                    "The cluster has no backups. To enable them, with a directory that every node has mounted:",
+                    "  " + service.command("backup setup --to /mnt/backup"));
+        } else if (isSetUp) {
+            return List.of(
+                    "The cluster is backed up to %s. To check the backups:"
+                            .formatted(destination.repository().location()),
+                    "  " + service.command("backup status"));
+        }
+        return List.of(
+                "Backups are not set up yet%s. While the node is running, run:"
+                        .formatted(isRestored ? ", and WAL accumulates until they are" : ""),
+                "  " + destination.setupCommand(service));
+    }
 
     /// The join line is the last line, where scripts expect it.
     List<String> lines() {
@@ -35,7 +73,11 @@ record ClosingText(
         lines.add("");
         lines.addAll(connecting());
         lines.add("");
-        lines.addAll(ReplicationNotice.lines(plan.synchronous(), service));
+        lines.addAll(ReplicationNotice.lines(config.synchronous(), service));
+        if (!backups.isEmpty()) {
+            lines.add("");
+            lines.addAll(backups);
+        }
         if (plan.takesOver()) {
             lines.add("");
             lines.add(
@@ -62,14 +104,21 @@ record ClosingText(
 
     private List<String> connecting() {
         List<String> lines = new ArrayList<>();
+        boolean isRestored = plan.options().restores();
         lines.add(
-                "Create a role and a database for your application. The superuser's password is in %s."
-                        .formatted(service.file()));
+                "%s The superuser's password is in %s."
+                        .formatted(
+                                isRestored
+                                        ? "Check the restored data."
+                                        : "Create a role and a database for your application.",
+                                service.file()));
         lines.add(
                 "  psql " + ShellWord.of(url(ClusterAccount.SUPERUSER.user(settings), "postgres")));
-        lines.add("    CREATE ROLE app LOGIN;");
-        lines.add("    \\password app");
-        lines.add("    CREATE DATABASE app OWNER app;");
+        if (!isRestored) {
+            lines.add("    CREATE ROLE app LOGIN;");
+            lines.add("    \\password app");
+            lines.add("    CREATE DATABASE app OWNER app;");
+        }
         lines.add("The application connects to the primary with this URL. List every node in it.");
         lines.add("  " + url("app", "app"));
         if (hasOwnCertificate()) {

@@ -160,6 +160,7 @@ record FirstStart(NodeService service, NodePlan plan, ProgressList progress) {
         progress.begin("Starting the agent");
         Map<String, String> environment = new HashMap<>(System.getenv());
         environment.remove(SetupOptions.SECRET_VARIABLE);
+        environment.keySet().removeIf(name -> name.startsWith(RepositoryAccess.VARIABLE_PREFIX));
         // These values are in the file now. As variables, they would override later edits of it.
         environment.keySet().removeIf(name -> name.startsWith("PATRONI_"));
         return Tool.start(

@@ -4,9 +4,15 @@ import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.DistributionServers;
 import io.tamada.command.ShellWord;
 import io.tamada.config.NodeDirectory;
+import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.net.HostPort;
+import io.tamada.features.backup.catalog.RestoreTarget;
+import io.tamada.features.backup.repository.Repository;
+import io.tamada.features.backup.settings.BackupSettings;
+import io.tamada.node.LastKnownConfig;
 import io.tamada.platform.os.UnixUser;
 import io.tamada.postgres.RunningServer;
+import io.tamada.postgres.settings.InstanceSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -14,6 +20,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Configures this machine as a node. All checks run first. Only then are files written and a
@@ -23,7 +30,13 @@ record NewNode(NodeService service, ProgressList progress, Obstacles obstacles) 
     private static final int PASSWORD_ATTEMPTS = 3;
 
     /// @param servers the PostgreSQL servers of the other members.
-    record PreparedNode(NodeDraft draft, List<HostPort> servers) {}
+    /// @param config the dynamic configuration of the cluster.
+    /// @param destination the repository to which backups are to be set up; null for none.
+    record PreparedNode(
+            NodeDraft draft,
+            List<HostPort> servers,
+            ClusterConfig config,
+            @Nullable RepositoryAccess destination) {}
 
     /// A server that was running on the port before.
     private record ExistingServer(LocalServer server, RunningServer.ServerFacts facts) {}
@@ -31,16 +44,27 @@ record NewNode(NodeService service, ProgressList progress, Obstacles obstacles) 
     PreparedNode prepare(SetupPrompts questions)
             throws CommandException, IOException, InterruptedException {
         Path binDirectory = MachineCheck.binaries(questions.options().binDirectory);
+        RepositoryAccess source = questions.aboutBackups().source();
+        // A relative target is counted from now, however long the prompts take.
+        RestoreTarget target = questions.options().backup.target.target();
+        if (source != null) {
+            questions.options().cluster = NodeRestore.findCluster(source, questions.options());
+        }
         LocalServer server = LocalServer.on(questions.options().port, binDirectory);
         ExistingServer existing =
                 server == null ? null : new ExistingServer(server, server.facts());
         NodePlan plan =
                 questions.plan(
-                        server == null ? null : server.data(),
+                        server == null || source != null ? null : server.data(),
                         existing != null && existing.facts().used());
+        RepositoryAccess destination =
+                source == null ? questions.aboutBackups().destination(plan) : null;
         progress.begin(
                 plan.isFirst() ? "Checking this machine" : "Checking this machine and the cluster");
         MachineCheck.tools(plan);
+        if (destination != null) {
+            BackupMachineCheck.program("--backup-to", MachineCheck.major(binDirectory));
+        }
         if (existing != null) {
             MachineCheck.server(plan, existing.server(), existing.facts());
         }
@@ -60,11 +84,13 @@ record NewNode(NodeService service, ProgressList progress, Obstacles obstacles) 
 
             Path sockets = sockets(plan, owner);
             Drafting drafting =
-                    one ->
+                    (one, change) ->
                             NodeDraft.of(
                                     one,
                                     SharedMemorySetting.addedTo(
-                                            config(one, binDirectory, sockets, existing), owner),
+                                            change.apply(
+                                                    config(one, binDirectory, sockets, existing)),
+                                            owner),
                                     questions.environment(),
                                     ca.directory());
             NodeDraft draft = drafting.draft(plan);
@@ -77,19 +103,92 @@ record NewNode(NodeService service, ProgressList progress, Obstacles obstacles) 
                         new LoginTrial(cluster, ca, MachineCheck.major(binDirectory), obstacles);
                 draft = withAcceptedPasswords(draft, drafting, trial, questions);
             }
+            if (source != null) {
+                int major = MachineCheck.major(binDirectory);
+                try (NodeRestore restore = NodeRestore.plan(source, target, plan, major, owner)) {
+                    restore.checkSpace(obstacles);
+                    progress.done();
+                    progress.message(restore.summary());
+                    destination = questions.aboutBackups().destinationAfter(source);
+                    // The state directory is elsewhere if only the data directory exists.
+                    directory(InstanceSettings.stateDirectoryOf(plan.data()), owner);
+                    directory(plan.data(), owner);
+                    boolean isCopy = destination == null || !destination.isSameAs(source);
+                    RestoredConfig restored =
+                            restore.run(draft.settings(), binDirectory, isCopy, progress);
+                    draft =
+                            withRestoredConfig(
+                                    plan,
+                                    drafting,
+                                    restored,
+                                    destination != null,
+                                    restore.originalConfig());
+                    install(draft, ca.pem(), owner, existing);
+                    restore.finish();
+                }
+                return new PreparedNode(
+                        draft, List.of(), LastKnownConfig.of(draft.settings()), destination);
+            }
+            ClusterConfig known = cluster == null ? null : cluster.config();
+            Repository repository = BackupSettings.of(known).repository();
+            if (repository != null) {
+                BackupMachineCheck.joining(
+                        repository, plan, MachineCheck.major(binDirectory), owner, obstacles);
+            }
             install(draft, ca.pem(), owner, existing);
-            return new PreparedNode(draft, cluster == null ? List.of() : cluster.servers());
+            return new PreparedNode(
+                    draft,
+                    cluster == null ? List.of() : cluster.servers(),
+                    known == null ? LastKnownConfig.of(draft.settings()) : known,
+                    destination);
         }
     }
 
+    /// A dynamic configuration that cannot be used must not waste a restore that has taken hours.
+    ///
+    /// @param saved the file that keeps the configuration of the original.
+    private NodeDraft withRestoredConfig(
+            NodePlan plan, Drafting drafting, RestoredConfig restored, boolean keepsWal, Path saved)
+            throws CommandException, IOException {
+        if (restored.original() == null) {
+            obstacles.warn(
+                    "the backup has no dynamic configuration, so the cluster gets the initial settings of a new one");
+        } else if (!restored.omitted().isEmpty()) {
+            obstacles.warn(
+                    "these settings of the original were not restored: %s; see %s"
+                            .formatted(String.join(", ", restored.omitted()), saved));
+        }
+        NodeDraft draft;
+        try {
+            draft = drafting.draft(plan, file -> restored.appliedTo(file, plan, keepsWal));
+        } catch (CommandException refused) {
+            obstacles.warn(
+                    "the dynamic configuration in %s cannot be used, so the cluster gets the initial settings of a new one:%n%s"
+                            .formatted(saved, refused.getMessage()));
+            var initial = new RestoredConfig(null, List.of(), restored.hbaFile());
+            draft = drafting.draft(plan, file -> initial.appliedTo(file, plan, keepsWal));
+        }
+        if (!plan.pooling() && LastKnownConfig.of(draft.settings()).pooling().enabled()) {
+            MachineCheck.pooler(plan.withPooling(true), obstacles);
+        }
+        return draft;
+    }
+
     private interface Drafting {
-        NodeDraft draft(NodePlan plan) throws CommandException, IOException;
+        NodeDraft draft(NodePlan plan, UnaryOperator<Map<String, Object>> change)
+                throws CommandException, IOException;
+
+        default NodeDraft draft(NodePlan plan) throws CommandException, IOException {
+            return draft(plan, UnaryOperator.identity());
+        }
     }
 
     /// @return the user that the agent will run as; null if that is the caller.
     private @Nullable UnixUser checkPaths(NodePlan plan, Path binDirectory)
             throws CommandException, IOException {
-        if (!plan.takesOver()) {
+        if (plan.options().restores()) {
+            NodeRestore.checkDirectories(plan.data());
+        } else if (!plan.takesOver()) {
             MachineCheck.emptyDirectory(plan.data());
         }
         PathCheck.output(service.file(), plan.data(), plan.takesOver(), obstacles);

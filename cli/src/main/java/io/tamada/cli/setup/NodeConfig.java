@@ -74,7 +74,10 @@ final class NodeConfig {
             file.put(
                     "bootstrap",
                     GeneratedConfig.overlaid(
-                            new NewCluster(options.ttl, plan.synchronous(), plan.pooling())
+                            new NewCluster(
+                                            options.ttlOrDefault(),
+                                            plan.synchronous(),
+                                            plan.pooling())
                                     .bootstrap(plan.takenOver()),
                             Map.of(
                                     "dcs",
@@ -168,7 +171,8 @@ final class NodeConfig {
         return login;
     }
 
-    private static List<String> hba(NodePlan plan, List<String> clients) {
+    /// Returns the rules that the members need, followed by those for clients.
+    static List<String> hba(NodePlan plan, List<String> clients) {
         return Stream.concat(
                         Stream.of(
                                 "hostssl replication " + NodePlan.REPLICATOR + " all scram-sha-256",

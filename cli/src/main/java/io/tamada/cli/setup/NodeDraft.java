@@ -32,6 +32,8 @@ record NodeDraft(NodePlan plan, String text, AgentSettings settings, DcsSettings
         for (ClusterAccount account : ClusterAccount.values()) {
             overrides.remove(account.passwordVariable());
         }
+        // The secrets of a repository belong in the secret store, not in the file.
+        overrides.keySet().removeIf(name -> name.startsWith(RepositoryAccess.VARIABLE_PREFIX));
         String text =
                 GeneratedConfig.text(
                         GeneratedConfig.overlaid(config, YamlDocument.ofEnvironment(overrides)),

@@ -67,15 +67,17 @@ record NodePlan(
         return caCertificate().resolveSibling("node.pem");
     }
 
-    /// Returns the value of `--synchronous` that describes a running cluster.
+    /// Returns the value of `--synchronous` that describes a running cluster. The option has no
+    /// value for a quorum that is strict.
     static NewCluster.SyncPreset synchronousOf(ClusterConfig config) {
-        if (config.synchronous().isOn() && config.synchronous().strict()) {
-            return NewCluster.SyncPreset.STRICT;
-        }
+
         return switch (config.synchronous().mode()) {
             case OFF -> NewCluster.SyncPreset.OFF;
             case QUORUM -> NewCluster.SyncPreset.QUORUM;
-            case ON -> NewCluster.SyncPreset.ON;
+            case ON ->
+                    config.synchronous().strict()
+                            ? NewCluster.SyncPreset.STRICT
+                            : NewCluster.SyncPreset.ON;
         };
     }
 }

@@ -49,7 +49,7 @@ final class PathCheck {
         }
     }
 
-    private static Path nearestExisting(Path path) {
+    static Path nearestExisting(Path path) {
         Path parent = path.getParent();
         return Files.exists(path) || parent == null ? path : nearestExisting(parent);
     }

@@ -1,6 +1,8 @@
 package io.tamada.cli.setup;
 
-import io.tamada.config.NewCluster;
+import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.core.cluster.SynchronousMode;
+import java.util.ArrayList;
 import java.util.List;
 
 /// Explains what a cluster's replication mode means for its commits, and how to change the mode.
@@ -16,31 +18,29 @@ final class ReplicationNotice {
 
     private ReplicationNotice() {}
 
-    static List<String> lines(NewCluster.SyncPreset mode, NodeService service) {
-        String disable = "  " + service.command("edit-config -s synchronous_mode=false");
-        String toAsynchronous =
-                "To use asynchronous replication, with which a failover can lose the most recent commits:";
-        return switch (mode) {
-            case OFF ->
-                    List.of(
-                            "Replication is asynchronous, so a failover can lose the most recent commits.",
-                            "To use synchronous replication, with which every commit waits for a standby:",
-                            "  " + service.command("edit-config -s synchronous_mode=true"));
-            case ON, QUORUM ->
-                    List.of(
-                            "Replication is synchronous%s: every commit waits for a standby, if one is available."
-                                    .formatted(
-                                            mode == NewCluster.SyncPreset.QUORUM
-                                                    ? " (quorum)"
-                                                    : ""),
-                            toAsynchronous,
-                            disable);
-            case STRICT ->
-                    List.of(
-                            "Replication is synchronous (strict): every commit waits for a standby. Writes block while",
-                            "no standby is available, so the cluster needs a second node before it accepts any.",
-                            toAsynchronous,
-                            disable);
-        };
+    static List<String> lines(ClusterConfig.SyncSettings synchronous, NodeService service) {
+        if (!synchronous.isOn()) {
+            return List.of(
+                    "Replication is asynchronous, so a failover can lose the most recent commits.",
+                    "To use synchronous replication, with which every commit waits for a standby:",
+                    "  " + service.command("edit-config -s synchronous_mode=true"));
+        }
+        boolean isQuorum = synchronous.mode() == SynchronousMode.QUORUM;
+        List<String> lines = new ArrayList<>();
+        if (synchronous.strict()) {
+            lines.add(
+                    "Replication is synchronous (%sstrict): every commit waits for a standby. Writes block while"
+                            .formatted(isQuorum ? "quorum, " : ""));
+            lines.add(
+                    "no standby is available, so the cluster needs a second node before it accepts any.");
+        } else {
+            lines.add(
+                    "Replication is synchronous%s: every commit waits for a standby, if one is available."
+                            .formatted(isQuorum ? " (quorum)" : ""));
+        }
+        lines.add(
+                "To use asynchronous replication, with which a failover can lose the most recent commits:");
+        lines.add("  " + service.command("edit-config -s synchronous_mode=false"));
+        return lines;
     }
 }

@@ -5,11 +5,13 @@ import io.tamada.command.DcsOptions;
 import io.tamada.command.OperatorCommand;
 import io.tamada.command.Prompter;
 import io.tamada.command.ShellWord;
+import io.tamada.features.backup.settings.BackupSettings;
 import io.tamada.platform.os.FileFailure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -25,12 +27,15 @@ import picocli.CommandLine.Option;
             "Setup creates a new cluster, joins a running cluster (--join), or prepares the"
                     + " migration of a Patroni node (--from-patroni). If a PostgreSQL server with"
                     + " data is running on this machine, the first node takes it over. On a"
-                    + " terminal, setup prompts for the main settings that are not given as options."
+                    + " terminal, setup prompts for the main settings that are not given as options.",
+            "With --restore-from, the new cluster gets its data and its dynamic configuration from a backup repository."
         },
         footerHeading = "%nExamples:%n",
         footer = {
             "  tamada setup",
             "  tamada setup --yes --cluster shop --synchronous on",
+            "  tamada setup --backup-to /mnt/backup",
+            "  tamada setup --restore-from /mnt/backup --at 2027-01-31T14:30",
             "  tamada setup --from-patroni /etc/patroni/config.yml"
         })
 public final class SetupCommand extends OperatorCommand {
@@ -85,6 +90,7 @@ public final class SetupCommand extends OperatorCommand {
                         output == null
                                 ? NodeService.usualFile()
                                 : PathCheck.checked("--output", output));
+        refuseConflicts();
         if (patroni != null) {
             new FromPatroni(this::printMessage, this::warn).run(patroni, service, force);
             return;
@@ -105,6 +111,8 @@ public final class SetupCommand extends OperatorCommand {
                                             System.getenv(),
                                             yes || !Prompter.isTerminal() ? null : dialogue()));
             NodePlan plan = node.draft().plan();
+            RepositoryAccess destination = node.destination();
+            boolean isBackedUp = false;
             if (noStart) {
                 printMessage("");
                 printMessage("The node is configured, but has not been started.");
@@ -114,10 +122,28 @@ public final class SetupCommand extends OperatorCommand {
                 if (!plan.isFirst()) {
                     ProxySurvey.warnAboutNewMember(service.file(), warnings);
                 }
+                isBackedUp = destination != null && destination.setUp(service, progress);
             }
-            new ClosingText(plan, node.draft().settings(), service, node.servers())
+            List<String> backups =
+                    !plan.isFirst() && BackupSettings.of(node.config()).repository() != null
+                            ? List.of()
+                            : ClosingText.aboutBackups(
+                                    destination, isBackedUp, options.restores(), service);
+            new ClosingText(
+                            plan,
+                            node.draft().settings(),
+                            service,
+                            node.servers(),
+                            node.config(),
+                            backups)
                     .lines()
                     .forEach(this::printMessage);
+            if (destination != null && !noStart && !isBackedUp) {
+                throw new DcsOptions.CommandException(
+                        1,
+                        "The cluster is running, but its backups are not set up. Correct the problem, and run: "
+                                + destination.setupCommand(service));
+            }
         } catch (IOException failure) {
             throw new DcsOptions.CommandException(1, FileFailure.text(failure));
         } catch (InterruptedException told) {
@@ -126,6 +152,22 @@ public final class SetupCommand extends OperatorCommand {
         } finally {
             // A step is still in progress only if an exception has ended it.
             progress.end("failed");
+        }
+    }
+
+    private void refuseConflicts() throws DcsOptions.CommandException {
+        boolean joins = options.join != null && !options.join.strip().equalsIgnoreCase("none");
+        if (options.restores() && joins) {
+            throw SetupPrompts.wrong(
+                    "--restore-from",
+                    "--join",
+                    "a first node; the other nodes join it without this option");
+        }
+        if (patroni != null && (options.restores() || options.backup.backupTo != null)) {
+            throw SetupPrompts.wrong(
+                    options.restores() ? "--restore-from" : "--backup-to",
+                    "--from-patroni",
+                    "a new cluster");
         }
     }
 

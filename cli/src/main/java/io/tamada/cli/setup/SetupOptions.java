@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// The options of `tamada setup`. On a terminal, the user is prompted for missing values.
@@ -22,7 +23,8 @@ final class SetupOptions {
     @Option(
             names = "--cluster",
             paramLabel = "NAME",
-            description = "Name of the cluster. Default: main.")
+            description =
+                    "Name of the cluster. Default: main; with --restore-from, the only cluster in the repository.")
     @Nullable String cluster;
 
     @Option(
@@ -151,7 +153,7 @@ final class SetupOptions {
             description =
                     "Lease duration of a new cluster: a failed leader is replaced after"
                             + " this time. Use 20 for nodes on different continents. Default: 5.")
-    int ttl = NewCluster.DEFAULT_TTL;
+    @Nullable Integer ttl;
 
     @Option(
             names = "--taken-over",
@@ -172,6 +174,17 @@ final class SetupOptions {
             description =
                     "Port of the read-write pooler. The read-only pooler uses PORT+1. Default: 6432.")
     int poolerPort = NodePoolerSettings.DEFAULT_PORT;
+
+    @Mixin SetupBackupOptions backup = new SetupBackupOptions();
+
+    int ttlOrDefault() {
+        return ttl == null ? NewCluster.DEFAULT_TTL : ttl;
+    }
+
+    /// Whether the cluster is created from a backup.
+    boolean restores() {
+        return backup.restoreFrom != null;
+    }
 
     @Nullable String password(ClusterAccount account) {
         return switch (account) {

@@ -42,10 +42,12 @@ record SetupPrompts(
         List<String> tlsNames = tlsNames();
         String cluster = name("--cluster", answer(options.cluster, "Name of the cluster", "main"));
         String join =
-                answer(
-                        options.join,
-                        "Address of a running node to join, or none to create a new cluster",
-                        NONE);
+                options.restores()
+                        ? NONE
+                        : answer(
+                                options.join,
+                                "Address of a running node to join, or none to create a new cluster",
+                                NONE);
         List<String> others = new ArrayList<>();
         for (String one : join.equalsIgnoreCase(NONE) ? List.<String>of() : items(join)) {
             others.add(host("--join", one));
@@ -85,7 +87,8 @@ record SetupPrompts(
                                 : Path.of(answer(null, "Data directory", usual.toString())));
         boolean takenOver = others.isEmpty() ? data.equals(running) : options.takenOver;
         Map<ClusterAccount, Secret> passwords = passwords(isTold || takenOver);
-        Prompter aboutCluster = others.isEmpty() ? dialogue : null;
+        // A restored cluster gets the settings of its original.
+        Prompter aboutCluster = others.isEmpty() && !options.restores() ? dialogue : null;
         boolean pooling =
                 options.pooling
                         || (aboutCluster != null
@@ -108,6 +111,10 @@ record SetupPrompts(
                 synchronous(aboutCluster),
                 tlsNames,
                 options);
+    }
+
+    BackupPrompts aboutBackups() {
+        return new BackupPrompts(options.backup, environment, dialogue);
     }
 
     private NewCluster.SyncPreset synchronous(@Nullable Prompter asked) throws CommandException {
@@ -143,7 +150,7 @@ record SetupPrompts(
         requireInRange("--port", options.port, 1, MAX_PORT);
         requireInRange("--api-port", options.apiPort, 1, MAX_PORT);
         requireInRange("--etcd-port", options.etcdPort, 1, MAX_PORT - 1);
-        requireInRange("--ttl", options.ttl, NewCluster.MIN_TTL, NewCluster.MAX_TTL);
+        requireInRange("--ttl", options.ttlOrDefault(), NewCluster.MIN_TTL, NewCluster.MAX_TTL);
         requireInRange("--pooler-port", options.poolerPort, 1, MAX_PORT - 1);
     }
 

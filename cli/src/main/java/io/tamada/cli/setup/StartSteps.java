@@ -103,7 +103,7 @@ final class StartSteps {
     }
 
     /// Returns null for a step that this node does not perform. A server that is taken over has its
-    /// data already, and keeps running.
+    /// data already, and keeps running. A restored one also has its data.
     private @Nullable String label(StartStage next) {
         return switch (next) {
             case AGENT -> null;
@@ -113,7 +113,9 @@ final class StartSteps {
                             : "Connecting to etcd";
             case DATA -> {
                 if (plan.isFirst()) {
-                    yield plan.takesOver() ? null : "Initializing PostgreSQL";
+                    yield plan.takesOver() || plan.options().restores()
+                            ? null
+                            : "Initializing PostgreSQL";
                 }
                 yield "Cloning from " + (cloneSource == null ? "the cluster" : cloneSource);
             }

@@ -13,6 +13,8 @@ import io.tamada.config.SettingsReader;
 import io.tamada.config.SettingsResult;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.net.HostPort;
+import io.tamada.dcs.codec.ClusterConfigCodec;
+import io.tamada.dcs.kv.Bytes;
 import io.tamada.node.LastKnownConfig;
 import io.tamada.postgres.RunningServer;
 import java.io.BufferedReader;
@@ -24,6 +26,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -119,19 +122,37 @@ class SetupPromptsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "OFF, is asynchronous, true",
-        "ON, is synchronous:, false",
-        "QUORUM, (quorum), false",
-        "STRICT, Writes block, false"
+        "false, true, is asynchronous, true",
+        "true, false, is synchronous:, false",
+        "\"quorum\", false, (quorum), false",
+        "true, true, (strict): every commit waits for a standby. Writes block, false",
+        "\"quorum\", true, '(quorum, strict)', false"
     })
     void theClosingTextNamesTheModeItsRiskAndTheCommandThatChangesIt(
-            NewCluster.SyncPreset mode, String description, String value) {
+            String mode, boolean strict, String description, String value) {
         assertThat(
                         String.join(
                                 "\n",
-                                ReplicationNotice.lines(mode, NodeService.of(NodeService.USUAL))))
+                                ReplicationNotice.lines(
+                                        config(mode, strict).synchronous(),
+                                        NodeService.of(NodeService.USUAL))))
                 .contains(description, "a failover can lose the most recent commits")
                 .endsWith("tamada edit-config -s synchronous_mode=" + value);
+    }
+
+    @Test
+    void theJoinLineOfAStrictQuorumClusterKeepsTheQuorum() {
+        assertThat(NodePlan.synchronousOf(config("\"quorum\"", true)))
+                .isEqualTo(NewCluster.SyncPreset.QUORUM);
+        assertThat(NodePlan.synchronousOf(config("true", true)))
+                .isEqualTo(NewCluster.SyncPreset.STRICT);
+    }
+
+    private static ClusterConfig config(String mode, boolean strict) {
+        String json =
+                "{\"synchronous_mode\": %s, \"synchronous_mode_strict\": %s}"
+                        .formatted(mode, strict);
+        return Objects.requireNonNull(ClusterConfigCodec.decode(Bytes.utf8(json), _ -> {}));
     }
 
     @Test

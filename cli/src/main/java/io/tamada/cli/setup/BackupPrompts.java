@@ -1,0 +1,145 @@
+package io.tamada.cli.setup;
+
+import io.tamada.command.DcsOptions.CommandException;
+import io.tamada.command.Prompter;
+import io.tamada.features.backup.command.RepositoryOptions;
+import io.tamada.features.backup.repository.Repository;
+import io.tamada.features.backup.repository.RepositorySecrets;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Determines the repositories of a new cluster from options and from answers to prompts.
+///
+/// @param dialogue null if the command must not prompt.
+record BackupPrompts(
+        SetupBackupOptions options, Map<String, String> environment, @Nullable Prompter dialogue) {
+
+    private static final String NONE = "none";
+    private static final String SAME = "same";
+
+    private static final String QUESTION =
+            "Repository for backups: a directory that every node has mounted, s3://BUCKET/PATH, or none";
+
+    /// Returns the repository to restore from, or null if the cluster is not restored.
+    @Nullable RepositoryAccess source() throws CommandException {
+        if (options.restoreFrom != null) {
+            return access("--restore-from", options.restoreFrom, null);
+        }
+        if (options.target.hasTarget() || options.target.timeline() != null) {
+            throw SetupPrompts.wrong(
+                    options.target.hasTarget() ? "--at" : "--timeline",
+                    "no repository to restore from",
+                    "--restore-from REPOSITORY");
+        }
+        return null;
+    }
+
+    /// Returns the repository of a cluster that is not restored, or null if it gets none.
+    @Nullable RepositoryAccess destination(NodePlan plan) throws CommandException {
+        boolean isPossible = plan.isFirst() && !plan.takesOver();
+        String location = options.backupTo;
+        if (location == null && isPossible && dialogue != null) {
+            location = optionalAnswer(dialogue);
+        }
+        if (location == null || location.strip().equalsIgnoreCase(NONE)) {
+            return none(null);
+        }
+        if (!isPossible) {
+            throw SetupPrompts.wrong(
+                    "--backup-to",
+                    plan.isFirst()
+                            ? "a running server that is taken over, which archiving may have to restart"
+                            : "a node that joins a cluster",
+                    "a new, empty cluster; omit the option, and run tamada backup setup later");
+        }
+        return access("--backup-to", location, null);
+    }
+
+    /// This question is the last one, so a script that does not know it has no input left.
+    private static String optionalAnswer(Prompter dialogue) {
+        try {
+            return dialogue.prompt(QUESTION, NONE);
+        } catch (CommandException endOfInput) {
+            return NONE;
+        }
+    }
+
+    /// Returns the repository of a restored cluster, or null if it gets none. There is no default,
+    /// because only the operator knows whether the original is gone.
+    @Nullable RepositoryAccess destinationAfter(RepositoryAccess source) throws CommandException {
+        String choices =
+                """
+            The original cluster may still be running, and two clusters must never write to one repository.
+              same  continues in %s. Choose it only if the original is permanently stopped.
+              none  takes no backups, and never writes to that repository. Choose it for a rehearsal.
+              Another directory or s3://BUCKET/PATH receives the backups of the new cluster only.\
+            """
+                        .formatted(source.repository().location());
+        String location = options.backupTo;
+        if (location == null && dialogue == null) {
+            throw SetupPrompts.wrong(
+                    "--backup-to", "nothing", "same, none or another repository.\n" + choices);
+        } else if (location == null) {
+            location =
+                    Objects.requireNonNull(dialogue)
+                            .prompt(choices + "\nRepository of the new cluster", null);
+        }
+        if (location.strip().equalsIgnoreCase(NONE)) {
+            return none(source);
+        }
+        RepositoryAccess other =
+                location.strip().equalsIgnoreCase(SAME)
+                        ? source
+                        : access("--backup-to", location, source);
+        refuseUnusedS3Options(source.repository().isS3() || other.repository().isS3());
+        return other;
+    }
+
+    private @Nullable RepositoryAccess none(@Nullable RepositoryAccess source)
+            throws CommandException {
+        refuseUnusedS3Options(source != null && source.repository().isS3());
+        if (options.encrypt && source == null) {
+            throw SetupPrompts.wrong("--encrypt", "no repository", "--backup-to REPOSITORY");
+        }
+        return null;
+    }
+
+    private void refuseUnusedS3Options(boolean usesS3) throws CommandException {
+        if (!usesS3 && options.repository.hasS3Options()) {
+            throw SetupPrompts.wrong(
+                    "--s3 options", "no S3 repository", "s3://BUCKET/PATH as the repository");
+        }
+    }
+
+    /// @param source the repository of a restore, whose secrets a second repository shares.
+    private RepositoryAccess access(
+            String option, String location, @Nullable RepositoryAccess source)
+            throws CommandException {
+        if (!Repository.isLocation(location)) {
+            throw SetupPrompts.wrong(
+                    option,
+                    location.contains("@")
+                            ? "a value that contains @"
+                            : "'%.80s'".formatted(location.replaceAll("\\p{Cntrl}", "?")),
+                    Repository.EXPECTED_LOCATION);
+        }
+        // A restore can involve a directory and a bucket. The S3 options describe the bucket.
+        Repository directory = Repository.directory(location);
+        Repository repository =
+                options.restoreFrom != null && !directory.isS3()
+                        ? directory
+                        : options.repository.repository(location);
+        if (source != null && source.repository().isS3() == repository.isS3()) {
+            return new RepositoryAccess(repository, source.secrets());
+        }
+        boolean isEncrypted =
+                options.encrypt
+                        || !environment
+                                .getOrDefault(RepositorySecrets.PASSPHRASE_VARIABLE, "")
+                                .isEmpty();
+        return new RepositoryAccess(
+                repository,
+                RepositoryOptions.secrets(repository, isEncrypted, environment, dialogue));
+    }
+}

@@ -1,0 +1,285 @@
+package io.tamada.cli.setup;
+
+import io.tamada.command.DcsOptions.CommandException;
+import io.tamada.command.ExitCodes;
+import io.tamada.config.AgentSettings;
+import io.tamada.core.wal.Lsn;
+import io.tamada.features.backup.catalog.BackupEntry;
+import io.tamada.features.backup.catalog.Catalog;
+import io.tamada.features.backup.catalog.RestorePlanner;
+import io.tamada.features.backup.catalog.RestoreTarget;
+import io.tamada.features.backup.catalog.RestoreTargets;
+import io.tamada.features.backup.rebuild.RebuildLog;
+import io.tamada.features.backup.rebuild.RebuildServer;
+import io.tamada.features.backup.rebuild.RebuildSource;
+import io.tamada.features.backup.report.ReadableUnits;
+import io.tamada.features.backup.repository.BackupException;
+import io.tamada.features.backup.repository.CatalogReader;
+import io.tamada.features.backup.repository.PgBackRestConfig;
+import io.tamada.features.backup.repository.RepositorySecrets;
+import io.tamada.platform.files.DurableFiles;
+import io.tamada.platform.os.UnixUser;
+import io.tamada.postgres.settings.InstanceSettings;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Fills the data directory of a first node from a backup repository.
+///
+/// The restore finishes before the configuration file is written, and that file does not mention
+/// it. An agent therefore never starts on a partial restore, and never repeats a restore.
+final class NodeRestore implements AutoCloseable {
+
+    /// This file in the state directory says that the data directory has an unfinished restore,
+    /// which the next one may overwrite. It is locked while a restore runs.
+    private static final String MARKER = "restore-in-progress";
+
+    private static final String DYNAMIC_CONFIG = "patroni.dynamic.json";
+
+    /// The space for the WAL that is replayed and written, in addition to the backup.
+    private static final long WAL_BYTES = 256L << 20;
+
+    private final RebuildSource source;
+    private final Catalog catalog;
+    private final RestorePlanner.RestoreChoice.Reachable choice;
+    private final Path data;
+    private final Path state;
+
+    private NodeRestore(
+            RebuildSource source,
+            Catalog catalog,
+            RestorePlanner.RestoreChoice.Reachable choice,
+            Path data) {
+        this.source = source;
+        this.catalog = catalog;
+        this.choice = choice;
+        this.data = data;
+        this.state = InstanceSettings.stateDirectoryOf(data);
+    }
+
+    /// Returns the name of the cluster to restore: the given one, or the only one in the
+    /// repository.
+    static String findCluster(RepositoryAccess access, SetupOptions options)
+            throws CommandException, IOException, InterruptedException {
+        Path data = PathCheck.absolute(Objects.requireNonNullElse(options.data, Path.of("/")));
+        String given = options.cluster == null ? null : options.cluster.strip();
+        PgBackRestConfig config = config(access, given == null ? "main" : given, data);
+        String location = access.repository().location();
+        List<String> clusters;
+        try (var source = new RebuildSource(config, NodeFile.ownerOf(data))) {
+            clusters = source.clusters();
+        } catch (BackupException failure) {
+            throw refusal(failure.reason());
+        }
+        if (clusters.isEmpty()) {
+            throw SetupPrompts.wrong(
+                    "--restore-from",
+                    "no backups in " + location,
+                    "the repository that was given to tamada backup setup");
+        } else if (given == null ? clusters.size() > 1 : !clusters.contains(config.stanza())) {
+            throw SetupPrompts.wrong(
+                    "--cluster",
+                    given == null ? "nothing" : "'" + given + "'",
+                    "a cluster in %s: %s".formatted(location, String.join(", ", clusters)));
+        }
+        return given == null ? clusters.getFirst() : given;
+    }
+
+    private static PgBackRestConfig config(RepositoryAccess access, String cluster, Path data) {
+        return new PgBackRestConfig(access.repository(), access.secrets(), cluster, data);
+    }
+
+    private static CommandException refusal(String reason) {
+        return new CommandException(ExitCodes.BAD_CONFIGURATION, "--restore-from: " + reason);
+    }
+
+    /// Refuses directories that contain anything but an unfinished restore. The state directory of
+    /// a former node would bring back its etcd, and its script that archives to its repository.
+    static void checkDirectories(Path data) throws CommandException, IOException {
+        Path state = InstanceSettings.stateDirectoryOf(data);
+        if (Files.exists(state.resolve(MARKER)) && Files.notExists(state.resolve("cluster.json"))) {
+            return;
+        }
+        for (Path directory : List.of(data, state)) {
+            if (Files.isRegularFile(directory) || !DurableFiles.isEmptyOrAbsent(directory)) {
+                throw SetupPrompts.wrong(
+                        "--data-dir",
+                        "existing files in " + directory,
+                        "an empty directory; stop the former node, and move its data directory and its state directory away");
+            }
+        }
+    }
+
+    /// Reads the repository, and checks that this machine can restore the target. Changes nothing.
+    static NodeRestore plan(
+            RepositoryAccess access,
+            RestoreTarget target,
+            NodePlan plan,
+            int postgresMajor,
+            @Nullable UnixUser owner)
+            throws CommandException, IOException, InterruptedException {
+        RebuildSource source;
+        Catalog catalog;
+        try {
+            source = new RebuildSource(config(access, plan.cluster(), plan.data()), owner);
+            catalog = new CatalogReader(source.pgBackRest()).read();
+        } catch (BackupException failure) {
+            // Without the right passphrase, pgBackRest quotes encrypted bytes in its JSON output.
+            boolean isGarbled = failure.reason().contains("JsonParseException");
+            throw refusal(
+                    (isGarbled ? "The list of backups cannot be read." : failure.reason())
+                            + "\nIf the repository is encrypted, check the passphrase in "
+                            + RepositorySecrets.PASSPHRASE_VARIABLE
+                            + ".");
+        }
+        if (catalog.postgresMajor() != postgresMajor) {
+            throw SetupPrompts.wrong(
+                    "--bin-dir",
+                    "PostgreSQL " + postgresMajor,
+                    "PostgreSQL %d, the version of the backups".formatted(catalog.postgresMajor()));
+        }
+        BackupMachineCheck.program("--restore-from", postgresMajor);
+        Integer timeline = plan.options().backup.target.timeline();
+        return switch (RestorePlanner.plan(
+                catalog, target, catalog.newestTimeline(), timeline, null)) {
+            case RestorePlanner.RestoreChoice.Reachable choice ->
+                    new NodeRestore(source, catalog, choice, plan.data());
+            case RestorePlanner.RestoreChoice.Unreachable(String reason) ->
+                    throw new CommandException(ExitCodes.BAD_CONFIGURATION, reason);
+        };
+    }
+
+    /// Tablespaces may be on other file systems, so `--no-start` turns the error into a warning.
+    void checkSpace(Obstacles obstacles) throws CommandException, IOException {
+        long present = Files.exists(data) ? DurableFiles.size(data) : 0;
+        long needed = choice.backup().databaseBytes() + WAL_BYTES - present;
+        long free = Files.getFileStore(PathCheck.nearestExisting(data)).getUsableSpace();
+        if (free < needed) {
+            obstacles.report(
+                    SetupPrompts.wrong(
+                            "--data-dir",
+                            ReadableUnits.bytes(free) + " of free disk space",
+                            "at least " + ReadableUnits.bytes(needed)));
+        }
+    }
+
+    /// Describes what will be restored.
+    String summary() {
+        return "The cluster %s will be restored to %s, along timeline %d."
+                .formatted(
+                        source.pgBackRest().config().cluster(),
+                        switch (choice.plan().target()) {
+                            case RestoreTarget.AtTime(Instant time) -> RestoreTargets.shown(time);
+                            case RestoreTarget.AtLsn(Lsn position) -> "the position " + position;
+                            case RestoreTarget.AtBackup(String label) -> "the end of " + label;
+                            case RestoreTarget.Latest() -> "the end of the archive";
+                        },
+                        choice.plan().timeline());
+    }
+
+    /// Restores and recovers the data directory, which must exist, and sets the passwords.
+    ///
+    /// @param isCopy whether the original may go on running. Its subscriptions are then disabled in
+    ///     the copy, which would otherwise consume the changes that are meant for the original.
+    RestoredConfig run(
+            AgentSettings settings, Path binDirectory, boolean isCopy, ProgressList progress)
+            throws CommandException, IOException, InterruptedException {
+        try (FileChannel marker =
+                FileChannel.open(
+                        state.resolve(MARKER),
+                        StandardOpenOption.CREATE,
+                        StandardOpenOption.WRITE,
+                        LinkOption.NOFOLLOW_LINKS)) {
+            if (marker.tryLock() == null) {
+                throw new CommandException(1, "Another tamada setup is restoring " + data + ".");
+            }
+            DurableFiles.syncDirectory(state);
+            BackupEntry backup = choice.backup();
+            progress.begin(
+                    "Restoring the backup %s (%s)"
+                            .formatted(
+                                    backup.label(), ReadableUnits.bytes(backup.databaseBytes())));
+            source.restore(catalog, choice.plan());
+            progress.begin("Replaying WAL");
+            Path log = state.resolve("restore.log");
+            Files.deleteIfExists(log);
+            var server = new RebuildServer(source, binDirectory, log);
+            RebuildLog result = server.recover(catalog, choice, progress::message);
+            progress.begin("Setting the passwords of the agent's roles");
+            server.execute(statements(settings, isCopy));
+            progress.done();
+            report(result, progress);
+        } catch (BackupException failure) {
+            throw new CommandException(1, failure.reason());
+        }
+        return takeConfig();
+    }
+
+    private static List<String> statements(AgentSettings settings, boolean isCopy) {
+        List<String> statements = new ArrayList<>();
+        for (var account : List.of(ClusterAccount.SUPERUSER, ClusterAccount.REPLICATION)) {
+            statements.addAll(
+                    RebuildServer.provideRole(
+                            account.user(settings),
+                            account.name(),
+                            Objects.requireNonNull(account.password(settings))));
+        }
+        if (isCopy) {
+            statements.add("UPDATE pg_catalog.pg_subscription SET subenabled = false");
+        }
+        return statements;
+    }
+
+    private void report(RebuildLog result, ProgressList progress) {
+        if (result.missedTarget()) {
+            progress.message(
+                    "The archive has no commit after the target, so all of it was replayed.");
+        }
+        Instant commit = result.lastCommit();
+        progress.message(
+                commit == null
+                        ? "The data is that of the backup, which ended at %s. No later commit was replayed."
+                                .formatted(RestoreTargets.shown(choice.backup().stoppedAt()))
+                        : "The last recovered commit is from %s."
+                                .formatted(RestoreTargets.shown(commit)));
+        progress.message("The cluster continues on timeline %d.".formatted(result.newTimeline()));
+    }
+
+    /// The file is moved away, because an agent prefers it to `bootstrap.dcs`.
+    private RestoredConfig takeConfig() throws IOException {
+        String json = DurableFiles.readOrNull(data.resolve(DYNAMIC_CONFIG));
+        if (json != null) {
+            Files.move(
+                    data.resolve(DYNAMIC_CONFIG),
+                    originalConfig(),
+                    StandardCopyOption.REPLACE_EXISTING);
+            DurableFiles.syncDirectory(data);
+        }
+        String hba = DurableFiles.readOrNull(data.resolve("pg_hba.conf"));
+        return RestoredConfig.of(json, Objects.requireNonNullElse(hba, ""));
+    }
+
+    /// Returns the file that keeps the dynamic configuration of the original.
+    Path originalConfig() {
+        return state.resolve("original-config.json");
+    }
+
+    /// Protects the data directory from another restore, once the node is configured.
+    void finish() throws IOException {
+        var _ = DurableFiles.remove(state.resolve(MARKER));
+    }
+
+    @Override
+    public void close() {
+        source.close();
+    }
+}

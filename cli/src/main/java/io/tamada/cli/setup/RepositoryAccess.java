@@ -1,0 +1,88 @@
+package io.tamada.cli.setup;
+
+import io.tamada.command.ShellWord;
+import io.tamada.features.backup.repository.Repository;
+import io.tamada.features.backup.repository.RepositorySecrets;
+import io.tamada.platform.os.FileFailure;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/// A backup repository, and the secrets with which it is used.
+record RepositoryAccess(Repository repository, RepositorySecrets secrets) {
+
+    /// The names of the environment variables of backups begin with this text.
+    static final String VARIABLE_PREFIX = "TAMADA_BACKUP_";
+
+    boolean isSameAs(RepositoryAccess other) throws IOException {
+        Path own = Path.of(repository.location());
+        Path others = Path.of(other.repository.location());
+        return own.equals(others)
+                || (own.isAbsolute()
+                        && Files.exists(own)
+                        && Files.exists(others)
+                        && Files.isSameFile(own, others));
+    }
+
+    /// Returns the arguments of `tamada` that set up backups to this repository.
+    List<String> setupArguments() {
+        List<String> words = new ArrayList<>(List.of("backup", "setup", "--to"));
+        words.add(repository.location());
+        if (repository.isS3()) {
+            words.add("--s3-region=" + repository.s3Region());
+            words.add("--s3-uri-style=" + repository.s3UriStyle());
+        }
+        if (!repository.s3Endpoint().isEmpty()) {
+            words.add("--s3-endpoint=" + repository.s3Endpoint());
+        }
+        if (!repository.s3CaFile().isEmpty()) {
+            words.add("--s3-ca-file=" + repository.s3CaFile());
+        }
+        if (!secrets.passphrase().isEmpty()) {
+            words.add("--encrypt");
+        }
+        return words;
+    }
+
+    /// Returns the command line with which an operator sets up backups to this repository.
+    String setupCommand(NodeService service) {
+        return service.command(
+                setupArguments().stream().map(ShellWord::of).collect(Collectors.joining(" ")));
+    }
+
+    /// Runs `tamada backup setup` for a node that is the leader. Secrets that were typed at a
+    /// prompt are passed as variables. The cluster has one member and no clients yet, so a restart
+    /// needs no confirmation.
+    ///
+    /// @return whether the command has succeeded.
+    boolean setUp(NodeService service, ProgressList progress) throws InterruptedException {
+        progress.message("");
+        progress.begin("Setting up backups to " + repository.location());
+        List<String> line = new ArrayList<>(List.of(NodeService.launcher().toString()));
+        line.addAll(setupArguments());
+        line.addAll(List.of("--force", "-c", service.file().toString()));
+        ProcessBuilder builder = new ProcessBuilder(line).redirectErrorStream(true);
+        builder.environment().keySet().removeIf(name -> name.startsWith("PATRONI_"));
+        builder.environment().put(RepositorySecrets.S3_KEY_VARIABLE, secrets.s3Key());
+        builder.environment().put(RepositorySecrets.S3_SECRET_VARIABLE, secrets.s3Secret());
+        builder.environment().put(RepositorySecrets.PASSPHRASE_VARIABLE, secrets.passphrase());
+        boolean succeeded = false;
+        try {
+            Process process = builder.start();
+            process.getOutputStream().close();
+            try (BufferedReader output = process.inputReader(StandardCharsets.UTF_8)) {
+                output.lines().filter(text -> !text.isBlank()).forEach(progress::message);
+            }
+            succeeded = process.waitFor() == 0;
+        } catch (IOException failure) {
+            progress.message(FileFailure.text(failure));
+        }
+        progress.end(succeeded ? "done" : "failed");
+        return succeeded;
+    }
+}

@@ -1,0 +1,35 @@
+package io.tamada.cli.setup;
+
+import io.tamada.features.backup.command.RepositoryOptions;
+import io.tamada.features.backup.command.RestoreTargetOptions;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// The options of `tamada setup` that concern backups.
+final class SetupBackupOptions {
+
+    @Option(
+            names = "--backup-to",
+            paramLabel = "REPOSITORY",
+            description =
+                    "Back up a new cluster to this shared directory or s3://BUCKET/PATH. The S3 keys are read from $TAMADA_BACKUP_S3_KEY and $TAMADA_BACKUP_S3_SECRET. With --restore-from, this option is required, and can also be `same` or `none`. Default: none.")
+    @Nullable String backupTo;
+
+    @Option(
+            names = "--restore-from",
+            paramLabel = "REPOSITORY",
+            description =
+                    "Create the cluster from the backups in this directory or s3://BUCKET/PATH. Default: create an empty cluster.")
+    @Nullable String restoreFrom;
+
+    @Mixin RestoreTargetOptions target = new RestoreTargetOptions();
+
+    @Option(
+            names = "--encrypt",
+            description =
+                    "The repository is encrypted with the passphrase from $TAMADA_BACKUP_PASSPHRASE or from the terminal. Default: only if that variable is set.")
+    boolean encrypt;
+
+    @Mixin RepositoryOptions repository = new RepositoryOptions();
+}
