@@ -118,6 +118,24 @@ final class SetupNodes implements AutoCloseable {
                 () -> Processes.withArgument(file(node).toString()).toString());
     }
 
+    /// Kills a node and deletes all of its files, as if its machine were lost.
+    void destroy(int node) throws IOException {
+        Processes.withArgument(file(node).toString()).forEach(TestSignal.KILL::to);
+        Processes.killInstance(data(node));
+        Await.until(
+                "the processes of node " + node + " to exit",
+                TIMEOUT,
+                () -> {
+                    var left = Processes.withArgument(data(node).toString());
+                    left.forEach(TestSignal.KILL::to);
+                    return left.isEmpty();
+                },
+                () -> Processes.withArgument(data(node).toString()).toString());
+        DurableFiles.deleteTree(data(node));
+        DurableFiles.deleteTree(Path.of(data(node) + ".tamada"));
+        Files.delete(file(node));
+    }
+
     @Override
     public void close() throws IOException {
         // The agents come first, because they would start the other processes again.
