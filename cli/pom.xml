@@ -58,6 +58,13 @@
     </dependency>
     <dependency>
       <groupId>io.tamada</groupId>
+      <artifactId>tamada-feature-api</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.tamada</groupId>
       <artifactId>tamada-operations</artifactId>
     </dependency>
     <dependency>

@@ -1,11 +1,8 @@
 package io.tamada.cli;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.tamada.command.CommandGroup;
+import io.tamada.features.api.ReferencePages;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -58,19 +55,8 @@ class CommandsDocumentTest {
 
     @Test
     void theReferencePageIsUpToDate() throws IOException {
-        Path page = repository().resolve("docs/reference/commands.md");
-        String wanted = page();
-        if (Boolean.getBoolean(WRITE)) {
-            Files.writeString(page, wanted);
-        }
-        assertThat(page).as("run this test with -D%s=true", WRITE).hasContent(wanted);
-    }
-
-    /// Tests run in the directory of their module.
-    private static Path repository() {
-        Path here = Path.of("").toAbsolutePath();
-        Path parent = here.getParent();
-        return here.endsWith("cli") && parent != null ? parent : here;
+        ReferencePages.check(
+                ReferencePages.root().resolve("docs/reference/commands.md"), page(), WRITE);
     }
 
     private String page() {

@@ -3,6 +3,7 @@ package io.tamada.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tamada.features.api.ReferencePages;
 import io.tamada.rest.openapi.OpenApiDocument;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
@@ -23,8 +24,10 @@ class RestApiDocumentTest {
 
     @Test
     void theReferencePageIsUpToDate() throws IOException {
-        GeneratedPageCheck.verify(
-                "docs/reference/rest-api.md", new RestApiPage(document).markdown(), WRITE);
+        ReferencePages.check(
+                ReferencePages.root().resolve("docs/reference/rest-api.md"),
+                new RestApiPage(document).markdown(),
+                WRITE);
     }
 
     @Test

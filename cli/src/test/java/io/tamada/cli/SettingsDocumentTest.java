@@ -3,6 +3,7 @@ package io.tamada.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.config.NodeSchema;
+import io.tamada.features.api.ReferencePages;
 import io.tamada.platform.settings.ClusterSettings;
 import io.tamada.platform.settings.SettingDefinition;
 import io.tamada.platform.settings.SettingScope;
@@ -84,7 +85,8 @@ class SettingsDocumentTest {
                         + tables(NodeSchema.schema())
                         + DYNAMIC_CONFIGURATION
                         + tables(ClusterSettings.schema());
-        GeneratedPageCheck.verify("docs/reference/settings.md", wanted, WRITE);
+        ReferencePages.check(
+                ReferencePages.root().resolve("docs/reference/settings.md"), wanted, WRITE);
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.tamada.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.config.NodeSchema;
+import io.tamada.features.api.ReferencePages;
 import io.tamada.platform.settings.SettingDefinition;
 import io.tamada.platform.settings.SettingType;
 import io.tamada.platform.settings.SettingsSchema;
@@ -228,13 +229,14 @@ class VariablesDocumentTest {
 
     @Test
     void theReferencePageIsUpToDate() throws IOException {
-        GeneratedPageCheck.verify("docs/reference/variables.md", page(), WRITE);
+        ReferencePages.check(
+                ReferencePages.root().resolve("docs/reference/variables.md"), page(), WRITE);
     }
 
     @Test
     void theVariablesOfTamadaNodeAreExactlyThoseThatItReads() throws IOException {
         Path source =
-                GeneratedPageCheck.root()
+                ReferencePages.root()
                         .resolve("node/src/main/java/io/tamada/node/NodeEnvironment.java");
 
         assertThat(names(LISTED, NODE))
@@ -293,7 +295,7 @@ class VariablesDocumentTest {
 
     /// Returns the Java files of all modules, without their tests.
     private static List<Path> mainSources() throws IOException {
-        Path root = GeneratedPageCheck.root();
+        Path root = ReferencePages.root();
         List<Path> sources = new ArrayList<>();
         for (String module :
                 names(

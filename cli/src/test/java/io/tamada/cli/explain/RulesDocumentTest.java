@@ -3,8 +3,8 @@ package io.tamada.cli.explain;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.cli.explain.RuleCatalog.DocumentedRule;
+import io.tamada.features.api.ReferencePages;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -48,12 +48,8 @@ class RulesDocumentTest {
 
     @Test
     void thePageIsUpToDate() throws IOException {
-        Path page = manual().resolve("reference/rules.md");
-        String wanted = document(new RuleCatalog().all());
-        if (Boolean.getBoolean(WRITE)) {
-            Files.writeString(page, wanted);
-        }
-        assertThat(page).as("run this test with -D%s=true", WRITE).hasContent(wanted);
+        ReferencePages.check(
+                manual().resolve("reference/rules.md"), document(new RuleCatalog().all()), WRITE);
     }
 
     @Test
@@ -65,10 +61,8 @@ class RulesDocumentTest {
         }
     }
 
-    /// Tests run in the module's directory.
     private static Path manual() {
-        Path here = Path.of("").toAbsolutePath();
-        return here.endsWith("cli") ? here.resolveSibling("docs") : here.resolve("docs");
+        return ReferencePages.root().resolve("docs");
     }
 
     private static String document(List<DocumentedRule> rules) {
