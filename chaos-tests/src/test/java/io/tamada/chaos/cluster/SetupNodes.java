@@ -13,25 +13,25 @@ import java.util.function.UnaryOperator;
 
 /// Nodes that `tamada setup` creates on one machine. Node N has the address 127.0.0.N, and all
 /// nodes have the same ports. Commands are typed into a shell, as an operator types them.
-final class SetupNodes implements AutoCloseable {
+public final class SetupNodes implements AutoCloseable {
 
     static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-    final int postgres = Ports.free();
-    final int api = Ports.free();
+    public final int postgres = Ports.free();
+    public final int api = Ports.free();
     final int pooler = Ports.pair();
     final Path place;
 
     private int commands;
 
-    record Result(int code, String output) {
+    public record Result(int code, String output) {
 
         String lastLine() {
             return output.lines().toList().getLast().strip();
         }
     }
 
-    SetupNodes() {
+    public SetupNodes() {
         try {
             place = Files.createTempDirectory("tamada-setup");
             Files.setPosixFilePermissions(place, PosixFilePermissions.fromString("rwxr-xr-x"));
@@ -49,7 +49,7 @@ final class SetupNodes implements AutoCloseable {
     }
 
     /// Returns the options that differ from node to node.
-    String own(int node) {
+    public String own(int node) {
         return " --yes --name db%d --address 127.0.0.%1$d --bin-dir %s --data-dir '%s' --output %s"
                 .formatted(node, TestBinaries.POSTGRES, data(node), file(node));
     }
@@ -80,7 +80,7 @@ final class SetupNodes implements AutoCloseable {
     }
 
     /// @throws AssertionError if the command fails.
-    Result run(String line) {
+    public Result run(String line) {
         Result result = attempt(line);
         if (result.code() != 0) {
             throw new AssertionError(line + ": " + result);
