@@ -2,12 +2,10 @@ package io.tamada.cli.demo;
 
 import io.tamada.features.backup.report.BackupOverview;
 import io.tamada.features.backup.report.ProofResult;
+import io.tamada.platform.http.WebClient;
+import io.tamada.platform.http.WebRequest;
 import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.Proxy;
-import java.net.URI;
-import java.net.URLConnection;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -19,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class DemoBackups implements AutoCloseable {
 
     private static final Duration INTERVAL = Duration.ofSeconds(2);
-    private static final int TIMEOUT_MILLIS = 5_000;
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     /// Each listing of the repository starts several processes, so an older one is accepted.
     private static final String QUERY = "?max_age=10";
@@ -79,20 +77,17 @@ final class DemoBackups implements AutoCloseable {
 
     private boolean poll(int port) {
         try {
-            URLConnection connection =
-                    URI.create("http://127.0.0.1:" + port + BackupOverview.PATH + QUERY)
-                            .toURL()
-                            .openConnection(Proxy.NO_PROXY);
-            connection.setConnectTimeout(TIMEOUT_MILLIS);
-            connection.setReadTimeout(TIMEOUT_MILLIS);
-            try (InputStream body = connection.getInputStream()) {
-                BackupOverview overview = ApiJson.MAPPER.readValue(body, BackupOverview.class);
-                // A node that was just restarted has not listed the repository yet.
-                if (overview.readAt() != null) {
-                    latest = overview;
-                }
-                return true;
+            String url = "http://127.0.0.1:" + port + BackupOverview.PATH + QUERY;
+            String body =
+                    WebClient.DEFAULT
+                            .send(WebRequest.of("GET", url, null), TIMEOUT)
+                            .successfulBody();
+            BackupOverview overview = ApiJson.MAPPER.readValue(body, BackupOverview.class);
+            // A node that was just restarted has not listed the repository yet.
+            if (overview.readAt() != null) {
+                latest = overview;
             }
+            return true;
         } catch (IOException _) {
             return false;
         }

@@ -4,13 +4,13 @@ import io.tamada.command.ShellWord;
 import io.tamada.features.backup.repository.Repository;
 import io.tamada.features.backup.repository.RepositorySecrets;
 import io.tamada.platform.os.FileFailure;
-import java.io.BufferedReader;
+import io.tamada.platform.process.FollowedCommand;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 
 /// A backup repository, and the secrets with which it is used.
@@ -66,23 +66,29 @@ record RepositoryAccess(Repository repository, RepositorySecrets secrets) {
         List<String> line = new ArrayList<>(List.of(NodeService.launcher().toString()));
         line.addAll(setupArguments());
         line.addAll(List.of("--force", "-c", service.file().toString()));
-        ProcessBuilder builder = new ProcessBuilder(line).redirectErrorStream(true);
-        builder.environment().keySet().removeIf(name -> name.startsWith("PATRONI_"));
-        builder.environment().put(RepositorySecrets.S3_KEY_VARIABLE, secrets.s3Key());
-        builder.environment().put(RepositorySecrets.S3_SECRET_VARIABLE, secrets.s3Secret());
-        builder.environment().put(RepositorySecrets.PASSPHRASE_VARIABLE, secrets.passphrase());
         boolean succeeded = false;
         try {
-            Process process = builder.start();
-            process.getOutputStream().close();
-            try (BufferedReader output = process.inputReader(StandardCharsets.UTF_8)) {
-                output.lines().filter(text -> !text.isBlank()).forEach(progress::message);
-            }
-            succeeded = process.waitFor() == 0;
+            succeeded =
+                    FollowedCommand.run(
+                                    line,
+                                    this::setVariables,
+                                    text -> {
+                                        if (!text.isBlank()) {
+                                            progress.message(text);
+                                        }
+                                    })
+                            == 0;
         } catch (IOException failure) {
             progress.message(FileFailure.text(failure));
         }
         progress.end(succeeded ? "done" : "failed");
         return succeeded;
+    }
+
+    private void setVariables(Map<String, String> environment) {
+        environment.keySet().removeIf(name -> name.startsWith("PATRONI_"));
+        environment.put(RepositorySecrets.S3_KEY_VARIABLE, secrets.s3Key());
+        environment.put(RepositorySecrets.S3_SECRET_VARIABLE, secrets.s3Secret());
+        environment.put(RepositorySecrets.PASSPHRASE_VARIABLE, secrets.passphrase());
     }
 }

@@ -8,8 +8,8 @@ import io.tamada.features.backup.catalog.Ancestry;
 import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.report.ArchiverStatus;
 import io.tamada.features.backup.repository.Repository;
+import io.tamada.postgres.sql.SqlFailure;
 import java.io.IOException;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -105,7 +105,7 @@ public final class ArchiveKeeper {
             } else {
                 archiverFor(server, repository).update(server, settings);
             }
-        } catch (SQLException | IOException failure) {
+        } catch (SqlFailure | IOException failure) {
             // This is normal while the server is being stopped or rewound.
             String problem = "The state of archiving cannot be determined: " + failure;
             LOG.debug("{}", problem);

@@ -11,12 +11,11 @@ import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.PgBackRest;
 import io.tamada.platform.files.DurableFiles;
-import io.tamada.postgres.server.Sessions;
+import io.tamada.postgres.sql.SqlFailure;
+import io.tamada.postgres.sql.SqlSession;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -116,7 +115,7 @@ final class ArchiveRepair {
             failure = null;
         } catch (BackupException problem) {
             fail(problem.reason());
-        } catch (IOException | SQLException problem) {
+        } catch (IOException | SqlFailure problem) {
             fail("The WAL that the repository lacks cannot be archived: " + problem);
         }
     }
@@ -126,7 +125,7 @@ final class ArchiveRepair {
         retryAt = services.context().clock().now().plus(RETRY_INTERVAL);
     }
 
-    private void advance() throws BackupException, IOException, SQLException, InterruptedException {
+    private void advance() throws BackupException, IOException, SqlFailure, InterruptedException {
         PgBackRest runner = services.pgBackRest();
         pgBackRest = runner;
         long request = requested.get();
@@ -146,7 +145,7 @@ final class ArchiveRepair {
 
     /// Returns the number of the first segment that the check does not wait for.
     private long pushMissing(PgBackRest runner, ArchiveObservation observed)
-            throws BackupException, IOException, SQLException, InterruptedException {
+            throws BackupException, IOException, SqlFailure, InterruptedException {
         WalDirectory wal = observed.wal();
         WalSegment current = observed.currentSegment();
         Set<String> leftToArchiver = Set.copyOf(wal.waiting());
@@ -190,9 +189,9 @@ final class ArchiveRepair {
     }
 
     /// Returns the number of the segment that is written after the switch.
-    private long switchSegment(WalDirectory wal) throws SQLException {
-        try (Connection connection = services.connect(QUERY_TIMEOUT)) {
-            String end = Sessions.one(connection, "SELECT pg_catalog.pg_switch_wal()::text");
+    private long switchSegment(WalDirectory wal) throws SqlFailure {
+        try (SqlSession connection = services.connect(QUERY_TIMEOUT)) {
+            String end = connection.value("SELECT pg_catalog.pg_switch_wal()::text");
             return Math.ceilDiv(Lsn.parse(Objects.requireNonNull(end)).value(), wal.segmentSize());
         }
     }

@@ -5,11 +5,9 @@ import io.tamada.core.wal.Lsn;
 import io.tamada.features.backup.catalog.WalSegment;
 import io.tamada.features.backup.member.BackupServices;
 import io.tamada.postgres.settings.InstanceSettings;
-import java.sql.Connection;
-import java.sql.ResultSet;
-import java.sql.SQLException;
-import java.sql.Statement;
-import java.sql.Timestamp;
+import io.tamada.postgres.sql.SqlFailure;
+import io.tamada.postgres.sql.SqlRow;
+import io.tamada.postgres.sql.SqlSession;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +33,7 @@ final class ArchiveSession {
                    pg_catalog.current_setting('archive_mode'),
                    pg_catalog.current_setting('archive_command'),
                    coalesce(pg_catalog.current_setting('archive_library', true), ''),
-                   (SELECT last_archived_time FROM pg_catalog.pg_stat_archiver),
+                   (SELECT extract(epoch FROM last_archived_time)::numeric FROM pg_catalog.pg_stat_archiver),
                    (SELECT restart_lsn::text FROM pg_catalog.pg_replication_slots
                     WHERE slot_name = '%s' AND wal_status IS DISTINCT FROM 'lost')
             FROM pg_catalog.pg_is_in_recovery() standby
@@ -69,7 +67,7 @@ final class ArchiveSession {
     }
 
     private final BackupServices services;
-    private @Nullable Connection connection;
+    private @Nullable SqlSession connection;
     private @Nullable Thread checkpoint;
     private String loggedFailure = "";
 
@@ -77,26 +75,21 @@ final class ArchiveSession {
         this.services = services;
     }
 
-    ArchiveObservation observe() throws SQLException {
+    ArchiveObservation observe() throws SqlFailure {
         InstanceSettings settings = services.context().server().settings();
-        try (Statement statement = connection().createStatement();
-                ResultSet row = statement.executeQuery(STATE)) {
-            var _ = row.next();
-            Timestamp archivedAt = row.getTimestamp(8);
-            String slot = row.getString(9);
+        try {
+            SqlRow row = connection().row(STATE);
+            String slot = row.textOrNull(9);
             return new ArchiveObservation(
-                    row.getBoolean(1),
-                    Lsn.parse(row.getString(2)),
-                    Integer.parseUnsignedInt(row.getString(3), 0, 8, 16),
-                    new WalDirectory(settings.dataDirectory().resolve("pg_wal"), row.getLong(4)),
+                    row.text(1).equals("t"),
+                    Lsn.parse(row.text(2)),
+                    Integer.parseUnsignedInt(row.text(3), 0, 8, 16),
+                    new WalDirectory(settings.dataDirectory().resolve("pg_wal"), row.number(4)),
                     ArchiveRules.misconfiguration(
-                            row.getString(5),
-                            row.getString(6),
-                            row.getString(7),
-                            settings.stateDirectory()),
-                    archivedAt == null ? null : archivedAt.toInstant(),
+                            row.text(5), row.text(6), row.text(7), settings.stateDirectory()),
+                    row.textOrNull(8) == null ? null : row.time(8),
                     slot == null ? null : Lsn.parse(slot));
-        } catch (SQLException failure) {
+        } catch (SqlFailure failure) {
             close();
             throw failure;
         }
@@ -130,19 +123,18 @@ final class ArchiveSession {
     }
 
     private void checkpoint() {
-        try (Connection own = services.connect(CHECKPOINT_TIMEOUT);
-                Statement statement = own.createStatement()) {
-            statement.execute("CHECKPOINT");
-        } catch (SQLException failure) {
+        try (SqlSession own = services.connect(CHECKPOINT_TIMEOUT)) {
+            own.execute("CHECKPOINT");
+        } catch (SqlFailure failure) {
             LOG.warn("The checkpoint that removes WAL has failed: {}", failure.getMessage());
         }
     }
 
     private void changeSlot(String sql) {
-        try (Statement statement = connection().createStatement()) {
-            statement.execute(sql);
+        try {
+            connection().execute(sql);
             loggedFailure = "";
-        } catch (SQLException failure) {
+        } catch (SqlFailure failure) {
             String message = String.valueOf(failure.getMessage());
             if (!message.equals(loggedFailure)) {
                 LOG.warn(
@@ -154,7 +146,7 @@ final class ArchiveSession {
         }
     }
 
-    private Connection connection() throws SQLException {
+    private SqlSession connection() throws SqlFailure {
         if (connection == null) {
             connection = services.connect(QUERY_TIMEOUT);
         }
@@ -162,9 +154,9 @@ final class ArchiveSession {
     }
 
     void close() {
-        try (Connection _ = connection) {
+        try (SqlSession _ = connection) {
             connection = null;
-        } catch (SQLException failure) {
+        } catch (SqlFailure failure) {
             LOG.debug("Cannot close the connection: {}", failure.getMessage());
         }
     }

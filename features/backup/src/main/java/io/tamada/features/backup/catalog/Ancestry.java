@@ -3,6 +3,7 @@ package io.tamada.features.backup.catalog;
 import io.tamada.core.wal.Lsn;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// A timeline and the timelines from which it descends, as its history file lists them.
@@ -48,6 +49,25 @@ public record Ancestry(int timeline, List<TimelineFork> forks) {
             }
         }
         return forks.isEmpty() ? null : new Ancestry(timeline, forks);
+    }
+
+    /// Corrects the history file of a recovery that has stopped before a fork.
+    ///
+    /// PostgreSQL names `recovery_target_timeline` as the parent of the new timeline, even if the
+    /// target is on an ancestor of that timeline. The file then claims WAL that was rolled back, so
+    /// a diverged standby would be accepted, and the wrong segments would be sought in the archive.
+    public static String withoutUnreachedTimelines(String history) {
+        List<TimelineFork> forks = Objects.requireNonNull(parse(0, history)).forks();
+        TimelineFork last = forks.getLast();
+        StringBuilder text = new StringBuilder();
+        for (TimelineFork fork : forks.subList(0, forks.size() - 1)) {
+            if (!fork.position().isBefore(last.position())) {
+                return text
+                        + "%d\t%s\t%s\n".formatted(fork.parent(), last.position(), last.reason());
+            }
+            text.append("%d\t%s\t%s\n".formatted(fork.parent(), fork.position(), fork.reason()));
+        }
+        return history;
     }
 
     public static String fileName(int timeline) {

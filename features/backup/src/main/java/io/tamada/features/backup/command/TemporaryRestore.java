@@ -27,12 +27,12 @@ import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.process.Tool;
 import io.tamada.postgres.server.Sessions;
 import io.tamada.postgres.settings.InstanceSettings;
+import io.tamada.postgres.sql.SqlFailure;
+import io.tamada.postgres.sql.SqlSession;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.sql.Connection;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CountDownLatch;
@@ -166,18 +166,17 @@ final class TemporaryRestore {
         Upstream leader = leader(cluster);
         Member leaderMember = cluster.leaderMember();
         boolean isLocal = leaderMember != null && leaderMember.name().equals(member.memberName());
-        var kind = Sessions.SessionKind.ORDINARY;
         String problem;
-        try (Connection primary =
+        try (SqlSession primary =
                 leader == null || isLocal
-                        ? sessions.local(role, kind, RESPONSE_TIMEOUT)
-                        : sessions.remote(leader, role, kind, RESPONSE_TIMEOUT)) {
-            if ("f".equals(Sessions.one(primary, "SELECT pg_catalog.pg_is_in_recovery()"))) {
+                        ? SqlSession.local(sessions, role, RESPONSE_TIMEOUT)
+                        : SqlSession.remote(sessions, leader, role, RESPONSE_TIMEOUT)) {
+            if ("f".equals(primary.value("SELECT pg_catalog.pg_is_in_recovery()"))) {
                 command.print("Waiting for the primary to archive its latest WAL.\n");
                 return ArchivedMarker.write(primary, "tamada restore", ARCHIVE_TIMEOUT);
             }
             problem = "No primary was found.";
-        } catch (SQLException failure) {
+        } catch (SqlFailure failure) {
             problem = "No primary is reachable: " + failure.getMessage();
         } catch (BackupException failure) {
             problem = failure.reason();

@@ -11,9 +11,8 @@ import io.tamada.features.backup.repository.PgBackRest;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.StepCheck;
-import io.tamada.postgres.server.Sessions;
-import java.sql.Connection;
-import java.sql.SQLException;
+import io.tamada.postgres.sql.SqlFailure;
+import io.tamada.postgres.sql.SqlSession;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -113,12 +112,11 @@ public final class TakeBackupStep extends BackupStep {
     }
 
     private String segmentSize() throws BackupException {
-        try (Connection connection = services.connect(Duration.ofSeconds(5))) {
+        try (SqlSession connection = services.connect(Duration.ofSeconds(5))) {
             return Objects.requireNonNull(
-                    Sessions.one(
-                            connection,
+                    connection.value(
                             "SELECT setting FROM pg_catalog.pg_settings WHERE name = 'wal_segment_size'"));
-        } catch (SQLException failure) {
+        } catch (SqlFailure failure) {
             throw new BackupException("PostgreSQL cannot be queried: " + failure.getMessage());
         }
     }

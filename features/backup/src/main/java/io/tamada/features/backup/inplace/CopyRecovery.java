@@ -13,27 +13,21 @@ import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.os.PosixKill;
 import io.tamada.platform.process.CleanEnvironment;
 import io.tamada.platform.process.Tool;
-import io.tamada.postgres.config.RewindPrivileges;
 import io.tamada.postgres.config.ServerParameters;
 import io.tamada.postgres.files.ControlFile;
 import io.tamada.postgres.files.PostmasterPid;
 import io.tamada.postgres.files.SkippedTimelines;
-import io.tamada.postgres.operation.RoleProvision;
-import io.tamada.postgres.server.Sessions;
 import io.tamada.postgres.settings.InstanceSettings;
+import io.tamada.postgres.sql.SqlFailure;
+import io.tamada.postgres.sql.SqlSession;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Properties;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -110,7 +104,7 @@ final class CopyRecovery {
         Path history = copy.resolve("pg_wal").resolve(Ancestry.fileName(timeline.id()));
         if (Files.exists(history)
                 && DurableFiles.replace(
-                        history, withoutUnreachedTimelines(Files.readString(history)))) {
+                        history, Ancestry.withoutUnreachedTimelines(Files.readString(history)))) {
             LOG.info("Removed the timelines that began after the target from {}", history);
         }
         if (!DurableFiles.isEmptyOrAbsent(copy.resolve("pg_tblspc"))) {
@@ -126,26 +120,6 @@ final class CopyRecovery {
         throw new BackupException(
                 "The copy was not shut down cleanly on timeline %s. See %s."
                         .formatted(timeline, log()));
-    }
-
-    /// Corrects the history file of a recovery that has stopped before a fork.
-    ///
-    /// PostgreSQL names `recovery_target_timeline` as the parent of the new timeline, even if the
-    /// target is on an ancestor of that timeline. The file then claims WAL that was rolled back, so
-    /// a diverged standby would be accepted, and the wrong segments would be sought in the archive.
-    static String withoutUnreachedTimelines(String history) {
-        List<Ancestry.TimelineFork> forks =
-                Objects.requireNonNull(Ancestry.parse(0, history)).forks();
-        Ancestry.TimelineFork last = forks.getLast();
-        StringBuilder text = new StringBuilder();
-        for (Ancestry.TimelineFork fork : forks.subList(0, forks.size() - 1)) {
-            if (!fork.position().isBefore(last.position())) {
-                return text
-                        + "%d\t%s\t%s\n".formatted(fork.parent(), last.position(), last.reason());
-            }
-            text.append("%d\t%s\t%s\n".formatted(fork.parent(), fork.position(), fork.reason()));
-        }
-        return history;
     }
 
     /// Removes the backup's `ALTER SYSTEM` settings, which would override the isolation.
@@ -267,27 +241,21 @@ final class CopyRecovery {
     /// Gives the agents' roles their present passwords, which may have changed since the target.
     private void resetRoles(Path sockets) throws BackupException {
         InstanceSettings.DatabaseRoles roles = member.roles();
-        Properties properties = new Properties();
-        properties.setProperty("user", roles.superuser().name());
-        properties.setProperty("sslmode", "disable");
-        properties.setProperty("options", "-c default_transaction_read_only=off");
-        properties.setProperty("socketTimeout", Long.toString(SQL_TIMEOUT.toSeconds()));
-        properties.setProperty("socketFactory", Sessions.UNIX_SOCKET_FACTORY);
-        properties.setProperty("socketFactoryArg", sockets.resolve(".s.PGSQL." + PORT).toString());
-        try (Connection connection =
-                        Sessions.open(
-                                "localhost", PORT, member.localAccess().database(), properties);
-                Statement statement = connection.createStatement()) {
-            RoleProvision.provide(connection, roles.superuser(), "SUPERUSER");
-            RoleProvision.provide(connection, roles.replication(), "REPLICATION");
+        try (SqlSession session =
+                SqlSession.overSocket(
+                        sockets,
+                        PORT,
+                        member.localAccess().database(),
+                        roles.superuser().name(),
+                        SQL_TIMEOUT)) {
+            session.provideRole(roles.superuser(), "SUPERUSER");
+            session.provideRole(roles.replication(), "REPLICATION");
             InstanceSettings.DatabaseRole rewind = roles.forRewind();
             if (!rewind.name().equals(roles.superuser().name())) {
-                RoleProvision.provide(connection, rewind, "LOGIN");
-                for (String grant : RewindPrivileges.grants(rewind)) {
-                    statement.execute(grant);
-                }
+                session.provideRole(rewind, "LOGIN");
+                session.allowRewind(rewind);
             }
-        } catch (SQLException failure) {
+        } catch (SqlFailure failure) {
             throw new BackupException(
                     "The roles of the agents cannot be set up in the copy: "
                             + failure.getMessage());

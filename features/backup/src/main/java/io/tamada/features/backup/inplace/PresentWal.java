@@ -14,15 +14,14 @@ import io.tamada.features.backup.member.WalMarkers;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.postgres.files.ControlFile;
 import io.tamada.postgres.settings.InstanceSettings;
+import io.tamada.postgres.sql.SqlFailure;
+import io.tamada.postgres.sql.SqlSession;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -77,10 +76,9 @@ final class PresentWal {
     /// A recovery to a time ends only at a later commit. The last marker makes the time just before
     /// the shutdown a valid target.
     void prepareShutdown() throws BackupException, InterruptedException {
-        try (Connection connection = services.connect(SQL_TIMEOUT);
-                Statement statement = connection.createStatement()) {
-            statement.execute("CHECKPOINT");
-        } catch (SQLException failure) {
+        try (SqlSession connection = services.connect(SQL_TIMEOUT)) {
+            connection.execute("CHECKPOINT");
+        } catch (SqlFailure failure) {
             throw new BackupException(
                     "The primary cannot write a checkpoint: " + failure.getMessage());
         }
@@ -89,9 +87,9 @@ final class PresentWal {
     }
 
     private WalMarker mark() throws BackupException {
-        try (Connection connection = services.connect(SQL_TIMEOUT)) {
+        try (SqlSession connection = services.connect(SQL_TIMEOUT)) {
             return WalMarkers.write(connection, MARKER);
-        } catch (SQLException failure) {
+        } catch (SqlFailure failure) {
             throw new BackupException("The primary cannot be queried: " + failure.getMessage());
         }
     }

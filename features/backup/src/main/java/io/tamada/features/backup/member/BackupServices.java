@@ -27,10 +27,10 @@ import io.tamada.platform.http.PeerRequest;
 import io.tamada.platform.http.WebRequests;
 import io.tamada.postgres.server.Sessions;
 import io.tamada.postgres.settings.InstanceSettings;
+import io.tamada.postgres.sql.SqlFailure;
+import io.tamada.postgres.sql.SqlSession;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.ProblemException;
-import java.sql.Connection;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -161,13 +161,10 @@ public final class BackupServices {
     }
 
     /// Connects to the local server as the superuser.
-    public Connection connect(Duration responseTimeout) throws SQLException {
+    public SqlSession connect(Duration responseTimeout) throws SqlFailure {
         LocalInstance server = context.server();
-        return server.sessions()
-                .local(
-                        server.settings().roles().superuser(),
-                        Sessions.SessionKind.ORDINARY,
-                        responseTimeout);
+        return SqlSession.local(
+                server.sessions(), server.settings().roles().superuser(), responseTimeout);
     }
 
     public BackupRecords records() throws BackupException {

@@ -3,10 +3,9 @@ package io.tamada.features.backup.member;
 import io.tamada.features.backup.report.MemberReadiness;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.postgres.config.ManagedArchiveCommand;
-import java.sql.Connection;
-import java.sql.ResultSet;
-import java.sql.SQLException;
-import java.sql.Statement;
+import io.tamada.postgres.sql.SqlFailure;
+import io.tamada.postgres.sql.SqlRow;
+import io.tamada.postgres.sql.SqlSession;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -52,18 +51,16 @@ public final class ReadinessProbe {
 
     private MemberReadiness probe() {
         String problem;
-        try (Connection connection = services.connect(QUERY_TIMEOUT);
-                Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(QUERY)) {
+        try (SqlSession connection = services.connect(QUERY_TIMEOUT)) {
             var _ = services.localRepository().program();
-            var _ = row.next();
+            SqlRow row = connection.row(QUERY);
             return new MemberReadiness(
                     services.name(),
                     null,
-                    row.getString(1),
-                    classify(row.getString(2)),
-                    override(row.getString(3), row.getString(4)));
-        } catch (SQLException failure) {
+                    row.text(1),
+                    classify(row.text(2)),
+                    override(row.text(3), row.textOrNull(4)));
+        } catch (SqlFailure failure) {
             problem = "PostgreSQL does not accept the agent's connection: " + failure.getMessage();
         } catch (BackupException failure) {
             problem = failure.reason();

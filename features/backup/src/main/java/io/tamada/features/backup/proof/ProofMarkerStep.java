@@ -7,8 +7,8 @@ import io.tamada.features.backup.scratch.ArchivedMarker;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.StepAction;
-import java.sql.Connection;
-import java.sql.SQLException;
+import io.tamada.postgres.sql.SqlFailure;
+import io.tamada.postgres.sql.SqlSession;
 import java.time.Duration;
 import java.util.Map;
 
@@ -45,14 +45,14 @@ final class ProofMarkerStep extends ProofWorkStep {
         Duration timeout =
                 ProofOperation.archiveTimeout(ProofSettings.of(services.clusterConfig()));
         for (int attempt = 1; ; attempt++) {
-            try (Connection primary = services.connect(RESPONSE_TIMEOUT)) {
+            try (SqlSession primary = services.connect(RESPONSE_TIMEOUT)) {
                 WalMarker marker =
                         ArchivedMarker.write(primary, "tamada proof " + operation.id(), timeout);
                 notes.put(MARKER, marker.position().toString());
                 notes.put(TIMELINE, Integer.toString(marker.segment().timeline()));
                 return "The marker at %s is in the WAL segment %s."
                         .formatted(marker.position(), marker.segment());
-            } catch (SQLException failure) {
+            } catch (SqlFailure failure) {
                 if (!services.isPrimaryLeader()) {
                     // The runner gives up the step, and the next leader repeats it.
                     throw new InterruptedException();

@@ -3,6 +3,7 @@ package io.tamada.features.backup.rebuild;
 import io.tamada.command.ShellWord;
 import io.tamada.config.Secret;
 import io.tamada.core.wal.Lsn;
+import io.tamada.features.backup.catalog.Ancestry;
 import io.tamada.features.backup.catalog.Catalog;
 import io.tamada.features.backup.catalog.RecoveryWindow;
 import io.tamada.features.backup.catalog.RestorePlanner;
@@ -10,11 +11,13 @@ import io.tamada.features.backup.catalog.RestoreTarget;
 import io.tamada.features.backup.catalog.RestoreTargets;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.PgBackRest;
+import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.os.PosixKill;
 import io.tamada.platform.process.CleanEnvironment;
 import io.tamada.platform.process.ShortCommand;
 import io.tamada.platform.process.Tool;
 import io.tamada.postgres.files.PostmasterPid;
+import io.tamada.postgres.sql.SqlSession;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -30,7 +33,6 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.postgresql.util.PasswordUtil;
 
 /// Recovers a restored backup, and leaves it as a cleanly stopped primary that an agent can adopt.
 ///
@@ -129,6 +131,11 @@ public final class RebuildServer {
         boolean mustReachEnd = target instanceof RestoreTarget.Latest || result.missedTarget();
         if (result.newTimeline() == 0 || (mustReachEnd && !result.hasReached(end))) {
             throw failure(result, end);
+        }
+        Path history = data.resolve("pg_wal").resolve(Ancestry.fileName(result.newTimeline()));
+        if (DurableFiles.replace(
+                history, Ancestry.withoutUnreachedTimelines(Files.readString(history)))) {
+            source.giveToOwner(history);
         }
         removeFromAlterSystem(RECOVERY_PARAMETER);
         resetMainConfiguration();
@@ -236,10 +243,7 @@ public final class RebuildServer {
         return List.of(
                 "DO '%s'".formatted(create.replace("'", "''")),
                 "ALTER ROLE %s LOGIN %s PASSWORD '%s'"
-                        .formatted(
-                                role,
-                                attribute,
-                                PasswordUtil.encodeScramSha256(password.reveal().toCharArray())));
+                        .formatted(role, attribute, SqlSession.scramVerifier(password.reveal())));
     }
 
     /// Runs statements in single-user mode, which needs neither the name nor the password of the

@@ -9,9 +9,8 @@ import io.tamada.features.backup.repository.PgBackRest;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.StepCheck;
-import io.tamada.postgres.server.Sessions;
-import java.sql.Connection;
-import java.sql.SQLException;
+import io.tamada.postgres.sql.SqlFailure;
+import io.tamada.postgres.sql.SqlSession;
 import java.time.Duration;
 import java.util.List;
 
@@ -42,12 +41,11 @@ final class CreateStanzaStep extends BackupStep {
             return StepCheck.execute("Creating the cluster's directories in the repository.");
         }
         String ownId;
-        try (Connection connection = services.connect(Duration.ofSeconds(5))) {
+        try (SqlSession connection = services.connect(Duration.ofSeconds(5))) {
             ownId =
-                    Sessions.one(
-                            connection,
+                    connection.value(
                             "SELECT system_identifier FROM pg_catalog.pg_control_system()");
-        } catch (SQLException failure) {
+        } catch (SqlFailure failure) {
             return StepCheck.waiting("PostgreSQL cannot be queried: " + failure.getMessage());
         }
         if (!catalog.systemId().equals(ownId)) {

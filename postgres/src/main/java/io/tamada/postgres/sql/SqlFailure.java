@@ -1,0 +1,18 @@
+package io.tamada.postgres.sql;
+
+import java.sql.SQLException;
+
+/// A connection or a statement has failed. The message is that of the driver.
+public final class SqlFailure extends Exception {
+
+    private static final long serialVersionUID = 1;
+
+    SqlFailure(SQLException cause) {
+        super(cause.getMessage(), cause);
+    }
+
+    @Override
+    public String toString() {
+        return String.valueOf(getMessage());
+    }
+}

@@ -1,0 +1,149 @@
+package io.tamada.postgres.sql;
+
+import io.tamada.core.postgres.Upstream;
+import io.tamada.postgres.config.RewindPrivileges;
+import io.tamada.postgres.operation.RoleProvision;
+import io.tamada.postgres.server.Sessions;
+import io.tamada.postgres.settings.InstanceSettings;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Properties;
+import org.jspecify.annotations.Nullable;
+import org.postgresql.PGStatement;
+import org.postgresql.util.PasswordUtil;
+
+/// A connection in autocommit mode, for one thread at a time.
+public final class SqlSession implements AutoCloseable {
+
+    private interface Connector {
+        Connection open() throws SQLException;
+    }
+
+    private final Connection connection;
+
+    private SqlSession(Connector connector) throws SqlFailure {
+        try {
+            this.connection = connector.open();
+        } catch (SQLException failure) {
+            throw new SqlFailure(failure);
+        }
+    }
+
+    /// Connects to the member's own server.
+    ///
+    /// @param timeout applies to each response.
+    public static SqlSession local(
+            Sessions sessions, InstanceSettings.DatabaseRole role, Duration timeout)
+            throws SqlFailure {
+        return new SqlSession(() -> sessions.local(role, Sessions.SessionKind.ORDINARY, timeout));
+    }
+
+    /// Connects to the server of another member.
+    public static SqlSession remote(
+            Sessions sessions,
+            Upstream server,
+            InstanceSettings.DatabaseRole role,
+            Duration timeout)
+            throws SqlFailure {
+        return new SqlSession(
+                () -> sessions.remote(server, role, Sessions.SessionKind.ORDINARY, timeout));
+    }
+
+    /// Connects to a temporary server that trusts the clients of its Unix socket.
+    public static SqlSession overSocket(
+            Path directory, String port, String database, String user, Duration timeout)
+            throws SqlFailure {
+        Properties properties = new Properties();
+        properties.setProperty("user", user);
+        properties.setProperty("sslmode", "disable");
+        properties.setProperty("options", "-c default_transaction_read_only=off");
+        properties.setProperty("socketTimeout", Long.toString(timeout.toSeconds()));
+        properties.setProperty("socketFactory", Sessions.UNIX_SOCKET_FACTORY);
+        properties.setProperty(
+                "socketFactoryArg", directory.resolve(".s.PGSQL." + port).toString());
+        return new SqlSession(() -> Sessions.open("localhost", port, database, properties));
+    }
+
+    /// Returns what PostgreSQL stores for a password, so that a statement need not contain it.
+    public static String scramVerifier(String password) {
+        return PasswordUtil.encodeScramSha256(password.toCharArray());
+    }
+
+    public void execute(String sql) throws SqlFailure {
+        try (Statement statement = connection.createStatement()) {
+            statement.execute(sql);
+        } catch (SQLException failure) {
+            throw new SqlFailure(failure);
+        }
+    }
+
+    /// Returns the first column of the first row, or null if it is NULL or there is no row.
+    public @Nullable String value(String query) throws SqlFailure {
+        try {
+            return Sessions.one(connection, query);
+        } catch (SQLException failure) {
+            throw new SqlFailure(failure);
+        }
+    }
+
+    /// Runs a query that always returns one row.
+    ///
+    /// @param parameters the values of the question marks in the query.
+    public SqlRow row(String query, String... parameters) throws SqlFailure {
+        try (PreparedStatement statement = connection.prepareStatement(query)) {
+            // A statement that is prepared on the server would return binary values.
+            statement.unwrap(PGStatement.class).setPrepareThreshold(0);
+            for (int i = 0; i < parameters.length; i++) {
+                statement.setString(i + 1, parameters[i]);
+            }
+            try (ResultSet rows = statement.executeQuery()) {
+                var _ = rows.next();
+                List<Optional<String>> columns = new ArrayList<>();
+                for (int i = 1; i <= rows.getMetaData().getColumnCount(); i++) {
+                    columns.add(Optional.ofNullable(rows.getString(i)));
+                }
+                return new SqlRow(columns);
+            }
+        } catch (SQLException failure) {
+            throw new SqlFailure(failure);
+        }
+    }
+
+    /// Creates one of the agent's own roles, or resets its password.
+    public void provideRole(InstanceSettings.DatabaseRole role, String attributes)
+            throws SqlFailure {
+        try {
+            RoleProvision.provide(connection, role, attributes);
+        } catch (SQLException failure) {
+            throw new SqlFailure(failure);
+        }
+    }
+
+    /// Grants the privileges that `pg_rewind` needs.
+    public void allowRewind(InstanceSettings.DatabaseRole role) throws SqlFailure {
+        try {
+            for (String grant : RewindPrivileges.grants(role)) {
+                execute(grant);
+            }
+        } catch (SQLException failure) {
+            throw new SqlFailure(failure);
+        }
+    }
+
+    @Override
+    public void close() throws SqlFailure {
+        try {
+            connection.close();
+        } catch (SQLException failure) {
+            throw new SqlFailure(failure);
+        }
+    }
+}
