@@ -133,10 +133,8 @@ final class NodeRestore implements AutoCloseable {
             source = new RebuildSource(config(access, plan.cluster(), plan.data()), owner);
             catalog = new CatalogReader(source.pgBackRest()).read();
         } catch (BackupException failure) {
-            // Without the right passphrase, pgBackRest quotes encrypted bytes in its JSON output.
-            boolean isGarbled = failure.reason().contains("JsonParseException");
             throw refusal(
-                    (isGarbled ? "The list of backups cannot be read." : failure.reason())
+                    failure.reason()
                             + "\nIf the repository is encrypted, check the passphrase in "
                             + RepositorySecrets.PASSPHRASE_VARIABLE
                             + ".");

@@ -2,8 +2,10 @@ package io.tamada.features.backup.repository;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.tamada.core.wal.Lsn;
 import io.tamada.features.backup.catalog.Ancestry;
 import io.tamada.features.backup.catalog.ArchiveIndex;
@@ -57,7 +59,7 @@ public final class CatalogReader {
                         .run(
                                 PgBackRest.SHORT_TIMEOUT,
                                 List.of("info", "--output=json"),
-                                output -> ApiJson.MAPPER.readTree(output.toFile()))
+                                CatalogReader::info)
                         .path(0);
         requireReadable(info);
         // After a major upgrade, the repository has one entry for each version.
@@ -97,6 +99,15 @@ public final class CatalogReader {
                 size);
     }
 
+    /// Without the right passphrase, pgBackRest quotes encrypted bytes, and its output is not JSON.
+    private static JsonNode info(Path output) throws IOException {
+        try {
+            return ApiJson.MAPPER.readTree(output.toFile());
+        } catch (JsonProcessingException _) {
+            return MissingNode.getInstance();
+        }
+    }
+
     private void requireReadable(JsonNode info) throws BackupException {
         JsonNode status = info.path("repo").path(0).path("status");
         if (!READABLE.contains(status.path("code").asInt(-1)) || info.path("db").isEmpty()) {
@@ -107,7 +118,9 @@ public final class CatalogReader {
                                     config.cluster(),
                                     config.repository().location(),
                                     pgBackRest.summarize(
-                                            status.path("message").asText("nothing was found"))));
+                                            status.path("message")
+                                                    .asText(
+                                                            "The list of backups is encrypted or damaged."))));
         }
     }
 
