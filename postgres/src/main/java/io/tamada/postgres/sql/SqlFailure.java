@@ -10,9 +10,4 @@ public final class SqlFailure extends Exception {
     SqlFailure(SQLException cause) {
         super(cause.getMessage(), cause);
     }
-
-    @Override
-    public String toString() {
-        return String.valueOf(getMessage());
-    }
 }

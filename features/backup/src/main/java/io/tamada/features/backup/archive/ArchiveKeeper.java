@@ -107,7 +107,7 @@ public final class ArchiveKeeper {
             }
         } catch (SqlFailure | IOException failure) {
             // This is normal while the server is being stopped or rewound.
-            String problem = "The state of archiving cannot be determined: " + failure;
+            String problem = "The state of archiving cannot be determined: " + failure.getMessage();
             LOG.debug("{}", problem);
             PrimaryArchiver archiver = current();
             if (archiver != null) {

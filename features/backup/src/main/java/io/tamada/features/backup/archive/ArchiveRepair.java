@@ -116,7 +116,7 @@ final class ArchiveRepair {
         } catch (BackupException problem) {
             fail(problem.reason());
         } catch (IOException | SqlFailure problem) {
-            fail("The WAL that the repository lacks cannot be archived: " + problem);
+            fail("The WAL that the repository lacks cannot be archived: " + problem.getMessage());
         }
     }
 
