@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Rebuilds a cluster with `tamada setup --restore-from` after everything but its repository is
-// lost.
+/// lost.
 @Tag("slow")
 class RebuildTest {
 

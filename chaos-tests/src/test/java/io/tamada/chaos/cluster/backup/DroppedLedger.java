@@ -22,9 +22,8 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /// A history of acknowledged writes that crosses two failovers and ends with `DROP TABLE`. The
-// first
-/// leader dies with WAL that it has streamed but not archived, and its successor skips a timeline.
-/// Both former leaders stay down, so neither can fill a gap.
+/// first leader dies with WAL that it has streamed but not archived, and its successor skips a
+/// timeline. Both former leaders stay down, so neither can fill a gap.
 ///
 /// @param target one second before the table was dropped, while the writers were still running.
 /// @param required the rows that were acknowledged before the target. In asynchronous mode, these

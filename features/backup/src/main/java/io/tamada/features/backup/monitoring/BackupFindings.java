@@ -52,7 +52,7 @@ final class BackupFindings {
     }
 
     /// Returns null if no proof is scheduled. The first one is due as soon as a restore is
-    // possible.
+    /// possible.
     static @Nullable Instant proofDueAt(
             Duration interval, @Nullable ProofResult last, @Nullable Instant windowStart) {
         if (interval.isZero()) {
