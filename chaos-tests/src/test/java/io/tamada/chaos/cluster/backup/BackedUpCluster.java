@@ -12,6 +12,7 @@ import io.tamada.chaos.cluster.TestCluster;
 import io.tamada.chaos.cluster.TestNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -166,7 +167,8 @@ public final class BackedUpCluster {
                     long askedNanos = System.nanoTime();
                     JsonNode overview = primary().rest("/v1/backups?max_age=0").json();
                     while (!overview.path("current").asBoolean(true)) {
-                        double age = (System.nanoTime() - askedNanos) / 1_000_000 / 1000.0;
+                        var age =
+                                BigDecimal.valueOf((System.nanoTime() - askedNanos) / 1_000_000, 3);
                         overview = primary().rest("/v1/backups?max_age=" + age).json();
                     }
                     if (overview.has("current") && condition.test(overview)) {
