@@ -55,6 +55,7 @@ class RebuildTest {
     }
 
     @Test
+    @Thorough
     void aClusterIsRebuiltToTheTimeBeforeADropAndContinuesItsArchive() throws Exception {
         Path repository = nodes.place.resolve("repository");
         nodes.run("mkdir -m 777 repository");

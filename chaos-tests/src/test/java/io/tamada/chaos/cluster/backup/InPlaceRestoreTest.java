@@ -161,6 +161,7 @@ class InPlaceRestoreTest {
     }
 
     @Test
+    @Thorough
     void rollsASynchronousClusterBackAndForwardAgain() throws SQLException {
         start(BackedUpCluster.plan(2).withDcs("synchronous_mode", "true"));
         cluster.awaitSynchronousStandbys("sync", 1, TIMEOUT);
