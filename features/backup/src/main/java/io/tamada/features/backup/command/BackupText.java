@@ -152,7 +152,7 @@ final class BackupText {
 
     private static String proof(@Nullable ProofResult proof) {
         return proof == null
-                ? "none yet; run tamada backup verify"
+                ? "none has finished yet; tamada backup verify runs one"
                 : "%s at %s on %s. %s"
                         .formatted(
                                 proof.succeeded() ? "succeeded" : "FAILED",

@@ -79,7 +79,8 @@ final class RecoveryLog {
         } else if (!fatal.isEmpty() && !Pattern.compile(ENDED_EARLY).matcher(fatal).find()) {
             return "PostgreSQL has stopped the recovery: " + fatal;
         } else if (hasReachedEnd()) {
-            return "The archive ends before the target, or has no commit after it. To restore all archived WAL, use --at latest.";
+            return "The archive ends before the target, or has no commit after it. To restore all archived WAL of this timeline, use --at latest --timeline %d."
+                    .formatted(lastArchived.timeline());
         } else if (absent != null
                 && (lastRestored == null || absent.number() > lastRestored.number())) {
             return "The recovery has ended early, because the WAL segment %s is missing from the archive."

@@ -4,6 +4,7 @@ import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.member.BackupStep;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.PgBackRest;
+import io.tamada.features.backup.repository.Repository;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.StepAction;
@@ -77,11 +78,23 @@ final class RepositoryProbeStep extends BackupStep {
     protected void perform(DurableOperation operation, OperationStep step)
             throws BackupException, InterruptedException {
         String file = directory(operation) + "/" + operation.currentIndex();
-        var _ =
-                CandidateRepository.use(
-                        services,
-                        operation,
-                        it -> it.run(PgBackRest.SHORT_TIMEOUT, "repo-put", file));
+        try {
+            var _ =
+                    CandidateRepository.use(
+                            services,
+                            operation,
+                            it -> it.run(PgBackRest.SHORT_TIMEOUT, "repo-put", file));
+        } catch (BackupException failure) {
+            Repository repository = CandidateRepository.of(operation);
+            throw repository.isS3()
+                    ? failure
+                    : new BackupException(
+                            "%s cannot write to %s. The directory must be mounted, and writable for the owner of the data directory (usually postgres). %s"
+                                    .formatted(
+                                            step.target(),
+                                            repository.location(),
+                                            failure.reason()));
+        }
     }
 
     /// The test files are empty, so a repository that is unreachable may keep them.

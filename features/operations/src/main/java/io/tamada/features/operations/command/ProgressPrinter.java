@@ -4,6 +4,7 @@ import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.StepState;
 import io.tamada.features.operations.store.StoredOperation;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,9 +13,13 @@ import java.util.function.Consumer;
 /// Prints what has changed in an operation since the previous call, one line for each change.
 final class ProgressPrinter {
 
+    /// An operation has no runner for a moment whenever its next step belongs to another member.
+    private static final Duration RUNNER_CHANGE_TIME = Duration.ofSeconds(3);
+
     private final Consumer<String> out;
     private final Map<Integer, String> printed = new HashMap<>();
     private String runnerLine = "";
+    private long runnerSeenNanos = System.nanoTime();
 
     ProgressPrinter(Consumer<String> out) {
         this.out = out;
@@ -26,7 +31,13 @@ final class ProgressPrinter {
                 stored.runner() == null
                         ? "Waiting for an agent to take over.\n"
                         : "The agent of %s runs the operation.\n".formatted(stored.runner());
-        if (stored.isActive() && !runner.equals(runnerLine)) {
+        if (stored.runner() != null) {
+            runnerSeenNanos = System.nanoTime();
+        }
+        boolean isChangingRunner =
+                stored.runner() == null
+                        && System.nanoTime() - runnerSeenNanos < RUNNER_CHANGE_TIME.toNanos();
+        if (stored.isActive() && !isChangingRunner && !runner.equals(runnerLine)) {
             runnerLine = runner;
             out.accept(runner);
         }
