@@ -172,6 +172,10 @@ final class PrimaryArchiver {
         if (reason == null || first >= next) {
             return false;
         }
+        if (slot != null && repair.needsWal()) {
+            // The WAL that awaits the repair is given up too, so it belongs to the reported gap.
+            first = Math.min(first, slot.value() / size);
+        }
         repair.giveUpBefore(next);
         wal.discard(discardable);
         WalSegment kept = ancestry.segment(next, size);
