@@ -22,9 +22,10 @@ public record Retention(List<String> expired, int continuousFullBackups) {
     /// @param periodStart the earliest time that must stay restorable.
     public static Retention of(Catalog catalog, int timeline, Instant periodStart) {
         List<BackupEntry> full = catalog.backups().stream().filter(BackupEntry::isFull).toList();
+        List<RecoveryWindow.RecoveryRange> ranges = RecoveryWindow.of(catalog, timeline).ranges();
         // These are the backups from which some time up to the start of the period is restored.
         List<BackupEntry> bases =
-                RecoveryWindow.of(catalog, timeline).ranges().stream()
+                ranges.stream()
                         .filter(range -> !range.from().isAfter(periodStart))
                         .reduce((_, later) -> later)
                         .map(RecoveryWindow.RecoveryRange::backups)
@@ -36,7 +37,7 @@ public record Retention(List<String> expired, int continuousFullBackups) {
             }
         }
         // A rollback can make the present depend on an even older backup.
-        for (var range : RecoveryWindow.of(catalog, timeline).ranges()) {
+        for (var range : ranges) {
             if (range.from().isAfter(periodStart)) {
                 BackupEntry base =
                         range.backups().stream()

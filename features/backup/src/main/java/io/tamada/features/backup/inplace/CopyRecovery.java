@@ -173,7 +173,7 @@ final class CopyRecovery {
                                 copy.toString()));
         parameters(plan, sockets).forEach((name, value) -> command.add("--" + name + "=" + value));
         Map<String, String> environment = CleanEnvironment.forServer();
-        environment.keySet().removeIf(name -> name.startsWith("PGBACKREST_"));
+        PgBackRest.removeOverrides(environment);
         Tool server = Tool.start(command, environment, copy, log());
         try {
             awaitPromotion(server);

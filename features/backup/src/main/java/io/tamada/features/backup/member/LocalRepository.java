@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps this member's configuration of pgBackRest in line with the dynamic configuration.
@@ -101,10 +102,9 @@ public final class LocalRepository {
         PgBackRestProgram program = PgBackRestProgram.find();
         Path versionFile = context.server().settings().dataDirectory().resolve("PG_VERSION");
         try {
-            String version = DurableFiles.readOrNull(versionFile);
-            boolean isKnown = version != null && version.strip().matches("\\d{1,3}");
-            program.requireSupportFor(
-                    version != null && isKnown ? Integer.parseInt(version.strip()) : 0);
+            String version =
+                    Objects.requireNonNullElse(DurableFiles.readOrNull(versionFile), "").strip();
+            program.requireSupportFor(version.matches("\\d{1,3}") ? Integer.parseInt(version) : 0);
         } catch (IOException failure) {
             throw new BackupException("%s cannot be read: %s".formatted(versionFile, failure));
         }

@@ -168,7 +168,7 @@ public final class RebuildServer {
         List<String> line = new ArrayList<>(command(List.of(), parameters));
         line.add("--restore_command=" + restoreCommand());
         Map<String, String> environment = CleanEnvironment.forTool();
-        environment.keySet().removeIf(name -> name.startsWith("PGBACKREST_"));
+        PgBackRest.removeOverrides(environment);
         Tool server = Tool.start(line, environment, workDirectory, log);
         try {
             long reportedNanos = System.nanoTime();

@@ -30,9 +30,6 @@ public final class PgBackRest {
     /// The limit for a command whose duration depends on the size of the database.
     public static final Duration LONG_TIMEOUT = Duration.ofDays(7);
 
-    /// The exit code if another process of pgBackRest holds the lock.
-    public static final int LOCKED = 50;
-
     private static final Pattern ERROR = Pattern.compile("ERROR: +\\[\\d+]: *");
     private static final int MAX_MESSAGE_LENGTH = 600;
 
@@ -158,8 +155,7 @@ public final class PgBackRest {
             int code = tool.result().exitCode();
             if (code != 0) {
                 throw new BackupException(
-                        "%s has failed with exit code %d: %s".formatted(name, code, error(output)),
-                        code);
+                        "%s has failed with exit code %d: %s".formatted(name, code, error(output)));
             }
             return reader.read(output);
         } catch (IOException failure) {
@@ -184,10 +180,14 @@ public final class PgBackRest {
         return line;
     }
 
+    /// Removes the variables that would override the configuration file of pgBackRest.
+    public static void removeOverrides(Map<String, String> environment) {
+        environment.keySet().removeIf(name -> name.startsWith("PGBACKREST_"));
+    }
+
     private Map<String, String> environment() {
         Map<String, String> environment = CleanEnvironment.forTool();
-        // These variables would override the configuration file.
-        environment.keySet().removeIf(name -> name.startsWith("PGBACKREST_"));
+        removeOverrides(environment);
         environment.putAll(variables);
         return environment;
     }

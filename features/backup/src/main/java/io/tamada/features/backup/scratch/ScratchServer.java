@@ -285,7 +285,7 @@ public final class ScratchServer {
         }
         line.addAll(command);
         Map<String, String> environment = CleanEnvironment.forTool();
-        environment.keySet().removeIf(name -> name.startsWith("PGBACKREST_"));
+        PgBackRest.removeOverrides(environment);
         environment.putAll(variables);
         return Tool.start(line, environment, directory.root(), output);
     }
