@@ -29,7 +29,6 @@ final class ClientAccessWatch {
     /// While the status query is slow, or after a failed login.
     private static final Duration URGENT_INTERVAL = Duration.ofSeconds(1);
 
-    private final LoginProbe probe;
     private final TimeSource time;
     private final ProbeResultHolder probeResults;
     private final Runnable wake;
@@ -50,9 +49,7 @@ final class ClientAccessWatch {
     private @Nullable LoginFailure failure;
 
     /// @param wake wakes the HA loop.
-    ClientAccessWatch(
-            LoginProbe probe, TimeSource time, ProbeResultHolder probeResults, Runnable wake) {
-        this.probe = probe;
+    ClientAccessWatch(TimeSource time, ProbeResultHolder probeResults, Runnable wake) {
         this.time = time;
         this.probeResults = probeResults;
         this.wake = wake;
@@ -90,6 +87,13 @@ final class ClientAccessWatch {
         confirm(time.now());
     }
 
+    /// An administrator has terminated the session, which does not change the role of the server.
+    /// The last status is kept, because a client may take the slot that has become free.
+    synchronized void statusTerminated() {
+        acceptsConnections = true;
+        endFallback();
+    }
+
     /// The status query has failed for another reason, so the role of the server is no longer
     /// known.
     synchronized void statusFailed() {
@@ -122,7 +126,7 @@ final class ClientAccessWatch {
     }
 
     /// Runs until the monitor is closed.
-    void run(BooleanSupplier rests, BooleanSupplier closed) {
+    void run(LoginProbe probe, BooleanSupplier rests, BooleanSupplier closed) {
         try {
             while (true) {
                 pace.await(
@@ -134,7 +138,7 @@ final class ClientAccessWatch {
                     return;
                 }
                 try {
-                    check();
+                    check(probe);
                 } catch (RuntimeException bug) {
                     LOG.error("The login check has failed", bug);
                 }
@@ -148,7 +152,7 @@ final class ClientAccessWatch {
         return isStatusSlow || failingSince != null;
     }
 
-    private void check() {
+    private void check(LoginProbe probe) {
         long asked;
         boolean wasFailing;
         synchronized (this) {

@@ -35,6 +35,8 @@ final class LocalProbe {
     /// The class of SQLSTATEs for intervention by an operator.
     private static final String ENDED_BY_SOMEBODY = "57";
 
+    private static final String TERMINATED_BY_ADMINISTRATOR = "57P01";
+
     private final InstanceSettings settings;
     private final Sessions sessions;
     private final StatusQuery query;
@@ -43,6 +45,7 @@ final class LocalProbe {
     private volatile String lastError = "";
     private LoginRefusal refusal = LoginRefusal.NONE;
     private boolean timedOut;
+    private boolean terminated;
 
     LocalProbe(
             InstanceSettings settings,
@@ -71,6 +74,11 @@ final class LocalProbe {
         return timedOut;
     }
 
+    /// Whether an administrator terminated the session of the last attempt.
+    boolean wasTerminated() {
+        return terminated;
+    }
+
     LoginRefusal refusal() {
         return refusal;
     }
@@ -89,6 +97,7 @@ final class LocalProbe {
         }
         refusal = LoginRefusal.NONE;
         timedOut = false;
+        terminated = false;
         boolean isKept = connection != null;
         try {
             Connection open = connection;
@@ -117,6 +126,7 @@ final class LocalProbe {
                 return query(running, askedAt, wanted, stopping);
             }
             timedOut = Sessions.isCausedBy(failure, List.of(SocketTimeoutException.class));
+            terminated = Sessions.state(failure).equals(TERMINATED_BY_ADMINISTRATOR);
             LoginRefusal told = refusal(failure);
             // Sessions that wait for a stuck lock also fill the connection slots.
             refusal =

@@ -51,6 +51,7 @@ public final class ServerMonitor {
     private final LocalProbe probe;
     private final NewClientCheck newClients;
     private final ClientAccessWatch clients;
+    private final LoginProbe logins;
     private final TimedFileAccess files = new TimedFileAccess();
     private @Nullable PostmasterPid lastFile;
     private final Function<ServerProcess, MemberState> memberState;
@@ -106,8 +107,8 @@ public final class ServerMonitor {
         this.progressCounter = progressCounter;
         this.probe = new LocalProbe(settings, sessions, timelines, applyDelay);
         this.newClients = new NewClientCheck(time, sessions::localAddress);
-        this.clients =
-                new ClientAccessWatch(new LoginProbe(settings, sessions), time, probeResults, wake);
+        this.clients = new ClientAccessWatch(time, probeResults, wake);
+        this.logins = new LoginProbe(settings, sessions);
         this.memberState = memberState;
         this.notAnsweringSince = time.now();
         probeResults.onDemand(this::poke);
@@ -123,7 +124,7 @@ public final class ServerMonitor {
         Thread.ofPlatform()
                 .name("postgres-login")
                 .daemon()
-                .start(() -> clients.run(this::rests, () -> closed));
+                .start(() -> clients.run(logins, this::rests, () -> closed));
         Thread.ofPlatform()
                 .name("postgres-door")
                 .daemon()
@@ -277,6 +278,8 @@ public final class ServerMonitor {
             clients.statusTimedOut(askedAt);
         } else if (probe.refusal() == LocalProbe.LoginRefusal.TOO_MANY_CLIENTS) {
             clients.statusFoundServerFull();
+        } else if (probe.wasTerminated()) {
+            clients.statusTerminated();
         } else {
             clients.statusFailed();
         }
