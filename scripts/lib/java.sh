@@ -7,11 +7,16 @@ shipping=
 
 # Tests whether users other than root can reach a file: every directory on its path must be searchable by all.
 open_to_all() {
+    # One call of stat checks the whole path, because each further process delays the start of an agent.
     place=$1
-    while :; do
-        case $(stat -c %A "$place") in *[xt]) ;; *) return 1 ;; esac
-        [ "$place" != / ] || return 0
-        place=$(dirname "$place")
+    set -- /
+    while [ -n "$place" ]; do
+        set -- "$@" "$place"
+        case $place in */*) place=${place%/*} ;; *) place= ;; esac
+    done
+    modes=$(stat -c %A "$@") || return 1
+    for mode in $modes; do
+        case $mode in *[xt]) ;; *) return 1 ;; esac
     done
 }
 
@@ -31,7 +36,7 @@ can_build() {
 # Sets java_home, or fails. With the argument `jdk`, the installation must be able to compile.
 find_java() {
     need=${1:-jre}
-    path_java=$(command -v java 2>/dev/null) && path_java=$(dirname "$(dirname "$(readlink -f "$path_java")")")
+    path_java=$(command -v java 2>/dev/null) && path_java=$(readlink -f "$path_java") && path_java=${path_java%/*/*}
     for java_home in "${JAVA_HOME:-}" "${path_java:-}" /usr/lib/jvm/* /opt/* /usr/java/* \
         "${HOME:-/nonexistent}"/.sdkman/candidates/java/current; do
         [ -d "$java_home" ] || continue

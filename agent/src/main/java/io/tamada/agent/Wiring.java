@@ -188,10 +188,14 @@ public final class Wiring {
         // Before this point, nothing has started that needs a clean shutdown.
         Signals.onStop(this::stop);
         if (hotRestart.hasStandIn()) {
+            features.construct();
             hotRestart.relieveStandIn(rest);
         } else if (rest.start() instanceof RestServer.ListenResult.Refused(String reason)) {
             LOG.error("{}", reason);
             return REFUSED;
+        } else {
+            // On two processors, constructing the features earlier delays the first response.
+            features.construct();
         }
         String unusable = openServer();
         if (unusable != null) {

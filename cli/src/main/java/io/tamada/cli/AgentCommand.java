@@ -47,6 +47,7 @@ final class AgentCommand implements Callable<Integer> {
     ///
     /// @param file the configuration file, or null to read only the environment.
     public static int run(@Nullable Path file) {
+        Privileges.prepareInBackground();
         SettingsResult result = read(file);
         return switch (result) {
             case SettingsResult.Refused(var errors, var warnings) -> {

@@ -43,9 +43,9 @@ public final class FeatureHost implements RunningFeatures, FeatureReports {
     private final FeatureTimeouts timeouts;
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    /// Finds the providers on the class path, and constructs their features in the background.
+    /// Finds the providers on the class path. [#construct] must be called before [#start].
     public static FeatureHost load(AgentServices agent) {
-        return launch(InstalledFeatures.discover(), agent, FeatureTimeouts.DEFAULTS);
+        return new FeatureHost(InstalledFeatures.discover(), agent, FeatureTimeouts.DEFAULTS);
     }
 
     /// @param providers by the name of their class.
@@ -54,7 +54,7 @@ public final class FeatureHost implements RunningFeatures, FeatureReports {
             AgentServices agent,
             FeatureTimeouts timeouts) {
         FeatureHost host = new FeatureHost(providers, agent, timeouts);
-        host.features.forEach(HostedFeature::launch);
+        host.construct();
         return host;
     }
 
@@ -68,6 +68,11 @@ public final class FeatureHost implements RunningFeatures, FeatureReports {
                         hosted.add(new HostedFeature(label, provider, agent, this, timeouts)));
         this.features = List.copyOf(hosted);
         this.timeouts = timeouts;
+    }
+
+    /// Constructs the features in the background.
+    public void construct() {
+        features.forEach(HostedFeature::launch);
     }
 
     /// Starts the features. The agent must have locked its state directory.

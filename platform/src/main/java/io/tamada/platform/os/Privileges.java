@@ -47,6 +47,19 @@ public final class Privileges {
 
     private Privileges() {}
 
+    /// Starts the JVM's linker for foreign functions in the background, and changes nothing else.
+    /// The first call of a foreign function takes a tenth of a second, which a second processor
+    /// can spend while the settings are being read.
+    public static void prepareInBackground() {
+        Thread.ofPlatform()
+                .daemon()
+                .name("linker-warm-up")
+                .start(
+                        () -> {
+                            var _ = PrivilegesCalls.userById(ROOT);
+                        });
+    }
+
     /// If the process runs as root, switches to the owner of the data directory, and creates the
     /// directory if it is missing.
     public static DropResult dropFor(Path dataDirectory) {
