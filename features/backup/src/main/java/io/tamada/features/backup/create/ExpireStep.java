@@ -16,6 +16,8 @@ final class ExpireStep extends BackupStep {
 
     static final String ACTION = "expire";
 
+    private static final Duration RECENT = Duration.ofSeconds(5);
+
     ExpireStep(BackupServices services) {
         super(services);
     }
@@ -35,7 +37,8 @@ final class ExpireStep extends BackupStep {
             throws InterruptedException {
         Retention retention;
         try {
-            retention = retention();
+            // The step before this one has just read the catalog.
+            retention = retention(step.executed() ? Duration.ZERO : RECENT);
         } catch (BackupException failure) {
             return StepCheck.skip("Expired backups are removed later. " + failure.reason());
         }
@@ -50,7 +53,7 @@ final class ExpireStep extends BackupStep {
     @Override
     protected void perform(DurableOperation operation, OperationStep step)
             throws BackupException, InterruptedException {
-        Retention retention = retention();
+        Retention retention = retention(Duration.ZERO);
         for (String label : retention.expired()) {
             var _ =
                     services.pgBackRest()
@@ -65,8 +68,8 @@ final class ExpireStep extends BackupStep {
         }
     }
 
-    private Retention retention() throws BackupException, InterruptedException {
-        Catalog catalog = services.catalogs().require(Duration.ZERO);
+    private Retention retention(Duration maxAge) throws BackupException, InterruptedException {
+        Catalog catalog = services.catalogs().require(maxAge);
         return Retention.of(
                 catalog,
                 services.currentTimeline(catalog),

@@ -53,18 +53,31 @@ public final class TakeBackupStep extends BackupStep {
         if (step.executed()) {
             Catalog catalog;
             try {
-                catalog = services.catalogs().require(Duration.ZERO);
+                catalog = catalogWith(operation);
             } catch (BackupException failure) {
                 // The execution reports the cause, and is attempted only a few times.
                 return StepCheck.execute(failure.reason());
             }
             for (BackupEntry backup : catalog.backups()) {
-                if (operation.id().equals(backup.annotations().get(BackupEntry.OPERATION))) {
+                if (isOf(operation, backup)) {
                     return StepCheck.done(describe(backup)).noting(Map.of(LABEL, backup.label()));
                 }
             }
         }
         return StepCheck.execute("%s is taking the backup.".formatted(services.name()));
+    }
+
+    /// The execution has usually just read a catalog that lists the backup.
+    private Catalog catalogWith(DurableOperation operation)
+            throws BackupException, InterruptedException {
+        Catalog latest = services.catalogs().latest().catalog();
+        return latest != null && latest.backups().stream().anyMatch(it -> isOf(operation, it))
+                ? latest
+                : services.catalogs().require(Duration.ZERO);
+    }
+
+    private static boolean isOf(DurableOperation operation, BackupEntry backup) {
+        return operation.id().equals(backup.annotations().get(BackupEntry.OPERATION));
     }
 
     @Override
