@@ -110,7 +110,7 @@ class BadInputTest {
         TestNode first = cluster.node("node1");
         TestNode second = cluster.node("node2");
         first.start();
-        cluster.awaitOnePrimaryAndStreaming(1, SOON);
+        cluster.awaitOnePrimaryAndStreaming(1, TestCluster.BOOTSTRAP);
         long postmaster = Processes.postmaster(first.dataDirectory());
         second.editConfig(
                 text ->

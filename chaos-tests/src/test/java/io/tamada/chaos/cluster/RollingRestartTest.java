@@ -135,7 +135,7 @@ class RollingRestartTest {
         assertThat(Rest.command(leader.restPort(), "POST", "/v1/operations", request).status())
                 .isEqualTo(401);
         assertThat(post(delayed, "", "{\"kind\": \"reboot\"}"))
-                .contains("invalid_request", "expected one of rolling-restart");
+                .contains("invalid_request", "kind: expected one of ", "rolling-restart");
         Map<TestNode, String> before = startTimes(cluster);
 
         assertThat(post(delayed, "", request)).contains("restarted without a switchover");

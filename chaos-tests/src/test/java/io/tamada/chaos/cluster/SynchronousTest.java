@@ -20,8 +20,12 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /// `synchronous_mode` on real servers: whatever was acknowledged is there afterwards.
+///
+/// The class runs alone, because the guard must start a JVM before the lease expires.
+@Isolated
 @Tag("slow")
 class SynchronousTest {
 

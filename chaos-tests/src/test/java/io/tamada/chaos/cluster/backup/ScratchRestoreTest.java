@@ -172,6 +172,34 @@ class ScratchRestoreTest {
 
     @Test
     @Thorough
+    void provesAgainAfterAFailover() throws Exception {
+        BackedUpCluster backups =
+                BackedUpCluster.start(CLUSTERS, BackedUpCluster.plan(2)).withDirectory();
+        TestNode first = backups.primary();
+        backups.succeed("edit-config", "--force", "-s", "tamada.backup.proof_interval=7d");
+        JsonNode before = backups.awaitOverview("a proof", it -> it.has("proof")).path("proof");
+        backups.awaitEvent("proof_succeeded");
+
+        // The table is in WAL that the first primary has streamed, but has not archived.
+        setQueries(backups, "SELECT count(*) = 1 FROM orders");
+        TestNode second = backups.cluster().others(first).getFirst();
+        sql(first, "CREATE TABLE orders AS SELECT 1");
+        Await.until(
+                "the table on the standby",
+                BackedUpCluster.TIMEOUT,
+                () -> Sql.peek(second.postgresPort(), COUNT).equals("1"),
+                () -> Sql.peek(second.postgresPort(), COUNT));
+        first.killHard();
+
+        JsonNode after =
+                backups.awaitOverview("a second proof", it -> !it.path("proof").equals(before))
+                        .path("proof");
+        assertThat(after.path("succeeded").asBoolean()).as(after.toString()).isTrue();
+        assertThat(after.path("member").asText()).isEqualTo(second.name());
+    }
+
+    @Test
+    @Thorough
     void protectsTheMemberAndWorksWithoutTheCluster() throws Exception {
         BackedUpCluster backups =
                 BackedUpCluster.start(CLUSTERS, BackedUpCluster.plan(1)).withDirectory();
