@@ -87,7 +87,7 @@ public final class CommandLines {
                             PauseCommand.On.class,
                             PauseCommand.Off.class,
                             DrillCommand.class);
-            case BACKUP -> List.of();
+            case DATABASES, BACKUP -> List.of();
             case CONFIGURE ->
                     List.of(
                             ShowConfigCommand.class,

@@ -154,6 +154,7 @@ class SettingsDocumentTest {
             case SettingType.TextType _, SettingType.NameType _ -> "text";
             case SettingType.CheckedTextType text -> text.label();
             case SettingType.TextListType _ -> "list of strings";
+            case SettingType.JsonListType list -> list.label();
             case SettingType.CheckedNamesType names -> names.label();
             case SettingType.DurationType(boolean zero) -> zero ? "duration" : "duration above 0";
             case SettingType.SizeType _ -> "size";

@@ -7,6 +7,7 @@ public enum CommandGroup {
     INSPECT("Inspect a cluster"),
     DIAGNOSE("Diagnose problems"),
     MAINTAIN("Change the leader, restart and pause"),
+    DATABASES("Provide databases to applications"),
     BACKUP("Back up and restore"),
     CONFIGURE("Configure a cluster"),
     NODES("Run and manage nodes"),

@@ -183,6 +183,13 @@ public final class DcsOptions {
         return Path.of(System.getProperty("user.home", "/"), ".config/tamada/tamada.yml");
     }
 
+    /// Returns the copy of the CA certificate that every user can read. The node's own directory is
+    /// private, so the copy is next to the configuration file.
+    public static Path caCertificateOf(Path configuration) {
+        String name = String.valueOf(configuration.getFileName()).replaceFirst("\\.ya?ml$", "");
+        return configuration.resolveSibling(name + "-ca.pem");
+    }
+
     private static Path usual() {
         return Path.of(System.getProperty("user.home", "/"), ".config/patroni/patronictl.yaml");
     }

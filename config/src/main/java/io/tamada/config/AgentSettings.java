@@ -10,6 +10,7 @@ import io.tamada.platform.log.LogSettings;
 /// @param scope the name of the cluster.
 /// @param namespace the first part of every key in etcd, without slashes at its ends.
 /// @param values the settings that features declare.
+/// @param rotated the passwords of `tamada rotate` that have replaced those of the file.
 @RecordBuilder
 public record AgentSettings(
         String scope,
@@ -24,7 +25,8 @@ public record AgentSettings(
         TamadaSettings tamada,
         CtlSettings ctl,
         LogSettings log,
-        NodeValues values)
+        NodeValues values,
+        RotatedPasswords rotated)
         implements AgentSettingsBuilder.With {
 
     /// Returns these settings, with those that the file omits taken from the dynamic configuration.
@@ -44,6 +46,7 @@ public record AgentSettings(
                 .postgresql(postgresql.reloadedInto(running.postgresql))
                 .tags(tags)
                 .log(log)
+                .rotated(rotated)
                 .values(values.reloadedInto(running.values))
                 .build();
     }

@@ -1,5 +1,6 @@
 package io.tamada.config;
 
+import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -85,11 +86,31 @@ public record DcsSettings(
                         root.find(NodeSchema.SCOPE),
                         SettingsReader.namespace(root),
                         EtcdReader.read(root),
-                        credentials(root),
+                        rotated(credentials(root), tree),
                         tls(root));
         return problems.hasErrors()
                 ? new DcsSettingsResult.Refused(problems.errors())
                 : new DcsSettingsResult.Loaded(settings);
+    }
+
+    /// On a node, a command uses the password that `tamada rotate api` has set.
+    private static RestSettings.@Nullable RestCredentials rotated(
+            RestSettings.@Nullable RestCredentials configured, YamlValue.Mapping tree) {
+        if (configured == null
+                || !(NodeReader.at(tree, PostgresqlSchema.DATA_DIR.key())
+                        instanceof YamlValue.Scalar data)) {
+            return configured;
+        }
+        RotatedPasswords.RotatedPassword rotated;
+        try {
+            rotated = RotatedPasswords.read(Path.of(data.text())).of(RotatedAccount.API);
+        } catch (IllegalArgumentException _) {
+            // A command does not depend on a valid data directory.
+            return configured;
+        }
+        return rotated != null && rotated.overrides(configured.password())
+                ? new RestSettings.RestCredentials(configured.username(), rotated.password())
+                : configured;
     }
 
     private static RestSettings.@Nullable RestCredentials credentials(Section root) {

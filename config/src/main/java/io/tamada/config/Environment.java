@@ -157,7 +157,10 @@ final class Environment {
         return switch (type) {
             case SettingType.TextType _, SettingType.NameType _, SettingType.CheckedTextType _ ->
                     ValueShape.TEXT;
-            case SettingType.TextListType _, SettingType.CheckedNamesType _ -> ValueShape.LIST;
+            case SettingType.TextListType _,
+                    SettingType.CheckedNamesType _,
+                    SettingType.JsonListType _ ->
+                    ValueShape.LIST;
             case SettingType.BooleanType _,
                     SettingType.IntegerType _,
                     SettingType.DurationType _,

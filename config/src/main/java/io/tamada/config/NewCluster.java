@@ -50,6 +50,11 @@ public record NewCluster(int ttl, SyncPreset synchronous, boolean pooling) {
     /// @param hasData whether the cluster begins with an existing server, whose own archive
     ///     settings must stay in effect.
     public Map<String, Object> bootstrap(boolean hasData) {
+        return bootstrap(hasData, List.of());
+    }
+
+    /// @param databases the value of `tamada.databases`.
+    public Map<String, Object> bootstrap(boolean hasData, List<String> databases) {
         Map<String, String> parameters = new TreeMap<>();
         parameters.put("wal_log_hints", "on");
         parameters.put("password_encryption", "scram-sha-256");
@@ -64,8 +69,15 @@ public record NewCluster(int ttl, SyncPreset synchronous, boolean pooling) {
         dynamic.put("maximum_lag_on_failover", 1_048_576);
         dynamic.put("check_timeline", true);
         dynamic.put("failsafe_mode", true);
+        Map<String, Object> own = new TreeMap<>();
         if (pooling) {
-            dynamic.put("tamada", Map.of("pooling", Map.of("enabled", true)));
+            own.put("pooling", Map.of("enabled", true));
+        }
+        if (!databases.isEmpty()) {
+            own.put("databases", databases);
+        }
+        if (!own.isEmpty()) {
+            dynamic.put("tamada", own);
         }
         switch (synchronous) {
             case OFF -> {}

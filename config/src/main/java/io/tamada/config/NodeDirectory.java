@@ -27,6 +27,11 @@ public record NodeDirectory(Path path) {
         return tls().resolve("authority.pem");
     }
 
+    /// Returns the file with the certificate that the node has issued to itself, and its key.
+    public Path certificate() {
+        return tls().resolve("node.pem");
+    }
+
     /// The file with the current `etcd3` section, which is used if the configuration has none.
     public Path etcdSection() {
         return path.resolve("etcd3.yml");

@@ -141,7 +141,7 @@ final class NodeReader {
     }
 
     /// Returns null if the key is absent or has no value.
-    private static @Nullable YamlValue at(YamlValue.Mapping tree, String path) {
+    static @Nullable YamlValue at(YamlValue.Mapping tree, String path) {
         YamlValue value = tree;
         for (String key : path.split("\\.", -1)) {
             value = value instanceof YamlValue.Mapping(_, var entries) ? entries.get(key) : null;

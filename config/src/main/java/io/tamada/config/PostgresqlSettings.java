@@ -76,6 +76,10 @@ public record PostgresqlSettings(
         public DatabaseLogin {
             tls = Collections.unmodifiableSortedMap(new TreeMap<>(tls));
         }
+
+        DatabaseLogin withPassword(Secret other) {
+            return new DatabaseLogin(username, other, tls, sslPassword);
+        }
     }
 
     /// The dynamic settings that this member's file overrides. A value is null if it is not set.

@@ -182,6 +182,8 @@ final class Section {
             case SettingType.CheckedTextType text ->
                     checked(name, value, text.parse(written), text.expected());
             case SettingType.TextListType list -> asList(name, list, value);
+            case SettingType.JsonListType _ ->
+                    throw new IllegalArgumentException(name + " must be a cluster setting");
             case SettingType.CheckedNamesType names -> asNames(name, names, value);
             case SettingType.IntegerType integer ->
                     checked(

@@ -76,6 +76,8 @@ public record SettingsChange(List<String> changed, List<String> needRestart) {
                     section(
                             "postgresql.authentication.replication",
                             s -> s.postgresql().replication()),
+                    new ComparedValue(
+                            "rotated passwords", "restapi.authentication", AgentSettings::rotated),
                     section("postgresql.authentication.rewind", s -> s.postgresql().rewind()),
                     setting(PostgresqlSchema.PARAMETERS, s -> s.postgresql().parameters()),
                     setting(ClusterSettings.PG_HBA, s -> s.postgresql().hba()),

@@ -99,7 +99,8 @@ public final class SettingsReader {
                         tamada,
                         CtlSettings.read(root.section("ctl")),
                         LogReader.read(root.section("log")),
-                        features);
+                        features,
+                        RotatedPasswords.NONE);
         if (settings.tamada().node() != null) {
             NodeReader.needsAddress(root.section("restapi"), settings.rest().connectAddress());
         }
@@ -115,7 +116,7 @@ public final class SettingsReader {
                 settings.postgresql().connectAddress(),
                 settings.etcd3().hosts());
         root.warnAboutTheRest();
-        return settings;
+        return RotatedPasswords.read(postgresql.dataDirectory()).applyTo(settings);
     }
 
     /// Reads a name that becomes one part of a key in etcd.

@@ -102,7 +102,10 @@ class NodeSchemaTest {
             case SettingType.BooleanType _ -> !Boolean.TRUE.equals(setting.defaultValue());
             case SettingType.TextType _, SettingType.NameType _, SettingType.CheckedTextType _ ->
                     TEXT;
-            case SettingType.TextListType _, SettingType.CheckedNamesType _ -> List.of("other");
+            case SettingType.TextListType _,
+                    SettingType.CheckedNamesType _,
+                    SettingType.JsonListType _ ->
+                    List.of("other");
             case SettingType.IntegerType _, SettingType.DurationType _, SettingType.SizeType _ -> 7;
             case SettingType.ChoiceType<?> choice ->
                     choice.words().entrySet().stream()

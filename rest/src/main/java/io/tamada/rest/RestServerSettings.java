@@ -38,7 +38,13 @@ public record RestServerSettings(
         String patroniVersion) {
 
     /// Credentials of basic authentication; never printed.
-    public record BasicAuth(String user, String password) {
+    ///
+    /// @param alsoAccepted another password that is valid during a rotation.
+    public record BasicAuth(String user, String password, @Nullable String alsoAccepted) {
+
+        public BasicAuth(String user, String password) {
+            this(user, password, null);
+        }
 
         /// Returns the credentials as they appear after `Basic ` in a header (RFC 7617).
         public String encoded() {

@@ -64,7 +64,7 @@ record NodePlan(
     }
 
     Path certificate() {
-        return caCertificate().resolveSibling("node.pem");
+        return NodeDirectory.of(data).certificate();
     }
 
     /// Returns the value of `--synchronous` that describes a running cluster. The option has no

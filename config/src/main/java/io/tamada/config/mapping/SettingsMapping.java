@@ -6,6 +6,7 @@ import io.tamada.config.Etcd3Settings;
 import io.tamada.config.PostgresqlSettings;
 import io.tamada.config.PostgresqlSettings.DatabaseLogin;
 import io.tamada.config.RestSettings;
+import io.tamada.config.RotatedAccount;
 import io.tamada.config.Secret;
 import io.tamada.core.member.MemberProfile;
 import io.tamada.dcs.EtcdClientSettings;
@@ -130,7 +131,8 @@ public final class SettingsMapping {
                         ? null
                         : new RestServerSettings.BasicAuth(
                                 rest.authentication().username(),
-                                rest.authentication().password().reveal()),
+                                rest.authentication().password().reveal(),
+                                reveal(settings.rotated().other(RotatedAccount.API))),
                 rest.allowlist(),
                 rest.allowlistIncludesMembers(),
                 settings.scope(),
@@ -169,7 +171,7 @@ public final class SettingsMapping {
                                 data,
                                 new InstanceSettings.PostgresBinaries(
                                         binaryDirectory, postgresql.binaryNames()),
-                                () -> reloaded(live.get().postgresql()))
+                                () -> reloaded(live.get()))
                         // Users who connect through a Unix socket also replicate through it, and
                         // often have no pg_hba line for local replication over TCP.
                         .withLocalAccess(
@@ -193,10 +195,13 @@ public final class SettingsMapping {
         return settings.postgresql().scripts().with(settings.bootstrap().custom());
     }
 
-    private static InstanceSettings.Reloaded reloaded(PostgresqlSettings postgresql) {
+    private static InstanceSettings.Reloaded reloaded(AgentSettings settings) {
+        PostgresqlSettings postgresql = settings.postgresql();
         return new InstanceSettings.Reloaded(
                 new InstanceSettings.DatabaseRoles(
-                        role(postgresql.superuser(), System.getProperty("user.name")),
+                        role(postgresql.superuser(), System.getProperty("user.name"))
+                                .withFallback(
+                                        reveal(settings.rotated().other(RotatedAccount.SUPERUSER))),
                         role(postgresql.replication(), "replicator"),
                         postgresql.rewind() == null
                                 ? null

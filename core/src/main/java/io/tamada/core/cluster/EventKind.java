@@ -30,7 +30,13 @@ public enum EventKind {
     PROOF_FAILED,
     RESTORE_STARTED,
     RESTORE_COMPLETED,
-    RESTORE_FAILED;
+    RESTORE_FAILED,
+    DATABASE_CREATED,
+    DATABASE_DISABLED,
+    DATABASE_ENABLED,
+    DATABASE_DROPPED,
+    DATABASE_VARIABLES_CHANGED,
+    PASSWORD_ROTATED;
 
     public String label() {
         return name().toLowerCase(Locale.ROOT);
@@ -47,7 +53,8 @@ public enum EventKind {
                     BACKUP_FAILED,
                     ARCHIVE_FAILING,
                     RESTORE_STARTED,
-                    RESTORE_FAILED ->
+                    RESTORE_FAILED,
+                    DATABASE_DISABLED ->
                     "warning";
             default -> "info";
         };

@@ -90,6 +90,7 @@ final class DynamicValues implements SettingValues {
                     text.parse(
                             node.isBoolean() ? (node.asBoolean() ? "on" : "off") : node.asText());
             case SettingType.TextListType list -> texts(list, node);
+            case SettingType.JsonListType list -> validItems(setting.key(), list, node);
             case SettingType.CheckedNamesType names -> validNames(setting.key(), names, node);
             case SettingType.IntegerType integer -> integer.inRange(DcsJson.longValue(node));
             case SettingType.DurationType duration -> duration.parse(node.asText());
@@ -111,6 +112,22 @@ final class DynamicValues implements SettingValues {
         return node.isArray() && texts.stream().allMatch(type.isValid())
                 ? List.copyOf(texts)
                 : null;
+    }
+
+    private @Nullable List<String> validItems(
+            String key, SettingType.JsonListType type, JsonNode node) {
+        if (!node.isArray()) {
+            return null;
+        }
+        List<String> items = new ArrayList<>();
+        for (JsonNode item : node) {
+            if (type.isValid().test(item.toString())) {
+                items.add(item.toString());
+            } else {
+                report(key, item, type.expected(), "the other items");
+            }
+        }
+        return List.copyOf(items);
     }
 
     private List<String> validNames(String key, SettingType.CheckedNamesType type, JsonNode node) {
@@ -137,6 +154,8 @@ final class DynamicValues implements SettingValues {
             case SettingType.TextType(), SettingType.NameType() -> "a string";
             case SettingType.CheckedTextType text -> text.expected();
             case SettingType.TextListType list -> list.expected();
+            case SettingType.JsonListType list ->
+                    "a list, in which each item is " + list.expected();
             case SettingType.CheckedNamesType names -> names.expected();
             case SettingType.IntegerType(int minimum, int maximum) -> range(minimum, maximum);
             case SettingType.DurationType(boolean allowsZero) ->

@@ -15,9 +15,9 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /// Encrypts with AES-256-GCM, and derives keys from the cluster secret.
-final class SecretCipher {
+public final class SecretCipher {
 
-    static final int KEY_BYTES = 32;
+    public static final int KEY_BYTES = 32;
 
     private static final int NONCE_BYTES = 12;
     private static final int TAG_BITS = 128;
@@ -25,7 +25,7 @@ final class SecretCipher {
 
     private SecretCipher() {}
 
-    static byte[] randomBytes(int count) {
+    public static byte[] randomBytes(int count) {
         byte[] bytes = new byte[count];
         RANDOM.nextBytes(bytes);
         return bytes;
@@ -57,7 +57,7 @@ final class SecretCipher {
     /// Returns the nonce and the ciphertext in Base64.
     ///
     /// @param purpose is authenticated too, so that a value cannot be moved to another name.
-    static String encrypt(byte[] key, String purpose, byte[] plain) {
+    public static String encrypt(byte[] key, String purpose, byte[] plain) {
         byte[] nonce = randomBytes(NONCE_BYTES);
         try {
             byte[] sealed = cipher(Cipher.ENCRYPT_MODE, key, nonce, purpose).doFinal(plain);
@@ -73,7 +73,7 @@ final class SecretCipher {
     }
 
     /// Returns null if the key or the purpose is wrong, or if the text is damaged.
-    static byte @Nullable [] decrypt(byte[] key, String purpose, String text) {
+    public static byte @Nullable [] decrypt(byte[] key, String purpose, String text) {
         try {
             byte[] all = Base64.getDecoder().decode(text);
             return cipher(Cipher.DECRYPT_MODE, key, Arrays.copyOf(all, NONCE_BYTES), purpose)

@@ -122,6 +122,42 @@ public final class SecretStore {
         throw contended();
     }
 
+    /// Returns a copy of one secret that can be kept outside etcd, or null if there is no such
+    /// secret. The copy is as well protected as the secret store, and changes when the data key is
+    /// wrapped again.
+    public synchronized @Nullable String export(String name) throws SecretStoreException {
+        ObjectNode stored = read().json();
+        JsonNode value = stored.path(VALUES).get(name);
+        if (value == null) {
+            return null;
+        }
+        ObjectNode copy = MAPPER.createObjectNode().put("version", VERSION);
+        copy.set(WRAPPED_KEY, stored.path(WRAPPED_KEY));
+        copy.putObject(VALUES).set(name, value);
+        return copy.toString();
+    }
+
+    /// Decrypts the result of [#export] without using etcd. Returns null if the copy is damaged, or
+    /// was made when the cluster had another secret.
+    public @Nullable String readExported(String name, String exported) {
+        try {
+            if (!(MAPPER.readTree(exported) instanceof ObjectNode copy)) {
+                return null;
+            }
+            byte[] dataKey = unwrap(new StoredDocument(copy, 0));
+            byte[] plain =
+                    dataKey == null
+                            ? null
+                            : SecretCipher.decrypt(
+                                    dataKey,
+                                    VALUES + "/" + name,
+                                    copy.path(VALUES).path(name).asText());
+            return plain == null ? null : new String(plain, StandardCharsets.UTF_8);
+        } catch (JsonProcessingException _) {
+            return null;
+        }
+    }
+
     /// Removes the secrets whose names match. This does not require the data key.
     public synchronized void removeIf(Predicate<String> isUnused) throws SecretStoreException {
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {

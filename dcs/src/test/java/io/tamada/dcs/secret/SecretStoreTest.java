@@ -87,6 +87,22 @@ class SecretStoreTest {
     }
 
     @Test
+    void anExportedSecretOpensOnlyWithTheClusterSecretOfItsTime() throws Exception {
+        populate();
+        command(OLD).put("b", "other");
+        String before = Objects.requireNonNull(command(OLD).export("a"));
+        agent("db1", NEW).refresh(true);
+        String after = Objects.requireNonNull(command(NEW).export("a"));
+        etcd.store("etcd has lost its data");
+
+        assertThat(command(OLD).readExported("a", before)).isEqualTo(VALUE);
+        assertThat(command(NEW).readExported("a", before)).isNull();
+        assertThat(command(NEW).readExported("a", after)).isEqualTo(VALUE);
+        assertThat(command(NEW).readExported("b", after)).isNull();
+        assertThat(command(NEW).readExported("a", "damaged")).isNull();
+    }
+
+    @Test
     void etcdRevealsNeitherValuesNorKeys() throws Exception {
         agent("db1", OLD).put("a", "hush-hush-hush");
         agent("db1", OLD).put("b", "hush-hush-hush");

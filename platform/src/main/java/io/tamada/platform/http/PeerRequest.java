@@ -20,7 +20,7 @@ public record PeerRequest(
 
     /// A member recognizes another agent by this name, and gives it a fresh status instead of a
     /// cached one.
-    private static final String USER_AGENT = "Tamada/0.1";
+    public static final String USER_AGENT = "Tamada/0.1";
 
     public PeerRequest(
             String method,

@@ -45,6 +45,26 @@ public final class CleanEnvironment {
 
     private CleanEnvironment() {}
 
+    /// Returns the environment in which the user has started this command, for a program that the
+    /// command runs on the user's behalf.
+    public static Map<String, String> ofCaller() {
+        Map<String, String> environment = new TreeMap<>(System.getenv());
+        environment.keySet().removeAll(List.of(FOR_JAVA_ONLY, USERS_LOCALE));
+        restoreLocale(System.getenv(), environment);
+        return environment;
+    }
+
+    private static void restoreLocale(
+            Map<String, String> inherited, Map<String, String> environment) {
+        String locale = inherited.get(USERS_LOCALE);
+        if (locale != null) {
+            environment.remove("LC_ALL");
+            if (!locale.isEmpty()) {
+                environment.put("LC_ALL", locale);
+            }
+        }
+    }
+
     /// Returns the environment for the server and `initdb`. It keeps the user's locale, which
     /// determines the collation that `initdb` chooses.
     public static Map<String, String> forServer() {
@@ -66,13 +86,7 @@ public final class CleanEnvironment {
                 environment.put(entry.getKey(), entry.getValue());
             }
         }
-        String locale = inherited.get(USERS_LOCALE);
-        if (locale != null) {
-            environment.remove("LC_ALL");
-            if (!locale.isEmpty()) {
-                environment.put("LC_ALL", locale);
-            }
-        }
+        restoreLocale(inherited, environment);
         environment.putIfAbsent("PATH", "/usr/local/bin:/usr/bin:/bin");
         String home = home(inherited.get("HOME"));
         environment.remove("HOME");

@@ -28,6 +28,11 @@ public final class Signals {
         handle("USR1", endForSuccessor);
     }
 
+    /// Replaces the action for SIGINT, which a terminal sends to all processes of a job.
+    public static void onInterrupt(Runnable action) {
+        handle("INT", action);
+    }
+
     private static void handle(String name, Runnable action) {
         try {
             Class<?> signal = Class.forName("sun.misc.Signal");

@@ -93,6 +93,16 @@ public sealed interface SettingType<T> {
         return new TextListType(expected, isValid);
     }
 
+    /// A list in the dynamic configuration whose items may be mappings. Each value is the JSON text
+    /// of one item.
+    ///
+    /// @param label the name of the type on the reference page.
+    /// @param expected completes the message "found X, expected ...".
+    static SettingType<List<String>> jsonList(
+            String label, String expected, Predicate<String> isValid) {
+        return new JsonListType(label, expected, isValid);
+    }
+
     /// Names that are written as a list, or as one text with commas. In the dynamic configuration,
     /// an invalid name is reported and the other names take effect.
     ///
@@ -138,6 +148,9 @@ public sealed interface SettingType<T> {
                     .toList();
         }
     }
+
+    record JsonListType(String label, String expected, Predicate<String> isValid)
+            implements SettingType<List<String>> {}
 
     record NameType() implements SettingType<String> {}
 

@@ -22,7 +22,7 @@ public final class PoolerRole {
 
     /// No owner of a database can put another function in its place in `pg_catalog`, and no dump
     /// has it. A GRANT would be dumped, so the function checks its caller itself.
-    private static final String FUNCTION =
+    public static final String FUNCTION =
             """
         CREATE OR REPLACE FUNCTION pg_catalog.tamada_pooler_login(text) RETURNS TABLE (usename text, passwd text)
         LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$

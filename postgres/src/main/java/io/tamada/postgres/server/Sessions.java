@@ -178,6 +178,31 @@ public final class Sessions {
             Duration responseTimeout,
             @Nullable String database)
             throws SQLException {
+        try {
+            return logIn(endpoint, role, kind, responseTimeout, database);
+        } catch (SQLException refused) {
+            if (role.fallback() == null || !isWrongPassword(refused)) {
+                throw refused;
+            }
+            var other = new DatabaseRole(role.name(), role.fallback(), role.options());
+            return logIn(endpoint, other, kind, responseTimeout, database);
+        }
+    }
+
+    /// The driver may try both with and without TLS, and then reports only one of the refusals.
+    private static boolean isWrongPassword(SQLException refused) {
+        return Stream.concat(Stream.of(refused), Stream.of(refused.getSuppressed()))
+                .anyMatch(
+                        it -> it instanceof SQLException one && state(one).equals(WRONG_PASSWORD));
+    }
+
+    private Connection logIn(
+            LoginPath endpoint,
+            DatabaseRole role,
+            SessionKind kind,
+            Duration responseTimeout,
+            @Nullable String database)
+            throws SQLException {
         Properties properties = properties(role, kind, responseTimeout);
         if (endpoint != LoginPath.USUAL && kind != SessionKind.LOGIN_CHECK) {
             int version = SessionSettings.major(settings.dataDirectory());

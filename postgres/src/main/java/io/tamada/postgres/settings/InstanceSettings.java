@@ -129,8 +129,23 @@ public record InstanceSettings(
     ///
     /// @param options further connection options in libpq's words (`sslmode`, `sslrootcert`,
     ///     ...).
+    ///
+    /// @param fallback the password to try if the local server refuses the first one, because it
+    ///     has not replayed a rotation yet.
     public record DatabaseRole(
-            String name, @Nullable String password, SortedMap<String, String> options) {
+            String name,
+            @Nullable String password,
+            SortedMap<String, String> options,
+            @Nullable String fallback) {
+
+        public DatabaseRole(
+                String name, @Nullable String password, SortedMap<String, String> options) {
+            this(name, password, options, null);
+        }
+
+        public DatabaseRole withFallback(@Nullable String other) {
+            return new DatabaseRole(name, password, options, other);
+        }
 
         public DatabaseRole {
             options = Collections.unmodifiableSortedMap(new TreeMap<>(options));
@@ -151,7 +166,7 @@ public record InstanceSettings(
         public DatabaseRole knownTo(int major) {
             SortedMap<String, String> known = new TreeMap<>(options);
             known.keySet().removeIf(option -> major != 0 && SINCE.getOrDefault(option, 0) > major);
-            return new DatabaseRole(name, password, known);
+            return new DatabaseRole(name, password, known, fallback);
         }
 
         /// Without the password: settings get printed.

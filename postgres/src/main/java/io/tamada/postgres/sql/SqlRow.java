@@ -24,6 +24,10 @@ public final class SqlRow {
         return columns.get(column - 1).orElse(null);
     }
 
+    public boolean isTrue(int column) {
+        return "t".equals(textOrNull(column));
+    }
+
     public long number(int column) {
         return Long.parseLong(text(column));
     }

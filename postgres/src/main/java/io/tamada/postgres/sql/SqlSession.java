@@ -46,6 +46,17 @@ public final class SqlSession implements AutoCloseable {
         return new SqlSession(() -> sessions.local(role, Sessions.SessionKind.ORDINARY, timeout));
     }
 
+    /// Connects to one database of the member's own server.
+    public static SqlSession local(
+            Sessions sessions,
+            InstanceSettings.DatabaseRole role,
+            Duration timeout,
+            String database)
+            throws SqlFailure {
+        return new SqlSession(
+                () -> sessions.local(role, Sessions.SessionKind.ORDINARY, timeout, database));
+    }
+
     /// Connects to the server of another member.
     public static SqlSession remote(
             Sessions sessions,
@@ -77,6 +88,16 @@ public final class SqlSession implements AutoCloseable {
         return PasswordUtil.encodeScramSha256(password.toCharArray());
     }
 
+    /// Quotes a name for a statement.
+    public static String identifier(String name) {
+        return '"' + name.replace("\"", "\"\"") + '"';
+    }
+
+    /// Quotes text for a statement, whatever the value of `standard_conforming_strings` is.
+    public static String literal(String text) {
+        return "E'" + text.replace("\\", "\\\\").replace("'", "''") + "'";
+    }
+
     public void execute(String sql) throws SqlFailure {
         try (Statement statement = connection.createStatement()) {
             statement.execute(sql);
@@ -98,20 +119,28 @@ public final class SqlSession implements AutoCloseable {
     ///
     /// @param parameters the values of the question marks in the query.
     public SqlRow row(String query, String... parameters) throws SqlFailure {
+        return rows(query, parameters).getFirst();
+    }
+
+    /// @param parameters the values of the question marks in the query.
+    public List<SqlRow> rows(String query, String... parameters) throws SqlFailure {
         try (PreparedStatement statement = connection.prepareStatement(query)) {
             // A statement that is prepared on the server would return binary values.
             statement.unwrap(PGStatement.class).setPrepareThreshold(0);
             for (int i = 0; i < parameters.length; i++) {
                 statement.setString(i + 1, parameters[i]);
             }
+            List<SqlRow> result = new ArrayList<>();
             try (ResultSet rows = statement.executeQuery()) {
-                var _ = rows.next();
-                List<Optional<String>> columns = new ArrayList<>();
-                for (int i = 1; i <= rows.getMetaData().getColumnCount(); i++) {
-                    columns.add(Optional.ofNullable(rows.getString(i)));
+                while (rows.next()) {
+                    List<Optional<String>> columns = new ArrayList<>();
+                    for (int i = 1; i <= rows.getMetaData().getColumnCount(); i++) {
+                        columns.add(Optional.ofNullable(rows.getString(i)));
+                    }
+                    result.add(new SqlRow(columns));
                 }
-                return new SqlRow(columns);
             }
+            return result;
         } catch (SQLException failure) {
             throw new SqlFailure(failure);
         }

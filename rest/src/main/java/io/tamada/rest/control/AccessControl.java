@@ -116,6 +116,12 @@ public final class AccessControl {
         if (authorization == null) {
             return "no auth header received";
         }
+        String other = login.alsoAccepted();
+        if (other != null
+                && whyUnknown(new RestServerSettings.BasicAuth(login.user(), other), authorization)
+                        == null) {
+            return null;
+        }
         byte[] wanted = login.encoded().getBytes(StandardCharsets.US_ASCII);
         boolean known =
                 authorization.regionMatches(true, 0, "Basic ", 0, 6)

@@ -33,7 +33,9 @@ public final class SecretStoreKeeper {
     /// Starts the background work, once, if this agent has ever read a secret. An agent of a
     /// cluster without secrets therefore needs no thread.
     public synchronized void startIfUsed() {
-        if (!isStarted && Files.exists(SecretStores.keyFile(context))) {
+        if (!isStarted
+                && SecretStores.isConfigured(context.settings())
+                && Files.exists(SecretStores.keyFile(context))) {
             isStarted = true;
             context.threads().repeat("secret-store", INTERVAL, this::refresh);
         }

@@ -25,7 +25,7 @@ public final class SecretStores {
                             """
                             Names a file that contains the secret with which the secret store in etcd is encrypted, on one
                             line of at least 16 characters. The file must have the same contents on every node, and the
-                            owner of the data directory must be able to read it. It is needed only for S3 keys and
+                            owner of the data directory must be able to read it. It is needed only for `tamada db`, `tamada rotate`, S3 keys and
                             encrypted backups, and only on a node without `tamada.node.secret`, which it overrides.
                             """);
 
@@ -40,6 +40,11 @@ public final class SecretStores {
             throw new SecretStoreException("The agent is not connected to etcd yet.");
         }
         return open(context.settings(), etcd, keyFile(context));
+    }
+
+    /// Whether the node has a secret with which it could open the secret store.
+    public static boolean isConfigured(AgentSettings settings) {
+        return settings.values().find(SECRET_FILE) != null || settings.tamada().node() != null;
     }
 
     static Path keyFile(FeatureContext context) {

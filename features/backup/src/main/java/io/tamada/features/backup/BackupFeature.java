@@ -7,7 +7,6 @@ import io.tamada.features.api.Diagnosis;
 import io.tamada.features.api.Feature;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.api.FeatureThreads;
-import io.tamada.features.api.SecretStoreKeeper;
 import io.tamada.features.backup.archive.ArchiveKeeper;
 import io.tamada.features.backup.create.BackupScheduler;
 import io.tamada.features.backup.inplace.InPlaceRestoreCleaner;
@@ -35,7 +34,6 @@ final class BackupFeature implements Feature {
     private final ArchiveKeeper archive;
     private final ReadinessProbe readiness;
     private final AutomaticSetup automaticSetup;
-    private final SecretStoreKeeper secretStore;
     private final BackupMeters meters;
 
     private @Nullable ClusterConfig observedConfig;
@@ -50,7 +48,6 @@ final class BackupFeature implements Feature {
         this.archive = new ArchiveKeeper(services);
         this.readiness = new ReadinessProbe(services);
         this.automaticSetup = new AutomaticSetup(services);
-        this.secretStore = new SecretStoreKeeper(context, services::isPrimaryLeader);
         this.meters = new BackupMeters(services, archive::status);
     }
 
@@ -73,7 +70,6 @@ final class BackupFeature implements Feature {
             return;
         }
         observedConfig = snapshot.config();
-        secretStore.startIfUsed();
         if (BackupSettings.of(snapshot.config()).repository() != null) {
             hasThreads = true;
             startThreads();
@@ -98,7 +94,6 @@ final class BackupFeature implements Feature {
         try {
             if (services.settings().repository() != null) {
                 var _ = services.pgBackRest();
-                secretStore.startIfUsed();
             }
         } catch (BackupException failure) {
             problem = failure.reason();

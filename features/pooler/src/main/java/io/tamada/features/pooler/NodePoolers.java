@@ -77,6 +77,7 @@ final class NodePoolers {
         boolean mayRun =
                 now.config().pooling().enabled() || (snapshot == null && Files.exists(directory));
         snapshot = now;
+        isNew |= setup.hasNewPassword();
         if (threads.isEmpty() && mayRun) {
             threads.add(background.repeat("pooler-setup", Duration.ZERO, this::refreshSetup));
             followers.forEach(follower -> threads.add(background.start("pooler", follower::run)));

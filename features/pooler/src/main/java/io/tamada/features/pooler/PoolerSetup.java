@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -77,6 +78,7 @@ final class PoolerSetup {
     private volatile List<String> warnings = List.of();
     private @Nullable PgBouncerRelease release;
     private volatile @Nullable PoolerConfig config;
+    private volatile @Nullable String usedPassword;
     private volatile String problem = WAITING_FOR_SERVER;
 
     PoolerSetup(
@@ -97,6 +99,13 @@ final class PoolerSetup {
     /// Returns null until the setup has succeeded once; [#problem] gives the reason.
     @Nullable PoolerConfig config() {
         return config;
+    }
+
+    /// Whether the replication password, and with it that of the poolers, has changed since the
+    /// last refresh.
+    boolean hasNewPassword() {
+        return config != null
+                && !Objects.equals(postgres.roles().replication().password(), usedPassword);
     }
 
     String problem() {
@@ -120,6 +129,7 @@ final class PoolerSetup {
     }
 
     void refresh(Snapshot snapshot) {
+        usedPassword = postgres.roles().replication().password();
         if (!snapshot.config().pooling().enabled()) {
             release = null;
             config = null;

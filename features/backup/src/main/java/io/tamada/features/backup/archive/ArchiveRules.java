@@ -1,12 +1,12 @@
 package io.tamada.features.backup.archive;
 
+import io.tamada.command.ReadableUnits;
 import io.tamada.core.slot.ArchiveSlot;
 import io.tamada.core.wal.Lsn;
 import io.tamada.features.backup.catalog.Ancestry;
 import io.tamada.features.backup.catalog.BackupEntry;
 import io.tamada.features.backup.catalog.Catalog;
 import io.tamada.features.backup.catalog.WalSegment;
-import io.tamada.features.backup.report.ReadableUnits;
 import io.tamada.postgres.config.ManagedArchiveCommand;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.tamada.features.backup.archive;
 
+import io.tamada.command.ReadableUnits;
 import io.tamada.core.time.Monotonic;
 import io.tamada.core.wal.Lsn;
 import io.tamada.features.backup.archive.ArchiveSession.ArchiveObservation;
@@ -8,7 +9,6 @@ import io.tamada.features.backup.catalog.WalSegment;
 import io.tamada.features.backup.member.ArchiveScript;
 import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.report.ArchiverStatus;
-import io.tamada.features.backup.report.ReadableUnits;
 import io.tamada.features.backup.repository.PgBackRest;
 import io.tamada.features.backup.repository.Repository;
 import java.io.IOException;

@@ -5,6 +5,7 @@ import io.tamada.command.CommandGroup;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
+import io.tamada.command.DocumentFormatOption;
 import io.tamada.command.ExitCodes;
 import io.tamada.command.HelpGroup;
 import io.tamada.command.OperatorIdentity;

@@ -1,5 +1,6 @@
 package io.tamada.features.backup.command;
 
+import io.tamada.command.ReadableUnits;
 import io.tamada.command.TextTable;
 import io.tamada.features.backup.catalog.RestoreTargets;
 import io.tamada.features.backup.member.LocalRepository;
@@ -7,7 +8,6 @@ import io.tamada.features.backup.report.ArchiverStatus;
 import io.tamada.features.backup.report.BackupDocument;
 import io.tamada.features.backup.report.BackupOverview;
 import io.tamada.features.backup.report.ProofResult;
-import io.tamada.features.backup.report.ReadableUnits;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.tamada.features.backup.create;
 
+import io.tamada.command.ReadableUnits;
 import io.tamada.core.cluster.EventKind;
 import io.tamada.features.backup.catalog.BackupEntry;
 import io.tamada.features.backup.catalog.Catalog;
 import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.member.BackupStep;
-import io.tamada.features.backup.report.ReadableUnits;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.PgBackRest;
 import io.tamada.features.operations.model.DurableOperation;

@@ -1,5 +1,6 @@
 package io.tamada.features.backup.inplace;
 
+import io.tamada.command.ReadableUnits;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.EventKind;
 import io.tamada.core.decision.RuleId;
@@ -21,7 +22,6 @@ import io.tamada.features.backup.catalog.RestorePlanner;
 import io.tamada.features.backup.catalog.WalMarker;
 import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.report.MemberReadiness;
-import io.tamada.features.backup.report.ReadableUnits;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.PgBackRest;
 import io.tamada.postgres.files.StateDirectory;

@@ -2,6 +2,7 @@ package io.tamada.features.backup.monitoring;
 
 import io.tamada.command.ApiClient;
 import io.tamada.command.ApiResult;
+import io.tamada.command.ReadableUnits;
 import io.tamada.features.api.Diagnosis;
 import io.tamada.features.backup.catalog.RestoreTargets;
 import io.tamada.features.backup.report.ArchiverStatus;
@@ -9,7 +10,6 @@ import io.tamada.features.backup.report.BackupDocument;
 import io.tamada.features.backup.report.BackupOverview;
 import io.tamada.features.backup.report.MemberReadiness;
 import io.tamada.features.backup.report.ProofResult;
-import io.tamada.features.backup.report.ReadableUnits;
 import io.tamada.postgres.config.ManagedArchiveCommand;
 import java.time.Duration;
 import java.time.Instant;

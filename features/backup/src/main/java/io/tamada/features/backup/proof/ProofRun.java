@@ -1,5 +1,6 @@
 package io.tamada.features.backup.proof;
 
+import io.tamada.command.ReadableUnits;
 import io.tamada.config.AgentSettings;
 import io.tamada.core.wal.Lsn;
 import io.tamada.features.backup.catalog.Ancestry;
@@ -10,7 +11,6 @@ import io.tamada.features.backup.catalog.RestorePlanner;
 import io.tamada.features.backup.catalog.RestoreTarget;
 import io.tamada.features.backup.catalog.WalSegment;
 import io.tamada.features.backup.member.BackupServices;
-import io.tamada.features.backup.report.ReadableUnits;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.PgBackRest;
 import io.tamada.features.backup.scratch.DiskSpaceWatch;

@@ -1,6 +1,6 @@
 package io.tamada.features.backup.scratch;
 
-import io.tamada.features.backup.report.ReadableUnits;
+import io.tamada.command.ReadableUnits;
 import io.tamada.features.backup.repository.BackupException;
 import java.io.File;
 import java.nio.file.Path;

@@ -126,6 +126,16 @@ class EventsPageTest {
             case RESTORE_COMPLETED -> "An in-place restore has rolled the cluster back.";
             case RESTORE_FAILED ->
                     "An in-place restore has failed or was cancelled, and the cluster has its previous state.";
+            case DATABASE_CREATED -> "A database has been created or adopted.";
+            case DATABASE_DISABLED ->
+                    "`tamada db drop` has disabled a database, or its removal has been postponed. The text says when it will be dropped.";
+            case DATABASE_ENABLED ->
+                    "A disabled database accepts connections again, and will not be dropped.";
+            case DATABASE_DROPPED -> "A database has been dropped permanently.";
+            case DATABASE_VARIABLES_CHANGED ->
+                    "The [variables of an application](../how-to/databases.md#attach-applications) have changed, because of an attachment, a rotation or a new address. The event contains no password.";
+            case PASSWORD_ROTATED ->
+                    "`tamada rotate` or its schedule has changed the password of the replication role, the superuser or the REST API. The event does not contain the password.";
             case PROMOTED -> "The leader is running as the primary on a new timeline.";
             case NODE_UNHEALTHY ->
                     "A member's key has disappeared from etcd, or its server has not been running or streaming for %d s. A standby is not reported while there is no primary to stream from."

@@ -1,4 +1,4 @@
-package io.tamada.features.backup.report;
+package io.tamada.command;
 
 import java.time.Duration;
 import java.util.List;

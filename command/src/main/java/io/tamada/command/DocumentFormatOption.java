@@ -1,11 +1,11 @@
-package io.tamada.features.backup.command;
+package io.tamada.command;
 
 import io.tamada.config.YamlText;
 import io.tamada.rest.api.ApiJson;
 import picocli.CommandLine.Option;
 
 /// The `--format` option of a command that prints either text or one document.
-final class DocumentFormatOption {
+public final class DocumentFormatOption {
 
     enum DocumentFormat {
         PRETTY,
@@ -19,12 +19,12 @@ final class DocumentFormatOption {
             description = "Output format: pretty, json or yaml. Default: pretty.")
     private DocumentFormat format = DocumentFormat.PRETTY;
 
-    boolean isForPeople() {
+    public boolean isForPeople() {
         return format == DocumentFormat.PRETTY;
     }
 
     /// @param document a record of the REST API, or a list of such records.
-    String write(Object document, String forPeople) {
+    public String write(Object document, String forPeople) {
         return switch (format) {
             case PRETTY -> forPeople;
             case JSON -> ApiJson.MAPPER.valueToTree(document).toPrettyString() + "\n";

@@ -1,0 +1,36 @@
+package io.tamada.platform.process;
+
+import io.tamada.platform.os.PosixKill;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+
+/// A program that runs on the terminal of this process, and to which signals can be passed on.
+public final class ForegroundCommand {
+
+    private final Process process;
+
+    /// @param environment replaces the environment of this process.
+    public ForegroundCommand(List<String> line, Map<String, String> environment)
+            throws IOException {
+        ProcessBuilder builder = new ProcessBuilder(line).inheritIO();
+        builder.environment().clear();
+        builder.environment().putAll(environment);
+        this.process = builder.start();
+    }
+
+    public void terminate() {
+        process.destroy();
+    }
+
+    public void hangUp() {
+        if (process.isAlive()) {
+            PosixKill.SignalResult _ = PosixKill.signal(process.pid(), PosixKill.SIGHUP);
+        }
+    }
+
+    /// Returns the exit code, or 128 plus the number of the signal that has ended the program.
+    public int awaitExit() {
+        return process.onExit().join().exitValue();
+    }
+}
