@@ -33,6 +33,8 @@
     <module>features/observability</module>
     <module>features/operations</module>
     <module>features/backup</module>
+    <module>features/databases</module>
+    <module>features/rotation</module>
     <module>agent</module>
     <module>cli</module>
     <module>chaos-tests</module>
@@ -140,6 +142,16 @@
       <dependency>
         <groupId>io.tamada</groupId>
         <artifactId>tamada-backup</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tamada</groupId>
+        <artifactId>tamada-databases</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tamada</groupId>
+        <artifactId>tamada-rotation</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -73,6 +73,14 @@
     </dependency>
     <dependency>
       <groupId>io.tamada</groupId>
+      <artifactId>tamada-databases</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tamada</groupId>
+      <artifactId>tamada-rotation</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tamada</groupId>
       <artifactId>tamada-feature-api</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>

@@ -47,13 +47,13 @@ tools_of_test() {
     chaos-tests/*/cluster/* | chaos-tests/*/faults/*)
         echo postgresql etcd etcdctl haproxy
         if grep -qE 'patronictl|\.patroni\(' "$root/$1"; then echo patroni; fi
-        if grep -qw PooledClients "$root/$1"; then echo pgbouncer; fi
+        if grep -qwE 'PooledClients|pooling' "$root/$1"; then echo pgbouncer; fi
         if grep -qw TestPrometheus "$root/$1"; then echo prometheus curl; fi
         ;;
     */DashboardTest.java) echo "$dashboard_test_tools" ;;
     chaos-tests/*) ;;
     *)
-        if grep -qwE 'TestNode|GuardedNode' "$root/$1"; then echo postgresql; fi
+        if grep -qwE 'TestInstance|TestPrimary|GuardedNode' "$root/$1"; then echo postgresql; fi
         if grep -qwE 'EtcdServer|TestMember' "$root/$1"; then echo etcd etcdctl; fi
         if grep -qwE 'HaproxyBinary|HaproxyProcess' "$root/$1"; then echo haproxy; fi
         ;;

@@ -23,6 +23,7 @@ public final class Bench {
                     + "             [--baseline LAUNCHER] [--idle yes|no]\n"
                     + "       bench --pooling tamada|patroni SWITCHOVERS RESTARTS_AND_DEATHS\n"
                     + "       bench --backups GIGABYTES ROUNDS\n"
+                    + "       bench --databases COUNT\n"
                     + "       bench --whole-nodes TTL MINUTES ROUNDS";
 
     private record Options(
@@ -86,6 +87,10 @@ public final class Bench {
                     Integer.parseInt(arguments[1]),
                     Duration.ofMinutes(Long.parseLong(arguments[2])),
                     Integer.parseInt(arguments[3]));
+            return;
+        }
+        if (arguments.length == 2 && arguments[0].equals("--databases")) {
+            DatabaseSpeed.run(Integer.parseInt(arguments[1]));
             return;
         }
         if (arguments.length == 3 && arguments[0].equals("--backups")) {

@@ -46,6 +46,10 @@ public final class LoopbackNodes implements AutoCloseable {
         common.putAll(variables);
     }
 
+    int postgresPort() {
+        return postgres;
+    }
+
     int proxyPort() {
         return writes;
     }

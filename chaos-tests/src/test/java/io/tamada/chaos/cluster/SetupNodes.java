@@ -55,14 +55,14 @@ public final class SetupNodes implements AutoCloseable {
     }
 
     /// Creates the cluster on node 1.
-    Result first(String options) {
+    public Result first(String options) {
         return run(
                 "tamada setup --ttl 20 --port %d --api-port %d --etcd-port %d --pooler-port %d %s"
                                 .formatted(postgres, api, Ports.pair(), pooler, options)
                         + own(1));
     }
 
-    Launched start(String line) {
+    public Launched start(String line) {
         String functions =
                 "tamada() { '%s' \"$@\"; }; PATH=%s:$PATH; "
                         .formatted(AgentProgram.launcher(), TestBinaries.POSTGRES);
@@ -104,6 +104,14 @@ public final class SetupNodes implements AutoCloseable {
 
     void edit(int node, UnaryOperator<String> change) throws IOException {
         Files.writeString(file(node), change.apply(Files.readString(file(node))));
+    }
+
+    public long agentPid(int node) {
+        return Processes.withArgument(file(node).toString()).stream()
+                .filter(pid -> Processes.title(pid).contains("io.tamada.cli.Main"))
+                .filter(pid -> !Processes.title(pid).contains("tamada-init"))
+                .findFirst()
+                .orElseThrow();
     }
 
     /// Stops a node cleanly, as `systemctl stop` does.

@@ -36,13 +36,6 @@ record CaCertificate(Path directory, NodeCertificates files) implements AutoClos
         return Files.readString(files.caCertificate());
     }
 
-    /// Returns the path of the copy that every user can read. The node's own directory is private,
-    /// so the copy is next to the configuration file.
-    static Path publicCopy(Path configuration) {
-        String name = String.valueOf(configuration.getFileName()).replaceFirst("\\.ya?ml$", "");
-        return configuration.resolveSibling(name + "-ca.pem");
-    }
-
     /// Writes a certificate file that every user can read, whatever the umask is.
     static void publish(Path file, String pem) throws CommandException, IOException {
         NodeFile.write(file, pem, null);

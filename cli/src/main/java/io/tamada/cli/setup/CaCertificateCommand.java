@@ -46,7 +46,7 @@ public final class CaCertificateCommand extends DcsCommand {
     @Override
     public void run(DcsOptions store) throws CommandException {
         Path file = Objects.requireNonNullElse(store.place(), DcsOptions.MACHINES_FILE);
-        Path copy = CaCertificate.publicCopy(PathCheck.absolute(file));
+        Path copy = DcsOptions.caCertificateOf(PathCheck.absolute(file));
         try {
             if (!Files.isReadable(file)) {
                 print(publicCopy(file, copy));

@@ -1,5 +1,6 @@
 package io.tamada.cli.setup;
 
+import io.tamada.command.DcsOptions;
 import io.tamada.command.ShellWord;
 import io.tamada.config.AgentSettings;
 import io.tamada.core.cluster.ClusterConfig;
@@ -99,28 +100,25 @@ record ClosingText(
     }
 
     private Path ca() {
-        return CaCertificate.publicCopy(service.file());
+        return DcsOptions.caCertificateOf(service.file());
     }
 
     private List<String> connecting() {
         List<String> lines = new ArrayList<>();
         boolean isRestored = plan.options().restores();
+        if (!isRestored) {
+            lines.add("When all nodes have joined, create a database and get its URL:");
+            lines.add("  " + service.command("db create NAME"));
+        }
         lines.add(
                 "%s The superuser's password is in %s."
                         .formatted(
                                 isRestored
                                         ? "Check the restored data."
-                                        : "Create a role and a database for your application.",
+                                        : "This command connects to the primary as the superuser.",
                                 service.file()));
         lines.add(
                 "  psql " + ShellWord.of(url(ClusterAccount.SUPERUSER.user(settings), "postgres")));
-        if (!isRestored) {
-            lines.add("    CREATE ROLE app LOGIN;");
-            lines.add("    \\password app");
-            lines.add("    CREATE DATABASE app OWNER app;");
-        }
-        lines.add("The application connects to the primary with this URL. List every node in it.");
-        lines.add("  " + url("app", "app"));
         if (hasOwnCertificate()) {
             lines.add(
                     "The server keeps its own certificate. Add that certificate's CA to the file in sslrootcert.");

@@ -1,5 +1,6 @@
 package io.tamada.cli.setup;
 
+import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.DistributionServers;
 import io.tamada.command.ShellWord;
@@ -258,7 +259,7 @@ record NewNode(NodeService service, ProgressList progress, Obstacles obstacles) 
             publicDirectory(service.file().getParent());
         }
         NodeFile.write(service.file(), draft.text(), owner);
-        CaCertificate.publish(CaCertificate.publicCopy(service.file()), ca);
+        CaCertificate.publish(DcsOptions.caCertificateOf(service.file()), ca);
         progress.done();
         if (existing != null) {
             replace(existing, plan);

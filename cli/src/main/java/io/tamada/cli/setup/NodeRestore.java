@@ -2,6 +2,7 @@ package io.tamada.cli.setup;
 
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.ExitCodes;
+import io.tamada.command.ReadableUnits;
 import io.tamada.config.AgentSettings;
 import io.tamada.core.wal.Lsn;
 import io.tamada.features.backup.catalog.BackupEntry;
@@ -12,7 +13,6 @@ import io.tamada.features.backup.catalog.RestoreTargets;
 import io.tamada.features.backup.rebuild.RebuildLog;
 import io.tamada.features.backup.rebuild.RebuildServer;
 import io.tamada.features.backup.rebuild.RebuildSource;
-import io.tamada.features.backup.report.ReadableUnits;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.CatalogReader;
 import io.tamada.features.backup.repository.PgBackRestConfig;

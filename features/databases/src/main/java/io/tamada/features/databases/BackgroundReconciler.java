@@ -1,0 +1,124 @@
+package io.tamada.features.databases;
+
+import io.tamada.features.api.FeatureThreads;
+import io.tamada.features.api.OnDemandWorker;
+import io.tamada.features.databases.catalog.DatabaseCatalog;
+import io.tamada.features.databases.change.ChangeSession;
+import io.tamada.features.databases.change.DatabaseReconciliation;
+import io.tamada.rest.api.ProblemException;
+import java.time.Duration;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Runs the [DatabaseReconciliation] while this member is the primary. In a cluster that does not
+/// use the feature, its thread ends after one query.
+final class BackgroundReconciler {
+
+    private static final Logger LOG = LoggerFactory.getLogger(BackgroundReconciler.class);
+
+    /// A server that has just been promoted has more urgent work.
+    private static final Duration START_DELAY = Duration.ofSeconds(2);
+
+    private static final Duration RETRY_INTERVAL = Duration.ofMinutes(1);
+
+    private final AgentPrimarySite site;
+    private final LeaderService service;
+    private final OnDemandWorker worker;
+
+    /// Null unless this member is the primary.
+    private volatile @Nullable DatabaseReconciliation term;
+
+    private volatile Map<String, String> problems = Map.of();
+    private volatile boolean isUsed;
+    private volatile boolean isNewTerm;
+
+    BackgroundReconciler(FeatureThreads threads, AgentPrimarySite site, LeaderService service) {
+        this.worker = new OnDemandWorker(threads, "reconcile", this::pass);
+        this.site = site;
+        this.service = service;
+    }
+
+    void beginTerm() {
+        isNewTerm = true;
+        term = new DatabaseReconciliation();
+        wake();
+    }
+
+    void endTerm() {
+        term = null;
+        problems = Map.of();
+    }
+
+    @Nullable DatabaseReconciliation term() {
+        return term;
+    }
+
+    /// Whether the catalog exists or databases are declared.
+    boolean isUsed() {
+        return isUsed;
+    }
+
+    /// Returns what has failed in the last pass, by the name of the database.
+    Map<String, String> problems() {
+        return problems;
+    }
+
+    void wake() {
+        if (term != null) {
+            worker.wake();
+        }
+    }
+
+    /// Returns when the next pass is due, or null if none is.
+    private @Nullable Duration pass() throws InterruptedException {
+        if (isNewTerm) {
+            isNewTerm = false;
+            Thread.sleep(START_DELAY);
+        }
+        DatabaseReconciliation current = term;
+        if (current == null || site.config().pause()) {
+            return null;
+        }
+        DatabaseReconciliation.ChangeRunner runner =
+                new DatabaseReconciliation.ChangeRunner() {
+                    @Override
+                    public <T> T change(ChangeSession.SessionWork<T> work) {
+                        return service.change("", work);
+                    }
+                };
+        try {
+            DatabaseReconciliation.PassResult result = current.run(site, runner);
+            isUsed = result.next() != null;
+            report(result.problems());
+            if (isUsed) {
+                var _ =
+                        runner.change(
+                                session -> {
+                                    session.cipher().refreshCopies();
+                                    return true;
+                                });
+            }
+            return result.next();
+        } catch (ProblemException failure) {
+            if (isUsed || !site.settings().declared().isEmpty()) {
+                report(Map.of(DatabaseCatalog.DATABASE, failure.problem().detail()));
+            } else if (failure.problem().status() != 503) {
+                // A cluster that has no database postgres, for example, has no catalog either.
+                return null;
+            }
+            return RETRY_INTERVAL;
+        }
+    }
+
+    private void report(Map<String, String> found) {
+        found.forEach(
+                (database, problem) -> {
+                    if (!problem.equals(problems.get(database))) {
+                        LOG.warn("The database {} needs attention. {}", database, problem);
+                    }
+                });
+        problems = found;
+    }
+}

@@ -1,0 +1,121 @@
+package io.tamada.features.databases;
+
+import io.micronaut.http.HttpRequest;
+import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.core.cluster.EventKind;
+import io.tamada.core.loop.Snapshot;
+import io.tamada.core.net.HostPort;
+import io.tamada.features.api.Diagnosis;
+import io.tamada.features.api.Feature;
+import io.tamada.features.api.FeatureContext;
+import io.tamada.features.api.PrimaryTerm;
+import io.tamada.features.databases.connection.ClientRoutes;
+import io.tamada.features.databases.connection.KnownAddresses;
+import io.tamada.rest.api.Caller;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Follows the cluster on every member, and manages the databases while this member is the primary.
+final class DatabasesFeature implements Feature {
+
+    private final FeatureContext context;
+    private final KnownAddresses nodes = new KnownAddresses();
+    private final AgentPrimarySite site;
+    private final LeaderService service;
+    private final LeaderForwarder forwarder;
+    private final BackgroundReconciler reconciler;
+    private final PrimaryTerm term = new PrimaryTerm();
+    private @Nullable ClusterConfig config;
+    private List<@Nullable Object> routeInputs = List.of();
+    private List<List<HostPort>> hostLists = List.of();
+
+    DatabasesFeature(FeatureContext context) {
+        this.context = context;
+        this.site = new AgentPrimarySite(context);
+        this.service = new LeaderService(context, site, nodes);
+        this.forwarder = new LeaderForwarder(context, site);
+        this.reconciler = new BackgroundReconciler(context.threads(), site, service);
+    }
+
+    LeaderService service() {
+        return service;
+    }
+
+    BackgroundReconciler reconciler() {
+        return reconciler;
+    }
+
+    String member() {
+        return site.name();
+    }
+
+    /// Does the work if this member is the primary, and otherwise lets the leader do it.
+    <T> T onLeader(
+            Caller caller,
+            HttpRequest<?> request,
+            @Nullable Object body,
+            Class<T> type,
+            Supplier<T> work) {
+        return reconciler.term() == null
+                ? forwarder.forward(caller, request, body, type)
+                : work.get();
+    }
+
+    @Override
+    public void observe(Snapshot snapshot) {
+        if (snapshot.view() != null) {
+            nodes.observe(snapshot.view(), context.clock().now());
+        }
+        if (term.observe(snapshot)) {
+            if (term.isActive()) {
+                reconciler.beginTerm();
+            } else {
+                reconciler.endTerm();
+            }
+        }
+        if (!snapshot.config().equals(config)) {
+            boolean wasPaused = config != null && config.pause();
+            config = snapshot.config();
+            if (wasPaused || reconciler.isUsed() || !site.settings().declared().isEmpty()) {
+                reconciler.wake();
+            }
+        }
+        announceNewAddresses();
+    }
+
+    private void announceNewAddresses() {
+        List<@Nullable Object> inputs = Arrays.asList(config, nodes.all());
+        if (inputs.equals(routeInputs)) {
+            return;
+        }
+        routeInputs = inputs;
+        ClientRoutes routes = service.routes();
+        List<List<HostPort>> before = hostLists;
+        hostLists = routes == null ? List.of() : routes.hostLists();
+        if (term.isActive() && reconciler.isUsed() && routes != null && !before.equals(hostLists)) {
+            site.event(
+                    EventKind.DATABASE_VARIABLES_CHANGED,
+                    "The variables of all applications have changed: the addresses are now %s."
+                            .formatted(
+                                    routes.write().hosts().stream()
+                                            .map(HostPort::toString)
+                                            .collect(Collectors.joining(", "))),
+                    "");
+        }
+    }
+
+    @Override
+    public void check(Diagnosis diagnosis) {
+        reconciler
+                .problems()
+                .forEach(
+                        (database, problem) ->
+                                diagnosis.warn(
+                                        "database " + database,
+                                        problem,
+                                        "the leader tries again every minute"));
+    }
+}

@@ -1,0 +1,193 @@
+package io.tamada.features.databases.change;
+
+import static io.tamada.postgres.sql.SqlSession.identifier;
+import static io.tamada.postgres.sql.SqlSession.literal;
+
+import io.tamada.core.cluster.EventKind;
+import io.tamada.features.databases.model.ManagedDatabase;
+import io.tamada.features.databases.model.PendingDrop;
+import io.tamada.postgres.sql.SqlFailure;
+import io.tamada.rest.api.ProblemException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Disables a database, waits for a backup and for the delay, and then drops the database.
+///
+/// A disabled database has the connection limit 0. Superusers can still dump it, which would be
+/// impossible with `ALLOW_CONNECTIONS false`.
+public final class DatabaseRemover {
+
+    /// PostgreSQL sets this connection limit while it drops a database.
+    private static final int BEING_DROPPED = -2;
+
+    private final ChangeSession session;
+
+    public DatabaseRemover(ChangeSession session) {
+        this.session = session;
+    }
+
+    /// Disables the database. A repeated request can bring the drop forward, but never delays it.
+    public ManagedDatabase disable(String name, Duration delay, boolean wantsBackup)
+            throws SqlFailure {
+        ManagedDatabase database = session.catalog().get(name);
+        if (!database.attachments().isEmpty()) {
+            throw new ProblemException(
+                    409,
+                    "database_attached",
+                    "Applications are attached to the database %1$s: %2$s. Detach them first, with tamada db detach %1$s --app APPLICATION."
+                            .formatted(name, String.join(", ", database.applications())));
+        } else if (session.site().settings().declares(name)) {
+            throw new ProblemException(
+                    409,
+                    "database_declared",
+                    "The database %s is listed in tamada.databases, so the leader would create it again. Remove it from that list first, with tamada edit-config."
+                            .formatted(name));
+        }
+        Integer limit = connectionLimit(name);
+        Instant at = session.site().now().truncatedTo(ChronoUnit.SECONDS).plus(delay);
+        PendingDrop before = database.drop();
+        PendingDrop drop =
+                before == null
+                        ? new PendingDrop(
+                                at,
+                                limit == null ? -1 : limit,
+                                wantsBackup && limit != null && session.site().hasBackups(),
+                                null,
+                                null)
+                        : before.withAt(at.isBefore(before.at()) ? at : before.at())
+                                .withNeedsBackup(wantsBackup && before.needsBackup())
+                                .withProblem(null);
+        database = database.withDrop(drop);
+        session.catalog().save(database, limitConnections(name, limit, 0));
+        session.terminateSessions(
+                "datname = %s AND usename NOT IN (SELECT rolname FROM pg_roles WHERE rolsuper)"
+                        .formatted(literal(name)));
+        if (before == null) {
+            announceDrop(name, drop);
+        }
+        return database;
+    }
+
+    /// Cancels the drop. Nothing happens if the database is not disabled.
+    public void enable(String name) throws SqlFailure {
+        ManagedDatabase database = session.catalog().get(name);
+        PendingDrop drop = database.drop();
+        if (drop != null) {
+            Integer limit = connectionLimit(name);
+            session.catalog()
+                    .save(
+                            database.withDrop(null),
+                            Objects.equals(limit, 0)
+                                    ? limitConnections(name, limit, drop.formerConnectionLimit())
+                                    : List.of());
+            session.event(
+                    EventKind.DATABASE_ENABLED,
+                    "The database %s is enabled, and will not be dropped.".formatted(name));
+        }
+    }
+
+    /// Postpones the drops that are overdue when a server becomes the primary. The operator may
+    /// have restored a backup in order to get just these databases back.
+    public void postponeOverdue() throws SqlFailure {
+        Instant now = session.site().now().truncatedTo(ChronoUnit.SECONDS);
+        for (ManagedDatabase database : session.catalog().disabled()) {
+            PendingDrop drop = Objects.requireNonNull(database.drop());
+            if (drop.isDue(now) && Objects.equals(connectionLimit(database.name()), 0)) {
+                drop = drop.withAt(now.plus(PendingDrop.DEFAULT_DELAY));
+                session.catalog().save(database.withDrop(drop), List.of());
+                announceDrop(database.name(), drop);
+            }
+        }
+    }
+
+    /// Takes the next step for a disabled database, without waiting.
+    ///
+    /// @return what remains to be done; null if the database is gone or no longer disabled.
+    public @Nullable PendingDrop advance(ManagedDatabase database) throws SqlFailure {
+        PendingDrop drop = Objects.requireNonNull(database.drop());
+        Integer limit = connectionLimit(database.name());
+        if (limit != null && limit != 0 && limit != BEING_DROPPED) {
+            // Somebody has enabled the database with SQL, or has put another one in its place.
+            enable(database.name());
+            return null;
+        }
+        if (drop.needsBackup() && limit != null) {
+            PendingDrop next = withBackupProgress(database.name(), drop);
+            if (!next.equals(drop)) {
+                session.catalog().save(database.withDrop(next), List.of());
+            }
+            drop = next;
+        }
+        if (limit != null && (drop.needsBackup() || !drop.isDue(session.site().now()))) {
+            return drop;
+        }
+        dropNow(database);
+        return null;
+    }
+
+    private PendingDrop withBackupProgress(String name, PendingDrop drop) {
+        String operation = drop.backupOperation();
+        if (operation == null) {
+            try {
+                return drop.withProblem(null)
+                        .withBackupOperation(
+                                session.site()
+                                        .startBackup(
+                                                "before the database %s is dropped".formatted(name),
+                                                session.actor()));
+            } catch (ProblemException refusal) {
+                return drop.withProblem(refusal.problem().detail());
+            }
+        }
+        return switch (session.site().backupProgress(operation)) {
+            case PrimarySite.BackupProgress.Running() -> drop;
+            case PrimarySite.BackupProgress.Complete() -> drop.withNeedsBackup(false);
+            case PrimarySite.BackupProgress.Failed(String reason) ->
+                    drop.withBackupOperation(null).withProblem(reason);
+        };
+    }
+
+    private void dropNow(ManagedDatabase database) throws SqlFailure {
+        session.sql()
+                .execute(
+                        "DROP DATABASE IF EXISTS %s WITH (FORCE)"
+                                .formatted(identifier(database.name())));
+        var roles = new RoleChanges(session);
+        database.loginRoles().forEach(login -> roles.drop(database, login));
+        roles.drop(database, database.reader());
+        if (database.createdOwner()) {
+            roles.drop(database, database.owner());
+        }
+        session.catalog().remove(database, roles.statements());
+        session.event(
+                EventKind.DATABASE_DROPPED,
+                "The database %s has been dropped.".formatted(database.name()));
+    }
+
+    private void announceDrop(String name, PendingDrop drop) {
+        session.event(
+                EventKind.DATABASE_DISABLED,
+                "The database %1$s is disabled, and will be dropped at %2$s. To keep it, run tamada db undrop %1$s."
+                        .formatted(name, drop.at()));
+    }
+
+    /// Returns null if the database does not exist.
+    private @Nullable Integer connectionLimit(String name) throws SqlFailure {
+        List<String> limit =
+                session.sql()
+                        .column("SELECT datconnlimit FROM pg_database WHERE datname = ?", name);
+        return limit.isEmpty() ? null : Integer.valueOf(limit.getFirst());
+    }
+
+    private static List<String> limitConnections(
+            String name, @Nullable Integer present, int limit) {
+        return present == null || present == BEING_DROPPED
+                ? List.of()
+                : List.of(
+                        "ALTER DATABASE %s CONNECTION LIMIT %d".formatted(identifier(name), limit));
+    }
+}

@@ -1,0 +1,162 @@
+package io.tamada.features.databases.change;
+
+import static io.tamada.postgres.sql.SqlSession.identifier;
+import static io.tamada.postgres.sql.SqlSession.literal;
+
+import io.tamada.dcs.secret.SecretCipher;
+import io.tamada.dcs.secret.SecretStoreException;
+import io.tamada.features.databases.catalog.PasswordCipher;
+import io.tamada.features.databases.model.Credential;
+import io.tamada.features.databases.model.Credential.LoginPair;
+import io.tamada.features.databases.model.ManagedDatabase;
+import io.tamada.features.databases.model.NameRule;
+import io.tamada.postgres.sql.SqlFailure;
+import io.tamada.postgres.sql.SqlSession;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Collects the statements that create and change roles, for one transaction.
+final class RoleChanges {
+
+    private static final int PASSWORD_BYTES = 20;
+
+    private final PasswordCipher cipher;
+    private final Set<String> existing;
+    private final List<String> statements = new ArrayList<>();
+
+    RoleChanges(ChangeSession session) throws SqlFailure {
+        this.cipher = session.cipher();
+        this.existing = new HashSet<>(session.sql().column("SELECT rolname FROM pg_roles"));
+    }
+
+    List<String> statements() {
+        return List.copyOf(statements);
+    }
+
+    boolean exists(String role) {
+        return existing.contains(role);
+    }
+
+    String freeName(String stem, String suffix) {
+        return NameRule.freeRole(stem, suffix, existing::contains);
+    }
+
+    /// Creates a role that cannot log in, and returns its name.
+    String createGroup(String name) {
+        existing.add(name);
+        statements.add("CREATE ROLE %s NOLOGIN".formatted(identifier(name)));
+        return name;
+    }
+
+    /// @param application null for the database's own credentials.
+    Credential createCredential(
+            ManagedDatabase database, @Nullable String application, String prefix, boolean writes)
+            throws SqlFailure, SecretStoreException {
+        String stem = stem(database, application);
+        return new Credential(
+                application,
+                prefix,
+                writes ? activate(database, freeName(stem, "_a"), true, null) : null,
+                activate(database, freeName(stem, "_ro_a"), false, null),
+                null);
+    }
+
+    /// Gives the spare logins new passwords, and lets the current logins expire.
+    Credential rotate(ManagedDatabase database, Credential credential, Instant validUntil)
+            throws SqlFailure, SecretStoreException {
+        String stem = stem(database, credential.application());
+        LoginPair writer = credential.writer();
+        LoginPair reader = credential.reader();
+        var rotated =
+                new Credential(
+                        credential.application(),
+                        credential.prefix(),
+                        writer == null
+                                ? null
+                                : activate(
+                                        database,
+                                        spare(writer, stem, "_b"),
+                                        true,
+                                        writer.current()),
+                        activate(database, spare(reader, stem, "_ro_b"), false, reader.current()),
+                        null);
+        return expirePrevious(rotated, validUntil);
+    }
+
+    /// PostgreSQL enforces the expiry itself, so it needs no agent and survives a failover.
+    Credential expirePrevious(Credential credential, Instant validUntil) {
+        for (String role : credential.previousRoles()) {
+            if (exists(role)) {
+                statements.add(
+                        "ALTER ROLE %s VALID UNTIL %s"
+                                .formatted(identifier(role), literal(validUntil.toString())));
+            }
+        }
+        return new Credential(
+                credential.application(),
+                credential.prefix(),
+                credential.writer(),
+                credential.reader(),
+                validUntil);
+    }
+
+    /// Drops a role. A role that owns objects or has privileges somewhere cannot be dropped. If
+    /// it is a login, it is disabled instead. An owner may have other uses, and stays as it is.
+    void drop(ManagedDatabase database, String role) {
+        if (!exists(role)) {
+            return;
+        }
+        if (database.loginRoles().contains(role)) {
+            statements.add("ALTER ROLE %s NOLOGIN PASSWORD NULL".formatted(identifier(role)));
+            for (String group : List.of(database.owner(), database.reader())) {
+                if (exists(group)) {
+                    statements.add(
+                            "REVOKE %s FROM %s".formatted(identifier(group), identifier(role)));
+                }
+            }
+        }
+        statements.add(
+                "DO "
+                        + literal(
+                                "BEGIN DROP ROLE %s; EXCEPTION WHEN dependent_objects_still_exist THEN NULL; END"
+                                        .formatted(identifier(role))));
+    }
+
+    private String spare(LoginPair pair, String stem, String suffix) {
+        return pair.previous() == null ? freeName(stem, suffix) : pair.previous();
+    }
+
+    private LoginPair activate(
+            ManagedDatabase database, String role, boolean writes, @Nullable String previous)
+            throws SqlFailure, SecretStoreException {
+        String name = identifier(role);
+        if (existing.add(role)) {
+            statements.add(
+                    "CREATE ROLE %s IN ROLE %s"
+                            .formatted(
+                                    name,
+                                    identifier(writes ? database.owner() : database.reader())));
+            // The sessions of a writer act as the owner, who therefore owns what they create.
+            statements.add(
+                    writes
+                            ? "ALTER ROLE %s SET role = %s"
+                                    .formatted(name, literal(database.owner()))
+                            : "ALTER ROLE %s SET default_transaction_read_only = on"
+                                    .formatted(name));
+        }
+        String password = HexFormat.of().formatHex(SecretCipher.randomBytes(PASSWORD_BYTES));
+        statements.add(
+                "ALTER ROLE %s LOGIN PASSWORD %s VALID UNTIL 'infinity'"
+                        .formatted(name, literal(SqlSession.scramVerifier(password))));
+        return new LoginPair(role, cipher.encrypt(role, password), previous);
+    }
+
+    private static String stem(ManagedDatabase database, @Nullable String application) {
+        return application == null ? database.name() : database.name() + "_" + application;
+    }
+}

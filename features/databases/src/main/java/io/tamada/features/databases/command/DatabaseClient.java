@@ -1,0 +1,143 @@
+package io.tamada.features.databases.command;
+
+import io.tamada.command.ApiClient;
+import io.tamada.command.ApiResult;
+import io.tamada.command.DcsOptions;
+import io.tamada.command.DcsOptions.CommandException;
+import io.tamada.command.ExitCodes;
+import io.tamada.command.MemberApi;
+import io.tamada.config.AgentSettings;
+import io.tamada.config.DcsSettings;
+import io.tamada.core.member.Member;
+import io.tamada.features.databases.model.NameRule;
+import io.tamada.features.databases.report.DatabaseSummary;
+import io.tamada.rest.api.Problem;
+import io.tamada.rest.api.ProblemException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+
+/// Sends the requests of a command. It asks the local agent first, which knows the leader and is
+/// reached sooner than etcd.
+final class DatabaseClient {
+
+    private static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(5);
+
+    /// A command waits this long for the end of a failover.
+    private static final Duration PRIMARY_TIMEOUT = Duration.ofSeconds(15);
+
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
+
+    private final DcsSettings settings;
+    private final String scope;
+    private final ApiClient api;
+    private final @Nullable Member local;
+
+    /// @param cluster null for the cluster in the configuration file.
+    DatabaseClient(DcsOptions options, @Nullable String cluster) throws CommandException {
+        this.settings = options.settings();
+        this.scope = DcsOptions.scope(cluster, settings);
+        this.api = new ApiClient(new MemberApi(settings, REQUEST_TIMEOUT));
+        AgentSettings agent = options.agent();
+        this.local =
+                agent != null
+                                && agent.scope().equals(scope)
+                                && agent.etcd3().hosts().equals(settings.etcd3().hosts())
+                        ? MemberApi.of(agent)
+                        : null;
+    }
+
+    /// Returns the path of a database, or of something below it.
+    static String path(String database, String below) throws CommandException {
+        return DatabaseSummary.PATH + "/" + checked("database", database) + below;
+    }
+
+    /// A name that becomes part of a path is checked here, and not only by the agent.
+    static String checked(String field, String name) throws CommandException {
+        try {
+            return NameRule.check(field, name);
+        } catch (ProblemException wrong) {
+            throw new CommandException(ExitCodes.BAD_CONFIGURATION, wrong.problem().detail());
+        }
+    }
+
+    /// @param value null to leave the path as it is.
+    static String withParameter(String path, String name, @Nullable String value) {
+        return value == null
+                ? path
+                : path
+                        + (path.contains("?") ? "&" : "?")
+                        + name
+                        + "="
+                        + URLEncoder.encode(value, StandardCharsets.UTF_8);
+    }
+
+    <T> T get(String path, Class<T> type) throws CommandException {
+        return send("GET", path, null, type);
+    }
+
+    <T> T send(String method, String path, @Nullable Object body, Class<T> type)
+            throws CommandException {
+        return value(attempt(method, path, body, type));
+    }
+
+    <T> ApiResult<T> attempt(String method, String path, @Nullable Object body, Class<T> type)
+            throws CommandException {
+        long startNanos = System.nanoTime();
+        ApiResult<T> result = local == null ? null : api.send(local, method, path, body, type);
+        if (result != null && !isRepeatable(result, method) && !isForbidden(result)) {
+            return result;
+        }
+        while (true) {
+            Member leader = DcsOptions.read(settings, scope).view().leaderMember();
+            result =
+                    leader == null
+                            ? new ApiResult.Unanswered<>("the cluster has no leader", false)
+                            : api.send(leader, method, path, body, type);
+            if (!isRepeatable(result, method)
+                    || System.nanoTime() - startNanos > PRIMARY_TIMEOUT.toNanos()) {
+                return result;
+            }
+            LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
+        }
+    }
+
+    /// A change that may have been carried out is not sent again.
+    private static boolean isRepeatable(ApiResult<?> result, String method) {
+        return switch (result) {
+            case ApiResult.Succeeded<?> _ -> false;
+            case ApiResult.Unanswered<?> lost -> !lost.mayBeDone() || method.equals("GET");
+            case ApiResult.Rejected<?> refused ->
+                    refused.problem().code().equals("no_primary")
+                            || (refused.problem().status() == 503 && method.equals("GET"));
+        };
+    }
+
+    /// The leader's allowlist may accept this machine, but not the member that has forwarded the
+    /// request. The local agent may also be older than the leader.
+    private static boolean isForbidden(ApiResult<?> result) {
+        return result instanceof ApiResult.Rejected<?> refused
+                && (refused.problem().status() == 403
+                        || Set.of(ApiClient.UNSUPPORTED, "not_found")
+                                .contains(refused.problem().code()));
+    }
+
+    static <T> T value(ApiResult<T> result) throws CommandException {
+        return switch (result) {
+            case ApiResult.Succeeded(T value) -> value;
+            case ApiResult.Rejected(Problem problem) ->
+                    throw new CommandException(
+                            Set.of(400, 404, 413, 422).contains(problem.status())
+                                    ? ExitCodes.BAD_CONFIGURATION
+                                    : 1,
+                            problem.detail());
+            case ApiResult.Unanswered(String reason, _) ->
+                    throw new CommandException(
+                            1,
+                            "The leader has not answered: %s. Run tamada why.".formatted(reason));
+        };
+    }
+}

@@ -1,0 +1,119 @@
+package io.tamada.features.databases.command;
+
+import io.tamada.command.ReadableUnits;
+import io.tamada.command.TextTable;
+import io.tamada.features.databases.report.DatabaseDetails;
+import io.tamada.features.databases.report.DatabaseDetails.LoginDetails;
+import io.tamada.features.databases.report.DatabaseSummary;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+
+/// Describes databases for people.
+final class DatabaseText {
+
+    private DatabaseText() {}
+
+    static String list(List<DatabaseSummary> databases) {
+        if (databases.isEmpty()) {
+            return "The cluster has no databases for applications. To create one: tamada db create NAME\n";
+        }
+        return new TextTable(
+                        "",
+                        List.of(
+                                "Database",
+                                "Owner",
+                                "State",
+                                "Size",
+                                "Connections",
+                                "Applications"),
+                        Set.of("Size", "Connections"),
+                        databases.stream()
+                                .map(
+                                        it ->
+                                                List.of(
+                                                        printable(it.name()),
+                                                        printable(it.owner()),
+                                                        state(it),
+                                                        ReadableUnits.bytes(it.sizeBytes()),
+                                                        Integer.toString(it.connections()),
+                                                        String.join(", ", it.applications())))
+                                .toList())
+                .text();
+    }
+
+    static String show(DatabaseDetails details) {
+        DatabaseSummary database = details.database();
+        var text = new StringBuilder();
+        BiConsumer<String, Object> field =
+                (label, value) -> text.append("%-14s%s\n".formatted(label + ":", value));
+        field.accept("Database", database.name() + (details.declared() ? " (declared)" : ""));
+        field.accept("State", state(database));
+        field.accept("Owner", printable(database.owner()));
+        field.accept("Size", ReadableUnits.bytes(database.sizeBytes()));
+        field.accept(details.adopted() ? "Adopted" : "Created", details.createdAt());
+        field.accept(
+                "Applications",
+                database.applications().isEmpty()
+                        ? "none"
+                        : String.join(", ", database.applications()));
+        DatabaseDetails.DropStatus drop = details.drop();
+        if (drop != null && drop.state().equals(DatabaseDetails.DropStatus.AWAITING_BACKUP)) {
+            field.accept(
+                    "Backup",
+                    Objects.requireNonNullElse(drop.problem(), "The drop waits for a backup."));
+        }
+        return text + "\n" + logins(details.logins());
+    }
+
+    static String logins(List<LoginDetails> logins) {
+        return new TextTable(
+                        "",
+                        List.of("Login", "Application", "Variable", "State", "Used by"),
+                        Set.of(),
+                        logins.stream()
+                                .map(
+                                        it ->
+                                                List.of(
+                                                        it.role(),
+                                                        Objects.requireNonNullElse(
+                                                                it.application(), ""),
+                                                        it.variable(),
+                                                        it.state().equals("previous")
+                                                                ? "valid until " + it.validUntil()
+                                                                : it.state(),
+                                                        clients(it)))
+                                .toList())
+                .text();
+    }
+
+    private static String clients(LoginDetails login) {
+        return login.clients().stream()
+                .map(
+                        it ->
+                                "%s%s: %d on %s"
+                                        .formatted(
+                                                it.address(),
+                                                it.applicationName().isEmpty()
+                                                        ? ""
+                                                        : " ("
+                                                                + printable(it.applicationName())
+                                                                + ")",
+                                                it.sessions(),
+                                                it.member()))
+                .collect(Collectors.joining("\n"));
+    }
+
+    private static String state(DatabaseSummary database) {
+        return database.dropAt() == null
+                ? database.state()
+                : "disabled, drop at " + database.dropAt();
+    }
+
+    /// A name that somebody has chosen with SQL must not control the terminal.
+    private static String printable(String text) {
+        return text.replaceAll("\\p{Cc}", "?");
+    }
+}

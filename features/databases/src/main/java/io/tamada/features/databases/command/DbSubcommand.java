@@ -1,0 +1,50 @@
+package io.tamada.features.databases.command;
+
+import io.tamada.command.DcsCommand;
+import io.tamada.command.DcsOptions;
+import io.tamada.command.DcsOptions.CommandException;
+import io.tamada.features.databases.connection.ConnectionDocument;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/// The options that all subcommands of `tamada db` have.
+abstract class DbSubcommand extends DcsCommand {
+
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "Show this help message and exit.")
+    boolean help;
+
+    @Option(
+            names = "--cluster",
+            paramLabel = "NAME",
+            description = "Name of the cluster. Default: scope in the configuration file.")
+    private @Nullable String cluster;
+
+    @Spec private @Nullable CommandSpec command;
+
+    abstract void run(DatabaseClient client, DcsOptions options) throws CommandException;
+
+    @Override
+    public void run(DcsOptions options) throws CommandException {
+        run(new DatabaseClient(options, cluster), options);
+    }
+
+    /// Prints text for people where it does not disturb a program that reads the standard output.
+    void note(String text) {
+        if (command != null) {
+            command.commandLine().getErr().println(text);
+            command.commandLine().getErr().flush();
+        }
+    }
+
+    void printVariables(ConnectionDocument document, VariableFormat format, String secretName) {
+        print(format.write(document, secretName));
+        if (format != VariableFormat.JSON) {
+            document.notes().forEach(text -> note("Note: " + text));
+        }
+    }
+}

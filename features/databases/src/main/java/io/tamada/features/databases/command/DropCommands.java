@@ -1,0 +1,149 @@
+package io.tamada.features.databases.command;
+
+import io.tamada.command.ApiResult;
+import io.tamada.command.DcsOptions;
+import io.tamada.command.DcsOptions.CommandException;
+import io.tamada.command.DocumentFormatOption;
+import io.tamada.features.databases.report.DatabaseDetails;
+import io.tamada.features.databases.report.DatabaseDetails.DropStatus;
+import io.tamada.features.databases.report.DropRequest;
+import io.tamada.features.operations.command.NoWaitOption;
+import io.tamada.rest.api.Problem;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// The commands `tamada db drop` and `tamada db undrop`.
+final class DropCommands {
+
+    private DropCommands() {}
+
+    @Command(
+            name = "drop",
+            description = {
+                "Disable a database, and drop it after 24 hours.",
+                "If the cluster has backups, the database is dropped only after a new backup has succeeded."
+            },
+            footerHeading = "%nExamples:%n",
+            footer = {"  tamada db drop shop", "  tamada db drop shop --now --force"})
+    static final class DropDatabase extends DbSubcommand {
+
+        private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+
+        @Parameters(paramLabel = "DATABASE", description = DbCommand.NAME_HELP)
+        private String name = "";
+
+        @Option(names = "--now", description = "Drop the database without the delay of 24 hours.")
+        private boolean now;
+
+        @Option(
+                names = "--no-backup",
+                description =
+                        "Do not take a backup first. Default: take one if the cluster has backups.")
+        private boolean noBackup;
+
+        @Option(names = "--force", description = "Do not prompt for confirmation of --now.")
+        private boolean force;
+
+        @Mixin private NoWaitOption noWait = new NoWaitOption();
+        @Mixin private DocumentFormatOption output = new DocumentFormatOption();
+
+        @Override
+        void run(DatabaseClient client, DcsOptions options) throws CommandException {
+            String path = DatabaseClient.path(name, "/drop");
+            if (now
+                    && !force
+                    && !dialogue()
+                            .confirm(
+                                    "Drop the database %s and all its data permanently?"
+                                            .formatted(name))) {
+                throw CommandException.bare(1, "Aborted!");
+            }
+            DropStatus status =
+                    client.send(
+                            "POST",
+                            path,
+                            new DropRequest(now ? "0" : null, !noBackup),
+                            DropStatus.class);
+            if (noWait.waits() && isAwaited(status)) {
+                note("The database %s is disabled. Waiting for a backup.".formatted(name));
+                Instant planned = status.at();
+                while (isAwaited(status) || (now && isBeingDropped(status, planned))) {
+                    LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+                    status = poll(client, status);
+                }
+            }
+            if (status.problem() != null) {
+                throw new CommandException(
+                        1,
+                        "The database %1$s is disabled, but is not dropped until a backup has succeeded. %2$s\nTo drop it without a backup, add --no-backup. To enable it again, run tamada db undrop %1$s."
+                                .formatted(name, status.problem()));
+            }
+            print(output.write(status, describe(status)));
+        }
+
+        private boolean isAwaited(DropStatus status) {
+            return status.problem() == null && status.state().equals(DropStatus.AWAITING_BACKUP);
+        }
+
+        /// A failover postpones the drop, which ends the wait.
+        private static boolean isBeingDropped(DropStatus status, Instant planned) {
+            return status.problem() == null
+                    && !status.state().equals(DropStatus.DROPPED)
+                    && status.at().equals(planned);
+        }
+
+        private DropStatus poll(DatabaseClient client, DropStatus before) throws CommandException {
+            ApiResult<DatabaseDetails> result =
+                    client.attempt(
+                            "GET", DatabaseClient.path(name, ""), null, DatabaseDetails.class);
+            if (result instanceof ApiResult.Rejected(Problem problem)
+                    && problem.code().equals("database_not_found")) {
+                return new DropStatus(
+                        DropStatus.DROPPED, before.at(), before.backupOperation(), null);
+            }
+            DropStatus status = DatabaseClient.value(result).drop();
+            if (status == null) {
+                throw new CommandException(
+                        1, "Somebody has enabled the database %s again.".formatted(name));
+            }
+            return status;
+        }
+
+        private String describe(DropStatus status) {
+            return status.state().equals(DropStatus.DROPPED)
+                    ? "The database %s has been dropped.\n".formatted(name)
+                    : "The database %1$s is disabled, and will be dropped at %2$s%3$s. To keep it, run tamada db undrop %1$s.\n"
+                            .formatted(
+                                    name, status.at(), isAwaited(status) ? ", after a backup" : "");
+        }
+    }
+
+    @Command(
+            name = "undrop",
+            description = "Enable a disabled database again, and cancel its drop.",
+            footerHeading = "%nExamples:%n",
+            footer = {"  tamada db undrop shop"})
+    static final class UndropDatabase extends DbSubcommand {
+
+        @Parameters(paramLabel = "DATABASE", description = DbCommand.NAME_HELP)
+        private String name = "";
+
+        @Mixin private DocumentFormatOption output = new DocumentFormatOption();
+
+        @Override
+        void run(DatabaseClient client, DcsOptions options) throws CommandException {
+            String path = DatabaseClient.path(name, "/undrop");
+            print(
+                    output.write(
+                            client.send("POST", path, Map.of(), DatabaseDetails.class),
+                            "The database %s is enabled, and will not be dropped.\n"
+                                    .formatted(name)));
+        }
+    }
+}

@@ -1,0 +1,115 @@
+package io.tamada.features.databases.connection;
+
+import io.tamada.core.net.HostPort;
+import io.tamada.features.databases.connection.KnownAddresses.NodeAddresses;
+import io.tamada.features.databases.model.DatabaseSettings;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+
+/// The addresses at which applications reach the primary and the standbys.
+public record ClientRoutes(ClientRoute write, ClientRoute read) {
+
+    /// How the driver chooses among the hosts of a URL.
+    public enum HostChoice {
+        PRIMARY,
+        PREFER_STANDBY,
+        /// Every host routes to a suitable server.
+        ANY
+    }
+
+    /// @param single the best address for a driver that accepts only one.
+    /// @param kind determines how far the single address survives a failure.
+    public record ClientRoute(
+            List<HostPort> hosts, HostChoice choice, HostPort single, RouteKind kind) {}
+
+    public enum RouteKind {
+        PROXY,
+        POOLERS,
+        SERVERS
+    }
+
+    /// @param nodes not empty.
+    /// @param running the names of the members that are up.
+    public static ClientRoutes of(
+            DatabaseSettings settings,
+            boolean pooling,
+            List<NodeAddresses> nodes,
+            String leader,
+            Set<String> running) {
+        ClientRoutes direct = ofNodes(pooling, nodes, leader, running);
+        List<HostPort> write = settings.clientAddress();
+        List<HostPort> read = settings.readAddress().isEmpty() ? write : settings.readAddress();
+        return new ClientRoutes(
+                write.isEmpty()
+                        ? direct.write()
+                        : new ClientRoute(
+                                write, HostChoice.PRIMARY, write.getFirst(), RouteKind.PROXY),
+                read.isEmpty()
+                        ? direct.read()
+                        : new ClientRoute(read, HostChoice.ANY, read.getFirst(), RouteKind.PROXY));
+    }
+
+    /// Returns what the URLs depend on. Unlike the single addresses, it is the same under every
+    /// leader.
+    public List<List<HostPort>> hostLists() {
+        return List.of(write.hosts(), read.hosts());
+    }
+
+    private static ClientRoutes ofNodes(
+            boolean pooling, List<NodeAddresses> nodes, String leader, Set<String> running) {
+        List<NodeAddresses> withProxy = nodes.stream().filter(it -> it.proxy() != null).toList();
+        if (pooling && !withProxy.isEmpty()) {
+            // The pooler of a standby keeps serving when the node of the primary fails.
+            HostPort single = proxy(standbyOrAny(withProxy, leader, running));
+            List<HostPort> poolers =
+                    withProxy.stream().map(ClientRoutes::proxy).distinct().toList();
+            return new ClientRoutes(
+                    new ClientRoute(poolers, HostChoice.ANY, single, RouteKind.POOLERS),
+                    new ClientRoute(
+                            poolers.stream().map(ClientRoutes::readOnlyPooler).toList(),
+                            HostChoice.ANY,
+                            readOnlyPooler(single),
+                            RouteKind.POOLERS));
+        }
+        // A member that went down while pooling was on still has the address of its pooler.
+        boolean hasProxies =
+                nodes.stream().allMatch(it -> it.proxy() != null || !running.contains(it.name()));
+        Function<NodeAddresses, HostPort> address =
+                node -> hasProxies && node.proxy() != null ? proxy(node) : node.server();
+        List<HostPort> hosts = nodes.stream().map(address).distinct().toList();
+        NodeAddresses primary =
+                nodes.stream()
+                        .filter(it -> it.name().equals(leader))
+                        .findFirst()
+                        .orElse(nodes.getFirst());
+        return new ClientRoutes(
+                new ClientRoute(
+                        hosts, HostChoice.PRIMARY, address.apply(primary), RouteKind.SERVERS),
+                new ClientRoute(
+                        hosts,
+                        hosts.size() == 1 ? HostChoice.ANY : HostChoice.PREFER_STANDBY,
+                        address.apply(standbyOrAny(nodes, leader, running)),
+                        RouteKind.SERVERS));
+    }
+
+    private static NodeAddresses standbyOrAny(
+            List<NodeAddresses> nodes, String leader, Set<String> running) {
+        return Collections.min(
+                nodes,
+                Comparator.comparing((NodeAddresses node) -> !running.contains(node.name()))
+                        .thenComparing(node -> node.name().equals(leader))
+                        .thenComparing(NodeAddresses::name));
+    }
+
+    private static HostPort proxy(NodeAddresses node) {
+        return Objects.requireNonNull(node.proxy());
+    }
+
+    private static HostPort readOnlyPooler(HostPort readWrite) {
+        return new HostPort(readWrite.host(), readWrite.port() + 1);
+    }
+}

@@ -1,0 +1,134 @@
+package io.tamada.features.databases.connection;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tamada.core.net.HostPort;
+import io.tamada.features.api.ClusterScene;
+import io.tamada.features.databases.connection.ConnectionStrings.PlainLogin;
+import io.tamada.features.databases.connection.KnownAddresses.NodeAddresses;
+import io.tamada.features.databases.model.DatabaseSettings;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class ConnectionStringsTest {
+
+    private static final DatabaseSettings NO_PROXY =
+            new DatabaseSettings(List.of(), List.of(), List.of());
+    private static final ClientTls OWN_CA = ClientTls.of(true, "PEM", null);
+    private static final String VERIFIED =
+            "connect_timeout=3&sslmode=verify-full&sslrootcert=/etc/tamada/tamada-ca.pem";
+
+    private static ConnectionDocument document(
+            DatabaseSettings settings, boolean pooling, ClientTls tls) {
+        List<NodeAddresses> nodes =
+                Stream.of("db1", "db2", "::3")
+                        .map(
+                                host ->
+                                        new NodeAddresses(
+                                                host,
+                                                new HostPort(host, 5432),
+                                                pooling ? new HostPort(host, 6432) : null))
+                        .toList();
+        var routes = ClientRoutes.of(settings, pooling, nodes, "db1", Set.of("db1", "db2"));
+        return new ConnectionStrings(routes, tls)
+                .document("shop", "DATABASE", new PlainLogin("w", "pw"), new PlainLogin("r", "pr"));
+    }
+
+    @Test
+    void withoutAProxyTheUrlsNameAllNodes() {
+        ConnectionDocument document = document(NO_PROXY, false, OWN_CA);
+        String hosts = "db1:5432,db2:5432,[::3]:5432";
+        assertThat(document.variables())
+                .containsEntry(
+                        "DATABASE_URL",
+                        "postgresql://w:pw@"
+                                + hosts
+                                + "/shop?target_session_attrs=read-write&"
+                                + VERIFIED)
+                .containsEntry(
+                        "DATABASE_READ_ONLY_URL",
+                        "postgresql://r:pr@"
+                                + hosts
+                                + "/shop?target_session_attrs=prefer-standby&"
+                                + VERIFIED)
+                .containsEntry("DB_HOST", "db1")
+                .containsEntry("DB_HOSTS", hosts);
+        assertThat(document.jdbcUrls().get("DATABASE_URL"))
+                .startsWith(
+                        "jdbc:postgresql://"
+                                + hosts
+                                + "/shop?user=w&password=pw&targetServerType=primary&");
+        assertThat(document.notes()).anyMatch(note -> note.contains("does not follow a failover"));
+        assertThat(document.toString()).doesNotContain("pw");
+    }
+
+    @Test
+    void withPoolingTheSingleHostIsThePoolerOfARunningStandby() {
+        assertThat(document(NO_PROXY, true, OWN_CA).variables())
+                .containsEntry(
+                        "DATABASE_URL",
+                        "postgresql://w:pw@db1:6432,db2:6432,[::3]:6432/shop?" + VERIFIED)
+                .containsEntry(
+                        "DATABASE_READ_ONLY_URL",
+                        "postgresql://r:pr@db1:6433,db2:6433,[::3]:6433/shop?" + VERIFIED)
+                .containsEntry("DB_HOST", "db2")
+                .containsEntry("DB_PORT", "6432");
+    }
+
+    @Test
+    void aProxyTakesPrecedenceAndAlsoServesReadersUnlessTheyHaveTheirOwn() {
+        List<HostPort> proxy = List.of(new HostPort("proxy", 5000));
+        ConnectionDocument one =
+                document(new DatabaseSettings(List.of(), proxy, List.of()), true, OWN_CA);
+        assertThat(one.variables().get("DATABASE_URL"))
+                .startsWith("postgresql://w:pw@proxy:5000/shop?");
+        assertThat(one.variables().get("DATABASE_READ_ONLY_URL")).contains("@proxy:5000/");
+        assertThat(one.notes()).noneMatch(note -> note.contains("DB_HOST"));
+
+        var two = new DatabaseSettings(List.of(), proxy, List.of(new HostPort("proxy", 5001)));
+        assertThat(document(two, false, OWN_CA).variables().get("DATABASE_READ_ONLY_URL"))
+                .isEqualTo("postgresql://r:pr@proxy:5001/shop?" + VERIFIED);
+    }
+
+    @Test
+    void theUrlVerifiesTheServerWheneverItsCaIsKnown() {
+        assertThat(ClientTls.of(true, null, null).mode()).isEqualTo("require");
+        assertThat(ClientTls.of(false, null, null).mode()).isEqualTo("disable");
+        ClientTls named = ClientTls.of(true, null, "/my certs/a&b=ä.pem");
+        assertThat(document(NO_PROXY, false, named).variables().get("DATABASE_URL"))
+                .endsWith("sslmode=verify-full&sslrootcert=/my%20certs/a%26b%3D%C3%A4.pem");
+        assertThatThrownBy(() -> ClientTls.of(true, null, "a\nB=c"))
+                .hasMessageContaining("ca_file");
+    }
+
+    @Test
+    void aMemberThatIsDownStaysInTheUrlForADay() {
+        var scene = new ClusterScene();
+        scene.view =
+                scene.view.withMembers(
+                        Stream.of("a", "b")
+                                .map(
+                                        name ->
+                                                ClusterScene.standby(name)
+                                                        .withConnUrl(
+                                                                "postgres://"
+                                                                        + name
+                                                                        + ":5432/postgres"))
+                                .toList());
+        var nodes = new KnownAddresses();
+        nodes.observe(scene.view, scene.now());
+
+        scene.view = scene.view.withMembers(scene.view.members().subList(1, 2));
+        scene.pass(Duration.ofHours(23).toSeconds());
+        nodes.observe(scene.view, scene.now());
+        assertThat(nodes.all()).map(NodeAddresses::name).containsExactly("a", "b");
+
+        scene.pass(Duration.ofHours(1).toSeconds());
+        nodes.observe(scene.view, scene.now());
+        assertThat(nodes.all()).map(NodeAddresses::name).containsExactly("b");
+    }
+}

@@ -1,0 +1,157 @@
+package io.tamada.features.rotation;
+
+import io.tamada.command.ApiClient;
+import io.tamada.command.ApiResult;
+import io.tamada.command.CommandGroup;
+import io.tamada.command.DcsCommand;
+import io.tamada.command.DcsOptions;
+import io.tamada.command.DcsOptions.CommandException;
+import io.tamada.command.DocumentFormatOption;
+import io.tamada.command.ExitCodes;
+import io.tamada.command.HelpGroup;
+import io.tamada.command.MemberApi;
+import io.tamada.command.TextTable;
+import io.tamada.config.DcsSettings;
+import io.tamada.config.RotatedAccount;
+import io.tamada.config.Secret;
+import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.member.Member;
+import io.tamada.features.operations.command.NoWaitOption;
+import io.tamada.features.operations.command.OperationClient;
+import io.tamada.features.operations.model.PlanResult;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// The command `tamada rotate`.
+@HelpGroup(CommandGroup.CONFIGURE)
+@Command(
+        name = "rotate",
+        description = {
+            "Change the password of the replication role, the superuser or the REST API on all members.",
+            "No session is ended. Without an argument, it shows when the passwords were last changed."
+        },
+        subcommands = RotateCommand.ShowPassword.class,
+        footerHeading = "%nExamples:%n",
+        footer = {"  tamada rotate replication", "  tamada rotate show superuser"})
+final class RotateCommand extends DcsCommand {
+
+    private static final String ACCOUNT_HELP = "The login: replication, superuser or api.";
+
+    @Parameters(arity = "0..1", paramLabel = "ACCOUNT", description = ACCOUNT_HELP)
+    private @Nullable String name;
+
+    @Option(
+            names = "--cluster",
+            paramLabel = "NAME",
+            description = "Name of the cluster. Default: scope in the configuration file.")
+    private @Nullable String cluster;
+
+    @Mixin private NoWaitOption noWait = new NoWaitOption();
+    @Mixin private DocumentFormatOption output = new DocumentFormatOption();
+
+    private static RotatedAccount account(String name) throws CommandException {
+        RotatedAccount account = RotationOperation.account(name);
+        if (account == null) {
+            throw new CommandException(
+                    ExitCodes.BAD_CONFIGURATION,
+                    name.equalsIgnoreCase("secret")
+                            ? "ACCOUNT: found secret, expected replication, superuser or api. To change the cluster secret, follow \"Rotate the cluster secret\" in the manual's page \"Passwords and certificates\"."
+                            : "ACCOUNT: found other text, expected replication, superuser or api");
+        }
+        return account;
+    }
+
+    @Override
+    public void run(DcsOptions options) throws CommandException {
+        RotatedAccount account = name == null ? null : account(name);
+        DcsSettings settings = options.settings();
+        String scope = DcsOptions.scope(cluster, settings);
+        ClusterView view = DcsOptions.read(settings, scope).view();
+        if (account != null) {
+            Consumer<String> progress = output.isForPeople() ? this::print : _ -> {};
+            try (var client = new OperationClient(settings, scope, progress)) {
+                PlanResult plan = RotationOperation.plan(account, view);
+                if (plan instanceof PlanResult.Planned planned) {
+                    client.run(
+                            RotationOperation.KIND,
+                            RotationOperation.parameters(account),
+                            planned,
+                            noWait);
+                } else {
+                    var _ = client.present(plan);
+                }
+            }
+        }
+        if (account == null || !output.isForPeople()) {
+            printStatus(new ApiClient(new MemberApi(settings)), view);
+        }
+    }
+
+    private void printStatus(ApiClient api, ClusterView view) {
+        Map<String, PasswordStatus> members = new TreeMap<>();
+        for (Member member : view.members()) {
+            switch (api.get(member, PasswordStatus.PATH, PasswordStatus.class)) {
+                case ApiResult.Succeeded(var status) -> members.put(member.name().value(), status);
+                case ApiResult.Rejected(var problem) ->
+                        warn(member.name() + ": " + problem.detail());
+                case ApiResult.Unanswered(var reason, _) -> warn(member.name() + ": " + reason);
+            }
+        }
+        List<List<String>> rows = new ArrayList<>();
+        members.forEach(
+                (member, status) -> {
+                    List<String> row = new ArrayList<>(List.of(member));
+                    for (RotatedAccount account : RotatedAccount.values()) {
+                        PasswordStatus.AccountStatus one = status.passwords().get(account.label());
+                        row.add(
+                                one == null || one.changedAt() == null
+                                        ? "from the file"
+                                        : one.changedAt()
+                                                .truncatedTo(ChronoUnit.SECONDS)
+                                                .toString());
+                    }
+                    rows.add(row);
+                });
+        var table =
+                new TextTable(
+                        "", List.of("Member", "Replication", "Superuser", "API"), Set.of(), rows);
+        print(output.write(members, table.text()));
+    }
+
+    @Command(
+            name = "show",
+            description =
+                    "Print the password that this node uses, whether or not it has been rotated.",
+            footerHeading = "%nExamples:%n",
+            footer = {"  tamada rotate show superuser"})
+    static final class ShowPassword extends DcsCommand {
+
+        @Option(
+                names = {"-h", "--help"},
+                usageHelp = true,
+                description = "Show this help message and exit.")
+        boolean help;
+
+        @Parameters(paramLabel = "ACCOUNT", description = ACCOUNT_HELP)
+        private String name = "";
+
+        @Override
+        public void run(DcsOptions options) throws CommandException {
+            Secret password = account(name).password(options.requireAgent());
+            if (password == null) {
+                throw new CommandException(1, "The login %s has no password.".formatted(name));
+            }
+            print(password.reveal() + "\n");
+        }
+    }
+}

@@ -1,0 +1,16 @@
+package io.tamada.features.rotation;
+
+import io.tamada.features.api.FeatureContext;
+import io.tamada.features.operations.OperationKindSource;
+import io.tamada.features.operations.model.OperationKind;
+import java.util.List;
+
+/// Contributes the durable operation that rotates a password.
+public final class RotationKindSource implements OperationKindSource {
+
+    @Override
+    public List<OperationKind> kinds(FeatureContext context) {
+        RotationFeature feature = context.features().find(RotationFeature.class);
+        return feature == null ? List.of() : List.of(feature.operation());
+    }
+}
