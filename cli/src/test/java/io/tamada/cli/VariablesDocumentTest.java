@@ -175,6 +175,17 @@ class VariablesDocumentTest {
             | `CLUSTER_TTL` | The `ttl` of the leader lock: the number of seconds after which a failed leader is replaced. | 5; 20 with the default location API, whose nodes are spread over all continents |
             | `POOLING_ENABLED` | Runs [PgBouncer](../how-to/pooling.md) on ports 6432 and 6433. | `false` |
 
+            ### The first database
+
+            These variables [initialize a new cluster](../how-to/containers.md#create-a-first-database), and have no effect later.
+
+            | variable | description | default |
+            |---|---|---|
+            | `POSTGRES_DB` | The name of a database to create. | the value of `POSTGRES_USER` |
+            | `POSTGRES_USER` | The role that owns that database. It is not a superuser. | a role without a login |
+            | `POSTGRES_PASSWORD` | The password of that role. | none |
+            | `POSTGRES_INITDB_SCRIPTS` | The directory of the scripts that run once for the cluster. | `/docker-entrypoint-initdb.d` |
+
             ### Backups
 
             If `TAMADA_BACKUP_REPOSITORY` is set and the cluster has never had a repository, the leader

@@ -23,7 +23,8 @@ record ContainerSettings(
         Path sockets,
         NewCluster cluster,
         boolean hasData,
-        Map<String, Secret> initialBackup) {
+        Map<String, Secret> initialBackup,
+        FirstDatabase firstDatabase) {
 
     /// Returns the file that `tamada.secret_file` names.
     Path secretFile() {

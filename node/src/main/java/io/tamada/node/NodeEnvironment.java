@@ -114,7 +114,19 @@ final class NodeEnvironment {
                 variables.path("POSTGRES_SOCKETS", "/var/run/postgresql"),
                 newCluster(sources, etcd),
                 places.hasData(),
-                initialBackup());
+                initialBackup(),
+                firstDatabase(places));
+    }
+
+    private FirstDatabase firstDatabase(NodePaths places) {
+        // A node that has data does not use these variables, and starts even if they are invalid.
+        Variables given = places.hasData() ? variables.withoutErrors() : variables;
+        // The hook reads the password itself. It is checked here, where an error is easy to see.
+        var _ = given.secret("POSTGRES_PASSWORD");
+        return new FirstDatabase(
+                given.text("POSTGRES_DB"),
+                given.text("POSTGRES_USER"),
+                given.path("POSTGRES_INITDB_SCRIPTS", "/docker-entrypoint-initdb.d"));
     }
 
     /// The agent reads these variables itself and validates them, but it does not know their

@@ -37,10 +37,25 @@ final class PatroniFile {
         file.put("name", name.value());
         file.put("restapi", restApi(settings, host));
         file.put("etcd3", store.section());
-        file.put("bootstrap", settings.cluster().bootstrap(settings.hasData()));
+        file.put("bootstrap", bootstrap(settings));
         file.put("postgresql", postgresql(settings, host, user));
         file.put("tamada", tamada(settings));
         return HEAD + YamlText.block(file);
+    }
+
+    private static Map<String, Object> bootstrap(ContainerSettings settings) {
+        FirstDatabase first = settings.firstDatabase();
+        String declared = settings.hasData() ? null : first.declaredName();
+        Map<String, Object> section =
+                new TreeMap<>(
+                        settings.cluster()
+                                .bootstrap(
+                                        settings.hasData(),
+                                        declared == null ? List.of() : List.of(declared)));
+        if (first.isWanted()) {
+            section.put("post_bootstrap", first.hook(settings.node(), settings.sockets()));
+        }
+        return section;
     }
 
     private static Map<String, Object> tamada(ContainerSettings settings) {

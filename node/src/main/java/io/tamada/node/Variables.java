@@ -34,6 +34,11 @@ final class Variables {
         return List.copyOf(errors);
     }
 
+    /// Returns a reader of the same variables whose errors are not reported.
+    Variables withoutErrors() {
+        return new Variables(environment);
+    }
+
     /// @param found must not contain a secret, and must describe any invisible character.
     void wrong(String name, String found, String expected) {
         errors.add("environment variable " + name + ": found " + found + ", expected " + expected);

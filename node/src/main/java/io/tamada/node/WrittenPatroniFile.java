@@ -41,6 +41,9 @@ final class WrittenPatroniFile implements ConfigurationWriter.ConfigurationTarge
         DurableFiles.replace(
                 settings.secretFile(),
                 settings.node().secret().derived("secret store").reveal() + "\n");
+        if (settings.firstDatabase().isWanted()) {
+            settings.firstDatabase().install(settings.node());
+        }
         NodeSettings.Etcd etcd = settings.node().etcd();
         return renew(
                 host,
