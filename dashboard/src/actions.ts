@@ -13,10 +13,12 @@ export interface Action {
   confirmation?: string;
 }
 
+export function shellWord(word: string): string {
+  return /^[\w.,:=/-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
+}
+
 export function shellLine(words: string[]): string {
-  return ["tamada", ...words]
-    .map((word) => (/^[\w.,:=/-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`))
-    .join(" ");
+  return ["tamada", ...words].map(shellWord).join(" ");
 }
 
 export function whyNot(member: Member): string {

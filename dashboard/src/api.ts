@@ -14,6 +14,8 @@ export type ClusterEvent = Schemas["ClusterEvent"];
 export type Inspection = Schemas["CommandSchemas.InspectionReport"];
 export type BackupOverview = Schemas["BackupOverview"];
 export type Backup = Schemas["BackupDocument"];
+export type Database = Schemas["DatabaseSummary"];
+export type Connection = Schemas["ConnectionDocument"];
 
 /** The dynamic configuration is free-form JSON. */
 export type Json = string | number | boolean | null | Json[] | Config;
@@ -42,7 +44,7 @@ export function onMember(member: string, path: string): Request {
   return { method: "POST", path: "/ui/forward", body: { member, path } };
 }
 
-export async function send(login: Login, { method, path, body }: Request): Promise<Answer> {
+function headersOf(login: Login): Headers {
   const headers = new Headers({
     "Tamada-Operator": `${encodeURIComponent(login.user) || "an anonymous user"} on the dashboard`,
   });
@@ -50,8 +52,12 @@ export async function send(login: Login, { method, path, body }: Request): Promi
     const bytes = new TextEncoder().encode(`${login.user}:${login.password}`);
     headers.set("Authorization", `Basic ${btoa(String.fromCharCode(...bytes))}`);
   }
+  return headers;
+}
+
+export async function send(login: Login, { method, path, body }: Request): Promise<Answer> {
   try {
-    const response = await fetch(path, { method, headers, body: JSON.stringify(body) });
+    const response = await fetch(path, { method, headers: headersOf(login), body: JSON.stringify(body) });
     return { ok: response.ok, text: await response.text() };
   } catch {
     return {
@@ -95,6 +101,29 @@ export function useDocument<T>(path: string, everyMs: number, version = 0): { va
     };
   }, [path, everyMs, version]);
   return state;
+}
+
+/** Reads a document that requires a login, and reads it again whenever `version` changes. */
+export function usePrivate<T>(login: Login, path: string, version = 0): { value?: T; error?: string } {
+  const [state, setState] = useState<{ path?: string; value?: T; error?: string }>({});
+  useEffect(() => {
+    let wanted = true;
+    async function read(): Promise<typeof state> {
+      try {
+        const response = await fetch(path, { cache: "no-store", headers: headersOf(login) });
+        const body = await response.json();
+        return response.ok ? { value: body } : { error: body.detail };
+      } catch {
+        return { error: "The agent has not responded." };
+      }
+    }
+    read().then((news) => wanted && setState({ path, ...news }));
+    return () => {
+      wanted = false;
+    };
+  }, [login, path, version]);
+  // The response for another path could show the password of another application.
+  return state.path === path ? state : {};
 }
 
 const BACKUPS_POLL_MS = 5000;

@@ -5,6 +5,7 @@ import { MEMBER_ACTIONS, resume } from "./actions";
 import { type ClusterEvent, type Config, type Login, type Overview, useDocument } from "./api";
 import { Backups } from "./backups";
 import { ConfigForm, Settings } from "./config";
+import { Databases } from "./databases";
 import { ActionForm, LoginForm, LoginPrompt, PauseForm } from "./forms";
 import { Chart, Events, LastChange } from "./history";
 import { Inspect } from "./inspect";
@@ -15,6 +16,8 @@ import { Poolers } from "./poolers";
 
 const FAST_POLL_MS = 500;
 const SLOW_POLL_MS = 30_000;
+
+const VIEWS = ["Cluster", "Databases", "Backups"] as const;
 
 type Choice =
   | { what: "Log in" | "Pause" | "Resume" | "Edit configuration"; member?: undefined }
@@ -52,7 +55,8 @@ function Cluster({ cluster, error }: { cluster: Overview; error?: string }) {
   const config = useDocument<Config>("/config", SLOW_POLL_MS, cluster.last_event).value ?? {};
   const [login, setLogin] = useState<Login>();
   const [choice, setChoice] = useState<Choice>();
-  const showsBackups = useFragment() === "#backups";
+  const fragment = useFragment();
+  const view = VIEWS.find((name) => fragment === `#${name.toLowerCase()}`) ?? "Cluster";
   const close = () => setChoice(undefined);
   const pauseOrResume = cluster.pause ? "Resume" : "Pause";
 
@@ -95,12 +99,11 @@ function Cluster({ cluster, error }: { cluster: Overview; error?: string }) {
           {cluster.scope} <span class="quiet">Tamada {cluster.tamada.version}</span>
         </h1>
         <nav aria-label="Views">
-          <a href="#cluster" aria-current={!showsBackups && "page"}>
-            Cluster
-          </a>
-          <a href="#backups" aria-current={showsBackups && "page"}>
-            Backups
-          </a>
+          {VIEWS.map((name) => (
+            <a key={name} href={`#${name.toLowerCase()}`} aria-current={name === view && "page"}>
+              {name}
+            </a>
+          ))}
         </nav>
         <div class="buttons">
           {!login && <span class="quiet">Not logged in</span>}
@@ -113,10 +116,11 @@ function Cluster({ cluster, error }: { cluster: Overview; error?: string }) {
         </div>
       </header>
       <main class={error && "stale"}>
-        {(!showsBackups || error || cluster.health !== "good") && <State cluster={cluster} error={error} />}
-        {showsBackups ? (
-          <Backups now={Date.parse(cluster.time)} />
-        ) : (
+        {(view === "Cluster" || error || cluster.health !== "good") && <State cluster={cluster} error={error} />}
+        {view === "Backups" && <Backups now={Date.parse(cluster.time)} />}
+        {view === "Databases" &&
+          (login ? <Databases login={login} version={cluster.last_event} /> : <Card title="Log in">{loginForm}</Card>)}
+        {view === "Cluster" && (
           <>
             <Card title="Members">
               <Members cluster={cluster} onChoice={(what, member) => setChoice({ what, member })} />

@@ -1,14 +1,11 @@
 // Checks the Backups view against a mock agent, because a demo cluster has no week of history and no damaged archive.
 // Run dashboard/build first, and then: npm run browse-backups. Screenshots go to target/.
 import assert from "node:assert/strict";
-import { once } from "node:events";
-import { readFileSync } from "node:fs";
-import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import type { Backup, BackupOverview, Overview } from "../src/api";
+import type { Backup, BackupOverview } from "../src/api";
+import { mockAgent, NOW } from "./agent";
 import { HOSTILE, launchChromium, look, see } from "./pages";
 
-const NOW = Date.parse("2027-02-09T14:30:00Z");
 const GIB = 2 ** 30;
 const hoursAgo = (hours: number) => new Date(NOW - hours * 3_600_000).toISOString();
 
@@ -92,46 +89,14 @@ const DAMAGED: BackupOverview = {
     message: "The file base/5/16384 has an invalid checksum.",
   },
 };
-const CLUSTER: Overview = {
-  scope: "main",
-  members: [],
-  revision: 1,
-  ttl: 5,
-  last_event: 0,
-  health: "good",
-  sentence: "db1 is the leader.",
-  etcd_state: { health: "good", sentence: "etcd is reachable." },
-  time: hoursAgo(0),
-  age_ms: 0,
-  needs_password: false,
-  etcd: [],
-  proxies: [],
-  trend: [],
-  tamada: { version: "1.0.0", member: "db1" } as Overview["tamada"],
-};
 
-const FILES: Record<string, [string, string]> = {
-  "/ui": ["index.html", "text/html"],
-  "/ui/app.js": ["app.js", "text/javascript"],
-  "/ui/app.css": ["app.css", "text/css"],
-};
 let response: [number, object] = [200, UNCONFIGURED];
 let requests = 0;
-const agent = createServer(({ url = "" }, out) => {
-  const file = FILES[url];
-  if (file) {
-    const policy = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src data:";
-    out
-      .writeHead(200, { "Content-Type": file[1], "Content-Security-Policy": policy })
-      .end(readFileSync(`target/ui/${file[0]}`));
-  } else if (url.startsWith("/v1/backups")) {
-    requests++;
-    out.writeHead(response[0]).end(JSON.stringify(response[1]));
-  } else {
-    out.end(JSON.stringify(url === "/ui/overview" ? CLUSTER : url === "/config" ? {} : []));
-  }
-}).listen(0, "127.0.0.1");
-await once(agent, "listening");
+const agent = await mockAgent(({ url = "" }) => {
+  if (!url.startsWith("/v1/backups")) return undefined;
+  requests++;
+  return response;
+});
 
 const browser = await launchChromium();
 const context = await browser.newContext({ viewport: { width: 1280, height: 900 }, timezoneId: "Europe/Berlin" });
