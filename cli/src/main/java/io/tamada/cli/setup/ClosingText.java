@@ -111,12 +111,12 @@ record ClosingText(
             lines.add("  " + service.command("db create NAME"));
         }
         lines.add(
-                "%s The superuser's password is in %s."
+                "%s, with the password that `%s` prints:"
                         .formatted(
                                 isRestored
-                                        ? "Check the restored data."
-                                        : "This command connects to the primary as the superuser.",
-                                service.file()));
+                                        ? "To check the restored data"
+                                        : "To connect as the superuser",
+                                service.command("rotate show superuser")));
         lines.add(
                 "  psql " + ShellWord.of(url(ClusterAccount.SUPERUSER.user(settings), "postgres")));
         if (hasOwnCertificate()) {

@@ -115,7 +115,7 @@ final class DatabasesFeature implements Feature {
                         (database, problem) ->
                                 diagnosis.warn(
                                         "database " + database,
-                                        problem,
+                                        problem.replaceFirst("\\.$", ""),
                                         "the leader tries again every minute"));
     }
 }

@@ -66,7 +66,11 @@ final class RotateCommand extends DcsCommand {
                     ExitCodes.BAD_CONFIGURATION,
                     name.equalsIgnoreCase("secret")
                             ? "ACCOUNT: found secret, expected replication, superuser or api. To change the cluster secret, follow \"Rotate the cluster secret\" in the manual's page \"Passwords and certificates\"."
-                            : "ACCOUNT: found other text, expected replication, superuser or api");
+                            : "ACCOUNT: found %s, expected replication, superuser or api"
+                                    .formatted(
+                                            name.matches("[A-Za-z]{1,15}")
+                                                    ? "'" + name + "'"
+                                                    : "other text"));
         }
         return account;
     }

@@ -120,7 +120,7 @@ final class RotationOperation implements OperationKind {
 
     @Override
     public String summary(DurableOperation operation) {
-        return "The %1$s password has been changed. To see it, run tamada rotate show %1$s on a node."
+        return "The %1$s password has been changed. A member that is down applies it when it returns. To see it, run tamada rotate show %1$s on a node."
                 .formatted(account(operation).label());
     }
 

@@ -80,8 +80,8 @@ public final class DatabaseCatalog {
                     404,
                     "database_not_found",
                     (sql.finds("SELECT FROM pg_database WHERE datname = ?", name)
-                                    ? "The database %1$s is not managed by Tamada. To manage it, run tamada db create %1$s --adopt."
-                                    : "There is no database %s. Run tamada db list to see the databases.")
+                                    ? "The database %1$s is not managed by Tamada. Use SQL to change or drop it, or adopt it with tamada db create %1$s --adopt."
+                                    : "There is no database %s. Run tamada db list to see the databases. If it is listed in tamada.databases, tamada doctor shows why it is missing.")
                             .formatted(name));
         }
         return found;

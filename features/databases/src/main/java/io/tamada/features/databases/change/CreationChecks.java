@@ -57,7 +57,7 @@ final class CreationChecks {
             throw new ProblemException(
                     422,
                     "extension_not_available",
-                    "extension: found %s, expected extensions that are installed on the primary (see pg_available_extensions). Install their packages on every node. Nothing was changed."
+                    "extension: found %s, expected a name in pg_available_extensions on the primary. Nothing was changed. Install the missing package on every node."
                             .formatted(String.join(", ", missing)));
         }
     }

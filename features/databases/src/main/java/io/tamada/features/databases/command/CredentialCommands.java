@@ -190,14 +190,7 @@ final class CredentialCommands {
                             DatabaseClient.path(name, "/rotate"),
                             new RotationRequest(application, grace, force, finish),
                             DatabaseDetails.class);
-            String advice =
-                    finish
-                            ? "The previous logins no longer accept new connections.\n"
-                            : """
-                              Give the applications their new variables, from tamada db env APPLICATION or tamada db url %1$s.
-                              When tamada db show %1$s lists no client of a previous login, run tamada db rotate %1$s --finish.
-                              """
-                                    .formatted(name);
+            String advice = DatabaseText.rotationAdvice(details, application, finish);
             print(output.write(details, DatabaseText.logins(details.logins()) + advice));
         }
     }

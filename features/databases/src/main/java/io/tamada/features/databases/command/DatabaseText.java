@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// Describes databases for people.
 final class DatabaseText {
@@ -87,6 +88,33 @@ final class DatabaseText {
                                                         clients(it)))
                                 .toList())
                 .text();
+    }
+
+    /// The commands in the advice concern only the logins that the operator has chosen, because
+    /// ending the grace period of another application would lock it out.
+    ///
+    /// @param application null if all logins of the database were chosen.
+    static String rotationAdvice(
+            DatabaseDetails details, @Nullable String application, boolean isFinished) {
+        String name = details.database().name();
+        String variables =
+                application == null
+                        ? "Give the applications their new variables, from tamada db env APPLICATION or tamada db url %s.\n"
+                                .formatted(name)
+                        : "Give the application its new variables, from tamada db env %s.\n"
+                                .formatted(application);
+        boolean hasGracePeriod =
+                details.logins().stream()
+                        .filter(
+                                login ->
+                                        application == null
+                                                || application.equals(login.application()))
+                        .anyMatch(login -> login.state().equals("previous"));
+        return (isFinished ? "" : variables)
+                + (hasGracePeriod
+                        ? "When every client uses them, including those that connect only now and then, run tamada db rotate %s%s --finish.\n"
+                                .formatted(name, application == null ? "" : " --app " + application)
+                        : "Only the current logins accept new connections. Open sessions continue until you end them with pg_terminate_backend.\n");
     }
 
     private static String clients(LoginDetails login) {

@@ -66,7 +66,7 @@ final class ProgramCommands {
         if (!overridden.isEmpty()) {
             throw new CommandException(
                     ExitCodes.BAD_CONFIGURATION,
-                    "environment: found another value of %s, expected none, because Tamada manages the variables of an attachment. Run: unset %s"
+                    "environment: found %s set to a different value, expected it to be unset, because Tamada manages the variables of an attachment. Run: unset %s"
                             .formatted(
                                     String.join(", ", overridden), String.join(" ", overridden)));
         }
