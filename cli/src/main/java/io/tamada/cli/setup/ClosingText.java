@@ -117,8 +117,7 @@ record ClosingText(
                                         ? "To check the restored data"
                                         : "To connect as the superuser",
                                 service.command("rotate show superuser")));
-        lines.add(
-                "  psql " + ShellWord.of(url(ClusterAccount.SUPERUSER.user(settings), "postgres")));
+        lines.add("  psql " + ShellWord.of(superuserUrl()));
         if (hasOwnCertificate()) {
             lines.add(
                     "The server keeps its own certificate. Add that certificate's CA to the file in sslrootcert.");
@@ -134,14 +133,17 @@ record ClosingText(
         return !plan.certificate().toString().equals(file);
     }
 
-    private String url(String user, String database) {
+    private String superuserUrl() {
         String hosts =
                 Stream.concat(servers.stream(), Stream.of(settings.postgresql().connectAddress()))
                         .map(HostPort::toString)
                         .distinct()
                         .collect(Collectors.joining(","));
-        return "postgresql://%s@%s/%s?target_session_attrs=read-write&connect_timeout=3&sslmode=verify-full&sslrootcert=%s"
-                .formatted(encoded(user), hosts, database, encoded(ca().toString()));
+        return "postgresql://%s@%s/postgres?target_session_attrs=read-write&connect_timeout=3&sslmode=verify-full&sslrootcert=%s"
+                .formatted(
+                        encoded(ClusterAccount.SUPERUSER.user(settings)),
+                        hosts,
+                        encoded(ca().toString()));
     }
 
     private static String encoded(String text) {

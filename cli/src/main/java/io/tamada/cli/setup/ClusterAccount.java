@@ -2,6 +2,7 @@ package io.tamada.cli.setup;
 
 import io.tamada.config.AgentSettings;
 import io.tamada.config.RestSettings;
+import io.tamada.config.RotatedAccount;
 import io.tamada.config.Secret;
 import java.util.Locale;
 import java.util.Objects;
@@ -55,11 +56,12 @@ enum ClusterAccount {
     }
 
     @Nullable Secret password(AgentSettings settings) {
-        RestSettings.RestCredentials api = settings.rest().authentication();
-        return switch (this) {
-            case SUPERUSER -> settings.postgresql().superuser().password();
-            case REPLICATION -> settings.postgresql().replication().password();
-            case RESTAPI -> api == null ? null : api.password();
-        };
+        RotatedAccount account =
+                switch (this) {
+                    case SUPERUSER -> RotatedAccount.SUPERUSER;
+                    case REPLICATION -> RotatedAccount.REPLICATION;
+                    case RESTAPI -> RotatedAccount.API;
+                };
+        return account.password(settings);
     }
 }

@@ -10,6 +10,7 @@ import io.tamada.chaos.cluster.Clusters;
 import io.tamada.chaos.cluster.Launched;
 import io.tamada.chaos.cluster.TestCluster;
 import io.tamada.chaos.cluster.TestNode;
+import io.tamada.chaos.cluster.TestSignal;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.math.BigDecimal;
@@ -78,6 +79,18 @@ public final class BackedUpCluster {
     /// Names the secret file in the configuration of a node that has not been started.
     public void addSecretFile(TestNode node) {
         node.editConfig(text -> text + "tamada: {secret_file: %s}\n".formatted(secretFile()));
+    }
+
+    /// Makes the primary restore its proofs into this directory.
+    public void useProofDirectory(Path directory) {
+        TestNode node = primary();
+        node.editConfig(
+                text ->
+                        text.replace(
+                                "tamada: {secret_file",
+                                "tamada: {backup: {proof_directory: %s}, secret_file"
+                                        .formatted(directory)));
+        node.agent().signal(TestSignal.HUP);
     }
 
     private Path secretFile() {

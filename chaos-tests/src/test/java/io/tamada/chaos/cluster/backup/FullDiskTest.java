@@ -10,7 +10,6 @@ import io.tamada.chaos.cluster.Launched;
 import io.tamada.chaos.cluster.Sql;
 import io.tamada.chaos.cluster.TestCluster;
 import io.tamada.chaos.cluster.TestNode;
-import io.tamada.chaos.cluster.TestSignal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -72,14 +71,7 @@ class FullDiskTest {
                 BackedUpCluster.start(CLUSTERS, BackedUpCluster.plan(1)).withDirectory();
         Path scratch = Files.createDirectory(backups.cluster().directory().resolve("scratch"));
         mountSmallDisk(backups.cluster(), scratch);
-        TestNode node = backups.primary();
-        node.editConfig(
-                text ->
-                        text.replace(
-                                "tamada: {secret_file",
-                                "tamada: {backup: {proof_directory: %s}, secret_file"
-                                        .formatted(scratch)));
-        node.agent().signal(TestSignal.HUP);
+        backups.useProofDirectory(scratch);
 
         BackedUpCluster.CommandOutcome outcome = backups.run("backup", "verify");
 

@@ -242,15 +242,8 @@ class ScratchRestoreTest {
     void usesTheConfiguredDirectoryAndRecordsTheFailuresOfTheRepository() throws Exception {
         BackedUpCluster backups =
                 BackedUpCluster.start(CLUSTERS, BackedUpCluster.plan(1)).withDirectory();
-        TestNode node = backups.primary();
         Path scratch = backups.cluster().directory().resolve("scratch");
-        node.editConfig(
-                text ->
-                        text.replace(
-                                "tamada: {secret_file",
-                                "tamada: {backup: {proof_directory: %s}, secret_file"
-                                        .formatted(scratch)));
-        node.agent().signal(TestSignal.HUP);
+        backups.useProofDirectory(scratch);
         backups.succeed("backup", "verify");
         assertThat(scratch).isEmptyDirectory();
 
