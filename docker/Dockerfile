@@ -15,7 +15,7 @@ RUN if [ "$PROGRAM" = source ] || [ ! -d /source/target/layout/tamada ]; then \
         apt-get update && apt-get install -y --no-install-recommends ca-certificates \
         && { cp /source/docker/authorities/*.crt /usr/local/share/ca-certificates/ 2>/dev/null; update-ca-certificates; } \
         && rm -rf /source/target && /source/tamada layout; \
-    fi && mv /source/target/layout/tamada /program && rm -f /program/tamada.aot
+    fi && mv /source/target/layout/tamada /program && rm -f /program/*.aot
 
 # --- The node --------------------------------------------------------------------------------------------
 FROM debian:${DEBIAN}

@@ -16,8 +16,10 @@ run() {
         export TAMADA_LC_ALL="${LC_ALL:-}" LC_ALL=C.UTF-8
     fi
     for jar in "$real"/lib/tamada-cli-*.jar; do :; done
+    aot=$real/commands.aot
+    if [ "$1" = agent ] || [ "$1" = node ] || [ ! -r "$aot" ]; then aot=$real/tamada.aot; fi
     set -- "-Dtamada.launcher=$root/tamada" -cp "$jar" io.tamada.cli.Main "$@"
-    if [ -r "$real/tamada.aot" ]; then set -- "-XX:AOTCache=$real/tamada.aot" "$@"; fi
+    if [ -r "$aot" ]; then set -- "-XX:AOTCache=$aot" "$@"; fi
     exec "$java_home/bin/java" "@$real/jvm.options" "$@"
 }
 

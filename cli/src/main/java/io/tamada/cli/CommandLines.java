@@ -42,6 +42,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import picocli.CommandLine;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
@@ -117,23 +118,56 @@ public final class CommandLines {
 
     private static final Set<String> MAY_BE_EMPTY = Set.of("--delimiter", "--reason");
 
+    private static final Set<String> CONFIG_OPTIONS = Set.of("-c", "--config-file");
+
     private CommandLines() {}
 
     public static CommandLine all() {
-        CommandLine line = new CommandLine(new RootCommand());
-        for (CommandGroup group : CommandGroup.values()) {
-            builtIn(group).forEach(line::addSubcommand);
-        }
-        InstalledFeatures.providers()
-                .forEach(feature -> feature.commands().forEach(line::addSubcommand));
-        addStandardOptions(line);
+        CommandLine line = with(commands());
         describeHelp(line);
+        return line;
+    }
+
+    private static List<Class<?>> commands() {
+        List<Class<?>> commands = new ArrayList<>();
+        for (CommandGroup group : CommandGroup.values()) {
+            commands.addAll(builtIn(group));
+        }
+        InstalledFeatures.providers().forEach(feature -> commands.addAll(feature.commands()));
+        return commands;
+    }
+
+    /// Returns a command line that has only the command that the arguments name, because picocli
+    /// needs half a second to inspect all commands. It has all commands if the arguments might
+    /// lead to a message that lists them.
+    static CommandLine forArguments(String... arguments) {
+        int index = 0;
+        while (index < arguments.length && CONFIG_OPTIONS.contains(arguments[index])) {
+            index += 2;
+        }
+        if (index < arguments.length && !arguments[index].equals("help")) {
+            for (Class<?> type : commands()) {
+                Command declared = type.getAnnotation(Command.class);
+                if (declared != null && declared.name().equals(arguments[index])) {
+                    return with(List.of(type));
+                }
+            }
+        }
+        return all();
+    }
+
+    private static CommandLine with(List<Class<?>> commands) {
+        CommandLine line = new CommandLine(new RootCommand());
+        commands.forEach(line::addSubcommand);
+        addStandardOptions(line);
         line.setCaseInsensitiveEnumValuesAllowed(true);
         // A password, a reason or a path may start with @; it does not name a file of arguments.
         line.setExpandAtFiles(false);
         // An option that is appended to a join line overrides the same option in that line.
-        Objects.requireNonNull(line.getSubcommands().get("setup"))
-                .setOverwrittenOptionsAllowed(true);
+        CommandLine setup = line.getSubcommands().get("setup");
+        if (setup != null) {
+            setup.setOverwrittenOptionsAllowed(true);
+        }
         line.setExecutionStrategy(
                 given -> {
                     refuseEmpty(given);
@@ -226,7 +260,7 @@ public final class CommandLines {
 
     /// Runs one command line. A usage error is explained on standard error and gives exit code 2.
     public static int run(String... arguments) {
-        CommandLine line = all();
+        CommandLine line = forArguments(arguments);
         if (arguments.length == 0) {
             line.usage(System.out);
             return CommandLine.ExitCode.USAGE;

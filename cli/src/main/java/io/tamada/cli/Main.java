@@ -32,6 +32,9 @@ public final class Main {
             System.out.print(HelpPages.text());
             return 0;
         }
+        if (arguments.length == 2 && arguments[0].equals("train-commands")) {
+            return CommandTraining.run(arguments[1]);
+        }
         return CommandLines.run(arguments);
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.cli.change.ReinitCommand;
 import io.tamada.command.MemberApi;
+import io.tamada.platform.process.CommandLine;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -50,6 +51,20 @@ class CommandLinesTest {
 
         assertThat(ran.code()).isEqualTo(2);
         assertThat(ran.err()).contains("'agnet'").contains("tamada agent").doesNotContain("\tat ");
+    }
+
+    @Test
+    void aCommandIsTheSameWhenItIsBuiltAlone() {
+        CommandLine all = CommandLines.all();
+        for (CommandLine command : CommandLines.visibleSubcommands(all)) {
+            String name = command.getCommandName();
+            CommandLine root = CommandLines.forArguments("-c", "list", name, "--help");
+
+            assertThat(root.getSubcommands().get(name).getUsageMessage())
+                    .isEqualTo(command.getUsageMessage());
+            assertThat(CommandLines.visibleSubcommands(root))
+                    .hasSize(name.equals("help") ? CommandLines.visibleSubcommands(all).size() : 1);
+        }
     }
 
     @Test

@@ -198,6 +198,7 @@ class PackagesTest {
                         "completions/tamada",
                         "tamada-guard",
                         "tamada.aot",
+                        "commands.aot",
                         "docs/getting-started/tutorial.md",
                         "copyright");
         assertThat(machine.run("/own/usr/bin/tamada version")).startsWith("tamada ");

@@ -25,6 +25,7 @@ import javax.crypto.EncryptedPrivateKeyInfo;
 import javax.crypto.SecretKey;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
+import javax.crypto.spec.PBEParameterSpec;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManager;
@@ -43,6 +44,8 @@ public final class PemFiles {
 
     private static final String[] KEY_ALGORITHMS = {"RSA", "EC", "EdDSA", "RSASSA-PSS", "DSA"};
 
+    private static final String KEY_PROTECTION = "PBEWithHmacSHA256AndAES_128";
+
     private PemFiles() {}
 
     /// Loads a private key and its certificate chain for a TLS engine.
@@ -54,12 +57,18 @@ public final class PemFiles {
         PrivateKey key = privateKey(source, password);
         try {
             KeyStore store = emptyStore();
-            store.setKeyEntry("key", key, new char[0], chain.toArray(new Certificate[0]));
+            // The store exists only in memory. The default of 10,000 iterations would protect
+            // nothing, and would cost every command a quarter of a second.
+            store.setEntry(
+                    "key",
+                    new KeyStore.PrivateKeyEntry(key, chain.toArray(new Certificate[0])),
+                    new KeyStore.PasswordProtection(
+                            new char[0], KEY_PROTECTION, new PBEParameterSpec(new byte[8], 1)));
             KeyManagerFactory factory =
                     KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
             factory.init(store, new char[0]);
             return factory.getKeyManagers();
-        } catch (GeneralSecurityException | IOException unfit) {
+        } catch (GeneralSecurityException | IOException | IllegalArgumentException unfit) {
             throw new TlsFileException(
                     source + " and " + certificateFile + " do not match: " + unfit.getMessage());
         }
