@@ -20,10 +20,12 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /// What applications notice through the poolers.
 @Tag("slow")
 @Order(2)
+@Isolated("it counts the errors that clients get until the agent has paused the pooler")
 class PoolingTest {
 
     @RegisterExtension static final Clusters CLUSTERS = new Clusters();
