@@ -2,6 +2,7 @@ package io.tamada.chaos.containers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.chaos.Thorough;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -11,8 +12,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Follows the manual's procedure for replacing a failed machine, on packaged machines and under a
-/// writer.
+/// writer. CI runs the same procedure without packages in `NodeReplacementTest`.
 @Shipped
+@Thorough
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class MachineReplacementTest {
 
