@@ -43,6 +43,10 @@
     </dependency>
     <dependency>
       <groupId>io.tamada</groupId>
+      <artifactId>tamada-node</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tamada</groupId>
       <artifactId>tamada-command</artifactId>
     </dependency>
     <dependency>

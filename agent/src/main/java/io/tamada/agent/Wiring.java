@@ -37,6 +37,7 @@ import io.tamada.features.api.AgentEvent;
 import io.tamada.features.api.Feature.CloseReason;
 import io.tamada.features.api.LocalInstance;
 import io.tamada.node.DepartureCheck;
+import io.tamada.node.NodeSecret;
 import io.tamada.node.NodeServices;
 import io.tamada.platform.http.WebRequests;
 import io.tamada.platform.log.CriticalLog;
@@ -101,23 +102,24 @@ public final class Wiring {
 
     /// @param configFile the file that SIGHUP reloads; null if the settings come only from the
     ///     environment.
-    /// @param node null unless the agent runs a node with managed etcd.
     /// @return the exit code of the process.
-    public static int run(
-            AgentSettings settings, @Nullable Path configFile, @Nullable NodeServices node) {
-        return run(settings, configFile, node, _ -> {});
+    public static int run(AgentSettings settings, @Nullable Path configFile) {
+        return run(settings, configFile, null, null, _ -> {});
     }
 
+    /// @param node null unless the agent runs a node with managed etcd.
+    /// @param secret null unless the node has a cluster secret.
     /// @param observer receives the result of every cycle of the HA loop, and must not block.
     public static int run(
             AgentSettings settings,
             @Nullable Path configFile,
             @Nullable NodeServices node,
+            @Nullable NodeSecret secret,
             Consumer<Snapshot> observer) {
         Path binDirectory = StartupCheck.binaries(settings);
         return binDirectory == null
                 ? BAD_CONFIGURATION
-                : new Wiring(settings, configFile, binDirectory, node, observer).run();
+                : new Wiring(settings, configFile, binDirectory, node, secret, observer).run();
     }
 
     private Wiring(
@@ -125,6 +127,7 @@ public final class Wiring {
             @Nullable Path configFile,
             Path binDirectory,
             @Nullable NodeServices node,
+            @Nullable NodeSecret secret,
             Consumer<Snapshot> observer) {
         Path data = settings.postgresql().dataDirectory();
         Path beside = InstanceSettings.stateDirectoryOf(data);
@@ -153,7 +156,8 @@ public final class Wiring {
                                 LocalInstance.of(postgres),
                                 members,
                                 shared.featureHealth,
-                                shared.monitoring));
+                                shared.monitoring,
+                                secret));
         this.stopHooks =
                 new PlannedStopHooks(features, shared.snapshots, shared.clock, shared.waker::wake);
         this.record =

@@ -89,7 +89,7 @@ final class AgentCommand implements Callable<Integer> {
             }
             TamadaSettings.Node node = settings.tamada().node();
             return node == null
-                    ? Wiring.run(settings, file, null)
+                    ? Wiring.run(settings, file)
                     : ConfiguredNode.run(settings, node, file, Wiring::run);
         } catch (IOException e) {
             System.err.println(

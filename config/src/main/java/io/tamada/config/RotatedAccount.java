@@ -14,6 +14,11 @@ public enum RotatedAccount {
         return name().toLowerCase(Locale.ROOT);
     }
 
+    /// Returns the password that a node derives from the cluster secret if none is configured.
+    public Secret derivedFrom(Secret clusterSecret) {
+        return clusterSecret.derived(this == API ? "restapi" : label());
+    }
+
     /// Returns null if the login has no password.
     public @Nullable Secret password(AgentSettings settings) {
         RestSettings.RestCredentials api = settings.rest().authentication();

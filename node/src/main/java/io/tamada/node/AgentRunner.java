@@ -13,11 +13,13 @@ public interface AgentRunner {
     /// @param configFile the file that a reload reads; null if the settings come from the
     ///     environment alone.
     /// @param node null if the node does not manage etcd.
+    /// @param secret the cluster secret of the node.
     /// @param observer receives the result of every cycle of the HA loop, and must not block.
     /// @return the exit code of the process.
     int run(
             AgentSettings settings,
             @Nullable Path configFile,
             @Nullable NodeServices node,
+            NodeSecret secret,
             Consumer<Snapshot> observer);
 }

@@ -11,7 +11,6 @@ import io.tamada.core.net.HostPort;
 import io.tamada.node.etcd.ClusterSecret.Signatures;
 import io.tamada.node.etcd.NodeCertificates;
 import io.tamada.platform.os.FileFailure;
-import io.tamada.platform.os.PosixKill;
 import io.tamada.postgres.files.StateDirectory;
 import io.tamada.postgres.settings.InstanceSettings;
 import java.io.IOException;
@@ -46,7 +45,8 @@ public final class ConfiguredNode {
         try {
             new StateDirectory(InstanceSettings.stateDirectoryOf(data)).create();
             Files.createDirectories(place.path());
-            NodeCertificates certificates = NodeProcess.certificates(settings, Signatures.P256);
+            NodeSecret secret = new NodeSecret(settings, Signatures.P256, file);
+            NodeCertificates certificates = secret.certificates();
             NodeAddress address = ConfigurationWriter.guess(settings, null);
             CertificateNameWatch names =
                     new CertificateNameWatch(
@@ -58,9 +58,9 @@ public final class ConfiguredNode {
             if (!certificates.areValid()) {
                 names.issue();
             }
-            names.start(ConfiguredNode::reloadAgent);
+            names.start(NodeSecret::reloadAgent);
             if (!node.runsEtcd()) {
-                return runner.run(agent, file, null, names::observed);
+                return runner.run(agent, file, null, secret, names::observed);
             }
             VolumeFiles files = new VolumeFiles(place.path());
             PreviousRunState last = PreviousRunState.of(files, files.identity());
@@ -76,7 +76,7 @@ public final class ConfiguredNode {
                                     ? List.of(EtcdUrls.client(address, /* tls= */ true))
                                     : last.urls());
             return NodeProcess.run(
-                    new NodeProcess.Parts(settings, files, certificates, begun, names::observed),
+                    new NodeProcess.Parts(settings, files, secret, begun, names::observed),
                     writer,
                     file,
                     runner);
@@ -87,12 +87,6 @@ public final class ConfiguredNode {
             Thread.currentThread().interrupt();
             return 1;
         }
-    }
-
-    /// The agent has installed its handler for SIGHUP before the first check of the certificate.
-    private static void reloadAgent() {
-        PosixKill.SignalResult _ =
-                PosixKill.signal(ProcessHandle.current().pid(), PosixKill.SIGHUP);
     }
 
     private static NodeSettings settings(

@@ -1,7 +1,10 @@
 package io.tamada.node;
 
 import io.tamada.config.NewCluster;
+import io.tamada.config.RotatedSecret;
 import io.tamada.config.Secret;
+import io.tamada.platform.files.DurableFiles;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +32,14 @@ record ContainerSettings(
     /// Returns the file that `tamada.secret_file` names.
     Path secretFile() {
         return node.places().volume().resolve("secret-store-secret");
+    }
+
+    /// The secret store gets a derived value, so that its file does not allow a reader to act as a
+    /// node.
+    void writeSecretFile() throws IOException {
+        Secret secret = RotatedSecret.inEffect(node.places().data(), node.secret());
+        boolean _ =
+                DurableFiles.replace(secretFile(), secret.derived("secret store").reveal() + "\n");
     }
 
     record Logins(Secret superuser, Secret replication, String apiUser, Secret apiPassword) {}

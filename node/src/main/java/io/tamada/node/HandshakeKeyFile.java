@@ -1,6 +1,5 @@
 package io.tamada.node;
 
-import io.tamada.node.etcd.NodeCertificates;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.rest.greeting.HandshakeKey;
 import java.io.IOException;
@@ -16,22 +15,40 @@ final class HandshakeKeyFile {
 
     private HandshakeKeyFile() {}
 
-    /// @param mark a value derived from the current secret, so that a changed secret invalidates
-    ///     the cached key.
     /// @param host the address of this node, in case a certificate has to be issued.
-    static HandshakeKey read(NodeCertificates certificates, String mark, String host)
+    static HandshakeKey read(NodeSecret secret, String host)
             throws IOException, InterruptedException {
-        Path file = certificates.identity().resolveSibling("greeting.key");
-        String known = DurableFiles.readOrNull(file);
-        if (known != null && Files.exists(certificates.identity())) {
+        String known = DurableFiles.readOrNull(file(secret));
+        if (known != null && Files.exists(secret.certificates().identity())) {
             String[] parts = known.strip().split(" ", 2);
-            if (parts.length == 2 && parts[0].equals(mark) && parts[1].matches("[0-9a-f]{64}")) {
+            if (parts.length == 2
+                    && parts[0].equals(mark(secret))
+                    && parts[1].matches("[0-9a-f]{64}")) {
                 return new HandshakeKey(HexFormat.of().parseHex(parts[1]));
             }
         }
-        certificates.renew(List.of(host));
-        byte[] made = certificates.keyFor("greeting");
-        DurableFiles.replace(file, mark + " " + HexFormat.of().formatHex(made) + "\n");
-        return new HandshakeKey(made);
+        boolean _ = secret.certificates().renew(List.of(host));
+        return new HandshakeKey(store(secret).getFirst());
+    }
+
+    /// Gives a key that is in use the values of the present secrets.
+    static void update(NodeSecret secret, HandshakeKey key) throws IOException {
+        key.replace(store(secret));
+    }
+
+    private static List<byte[]> store(NodeSecret secret) throws IOException {
+        List<byte[]> keys = secret.certificates().keysFor("greeting");
+        String line = mark(secret) + " " + HexFormat.of().formatHex(keys.getFirst()) + "\n";
+        boolean _ = DurableFiles.replace(file(secret), line);
+        return keys;
+    }
+
+    private static Path file(NodeSecret secret) {
+        return secret.certificates().identity().resolveSibling("greeting.key");
+    }
+
+    /// The mark invalidates the cached key when the secret changes.
+    private static String mark(NodeSecret secret) {
+        return secret.current().derived("mark").reveal();
     }
 }

@@ -96,7 +96,7 @@ final class ManagedEtcdNode implements NodeServices, AutoCloseable {
         this.name = parts.agent().name();
         this.configuration = configuration;
         this.remembered = PreviousRunState.of(files, id);
-        this.certificates = new CertificateWatch(parts.certificates(), () -> reload.run());
+        this.certificates = new CertificateWatch(parts.secret().certificates(), () -> reload.run());
         this.mark = new BootstrapMarker(new NodeDirectory(settings.places().volume()).begin());
         SystemClock clock = new SystemClock();
         desk = new HandshakeApi(key, clock);
@@ -113,9 +113,10 @@ final class ManagedEtcdNode implements NodeServices, AutoCloseable {
                                         settings.application(),
                                         LastKnownConfig.of(parts.agent()).ttl(),
                                         parts.agent().tamada().node() == null),
-                                parts.certificates(),
+                                parts.secret().certificates(),
                                 connection.cluster())
                         .start();
+        parts.secret().attach(new EtcdTrust(etcd, connection.cluster(), id, membershipStatus));
         requests =
                 new OperatorRequests(
                         settings.places().volume(),

@@ -1,14 +1,11 @@
 package io.tamada.node;
 
 import io.tamada.config.AgentSettings;
-import io.tamada.config.NodeDirectory;
 import io.tamada.config.SettingsResult;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.membership.NodeId;
-import io.tamada.node.etcd.ClusterSecret;
 import io.tamada.node.etcd.ClusterSecret.Signatures;
-import io.tamada.node.etcd.NodeCertificates;
 import io.tamada.platform.log.AgentLog;
 import io.tamada.platform.os.FileFailure;
 import io.tamada.platform.os.Privileges;
@@ -18,7 +15,6 @@ import io.tamada.platform.runtime.UncaughtFailure;
 import io.tamada.rest.greeting.HandshakeKey;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
@@ -67,12 +63,13 @@ public final class NodeProcess {
             MemberName member =
                     new MemberName(
                             name == null ? "node-" + id.value().substring(0, NAME_DIGITS) : name);
-            NodeCertificates certificates = certificates(settings, Signatures.ED25519);
+            NodeSecret secret = new NodeSecret(settings, Signatures.ED25519, null);
+            secret.onChange(container::writeSecretFile);
             WrittenPatroniFile file =
                     new WrittenPatroniFile(
                             container,
                             member,
-                            EtcdEndpoints.EtcdTlsFiles.of(certificates),
+                            EtcdEndpoints.EtcdTlsFiles.of(secret.certificates()),
                             environment);
             String host = ConfigurationWriter.guess(settings, null).host();
             return switch (file.begin(host)) {
@@ -84,9 +81,10 @@ public final class NodeProcess {
                         yield settings.etcd().isExternal()
                                         && !OperatorRequest.leave(settings.places().volume())
                                                 .isDone()
-                                ? runner.run(agent, container.configuration(), null, _ -> {})
+                                ? runner.run(
+                                        agent, container.configuration(), null, secret, _ -> {})
                                 : run(
-                                        new Parts(settings, files, certificates, agent, _ -> {}),
+                                        new Parts(settings, files, secret, agent, _ -> {}),
                                         new ConfigurationWriter(settings, file),
                                         container.configuration(),
                                         runner);
@@ -101,13 +99,6 @@ public final class NodeProcess {
             Thread.currentThread().interrupt();
             return 1;
         }
-    }
-
-    static NodeCertificates certificates(NodeSettings settings, Signatures signatures) {
-        return new NodeCertificates(
-                new NodeDirectory(settings.places().volume()).tls(),
-                new ClusterSecret(settings.secret().reveal(), settings.application(), signatures),
-                InstantSource.system());
     }
 
     /// Waits for a stop signal without running the agent, so that the automatic restart of a
@@ -133,7 +124,7 @@ public final class NodeProcess {
     record Parts(
             NodeSettings settings,
             VolumeFiles files,
-            NodeCertificates certificates,
+            NodeSecret secret,
             AgentSettings agent,
             Consumer<Snapshot> observer) {}
 
@@ -156,13 +147,12 @@ public final class NodeProcess {
         if (leave.isDone()) {
             return idle(log, leave);
         }
-        HandshakeKey key =
-                HandshakeKeyFile.read(
-                        parts.certificates(),
-                        parts.settings().secret().derived("mark").reveal(),
-                        writer.guess(null).host());
+        HandshakeKey key = HandshakeKeyFile.read(parts.secret(), writer.guess(null).host());
+        parts.secret().onChange(() -> HandshakeKeyFile.update(parts.secret(), key));
         try (ManagedEtcdNode node = new ManagedEtcdNode(parts, key, writer)) {
-            int code = runner.run(parts.agent(), configuration, node, parts.observer());
+            int code =
+                    runner.run(
+                            parts.agent(), configuration, node, parts.secret(), parts.observer());
             return code == 0 && !node.stop() ? HAS_STAYED : code;
         }
     }

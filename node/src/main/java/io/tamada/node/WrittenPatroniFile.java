@@ -36,11 +36,7 @@ final class WrittenPatroniFile implements ConfigurationWriter.ConfigurationTarge
     ///
     /// @throws IOException if the file cannot be written.
     SettingsResult begin(String host) throws IOException {
-        // The cluster secret itself is not stored, because it would allow its reader to act as a
-        // node.
-        DurableFiles.replace(
-                settings.secretFile(),
-                settings.node().secret().derived("secret store").reveal() + "\n");
+        settings.writeSecretFile();
         if (settings.firstDatabase().isWanted()) {
             settings.firstDatabase().install(settings.node());
         }

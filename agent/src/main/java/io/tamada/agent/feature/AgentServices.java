@@ -4,11 +4,13 @@ import io.tamada.config.AgentSettings;
 import io.tamada.core.loop.SnapshotHolder;
 import io.tamada.core.port.TimeSource;
 import io.tamada.features.api.LocalInstance;
+import io.tamada.node.NodeSecret;
 import io.tamada.platform.http.WebRequests;
 import io.tamada.rest.MonitoringState;
 import io.tamada.rest.RestServerSettings;
 import io.tamada.rest.health.FeatureHealthChecks;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// The parts of the agent that all features share.
 public record AgentServices(
@@ -19,4 +21,5 @@ public record AgentServices(
         LocalInstance server,
         WebRequests http,
         FeatureHealthChecks healthChecks,
-        MonitoringState monitoring) {}
+        MonitoringState monitoring,
+        @Nullable NodeSecret clusterSecret) {}

@@ -10,6 +10,7 @@ import io.tamada.features.api.FeatureContext;
 import io.tamada.features.api.FeatureThreads;
 import io.tamada.features.api.LocalInstance;
 import io.tamada.features.api.RunningFeatures;
+import io.tamada.node.NodeSecret;
 import io.tamada.platform.http.WebRequests;
 import io.tamada.rest.MonitoringState;
 import io.tamada.rest.RestServerSettings;
@@ -146,6 +147,11 @@ final class HostedContext implements FeatureContext {
     @Override
     public MonitoringState monitoring() {
         return agent.monitoring();
+    }
+
+    @Override
+    public @Nullable NodeSecret clusterSecret() {
+        return agent.clusterSecret();
     }
 
     @Override

@@ -76,7 +76,8 @@ final class HostFixture implements TimeSource, AutoCloseable {
                                         new InstanceProcesses(server.settings().dataDirectory())),
                                 new WebRequests(),
                                 new FeatureHealthChecks(),
-                                new MonitoringState()),
+                                new MonitoringState(),
+                                null),
                         TIMEOUTS);
         host.start();
         return host;

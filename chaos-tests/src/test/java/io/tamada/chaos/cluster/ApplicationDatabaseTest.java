@@ -107,6 +107,8 @@ class ApplicationDatabaseTest {
                 nodes.run("tamada -c db2.yml rotate " + account);
                 awaitOrders(writer, "shop_web_b");
             }
+            rotateSecret();
+            awaitOrders(writer, "shop_web_b");
             nodes.run("tamada -c db1.yml switchover --force");
             awaitOrders(writer, "shop_web_b");
             assertThat(writer.output()).doesNotContain("failed");
@@ -139,6 +141,14 @@ class ApplicationDatabaseTest {
         assertThat(nodes.attempt("grep -rl --devices=skip %s db*".formatted(password)).output())
                 .as("files of the nodes that contain the password")
                 .isEmpty();
+    }
+
+    private void rotateSecret() {
+        nodes.run("tamada -c db2.yml rotate secret");
+        for (int node = 1; node <= 3; node++) {
+            nodes.run("tamada -c db%d.yml ca-certificate --publish".formatted(node));
+        }
+        nodes.run("tamada -c db2.yml rotate secret --finish");
     }
 
     private int awaitSynchronousLeader() {

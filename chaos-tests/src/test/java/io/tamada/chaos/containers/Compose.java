@@ -22,6 +22,7 @@ final class Compose implements AutoCloseable {
     private final List<String> files;
     private final int writes = Ports.free();
     private final int reads = Ports.free();
+    private String clusterSecret = "only for the tests of containers";
 
     /// @param files a compose file, and any files that override it.
     Compose(String... files) {
@@ -31,6 +32,15 @@ final class Compose implements AutoCloseable {
     /// Where a proxy takes writes, if the file lets that be chosen.
     int writes() {
         return writes;
+    }
+
+    /// Sets the variable for the containers that are created from now on.
+    void useClusterSecret(String secret) {
+        clusterSecret = secret;
+    }
+
+    Path directory() {
+        return directory;
     }
 
     int reads() {
@@ -45,7 +55,7 @@ final class Compose implements AutoCloseable {
                                 "env",
                                 "POSTGRES_SUPERUSER_PASSWORD=" + Sql.PASSWORD,
                                 "POSTGRES_REPLICATION_PASSWORD=" + Sql.REPLICATION_PASSWORD,
-                                "CLUSTER_SECRET=only for the tests of containers",
+                                "CLUSTER_SECRET=" + clusterSecret,
                                 "PRIMARY_PORT=" + writes,
                                 "STANDBY_PORT=" + reads,
                                 "docker",

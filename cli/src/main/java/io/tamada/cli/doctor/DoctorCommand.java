@@ -24,6 +24,7 @@ import io.tamada.features.api.InstalledFeatures;
 import io.tamada.haproxy.HaproxyRuntime;
 import io.tamada.haproxy.RuntimeResponse;
 import io.tamada.node.NodeVolume;
+import io.tamada.platform.http.ServedCertificate;
 import io.tamada.rest.status.FeatureReport;
 import java.io.IOException;
 import java.net.InetAddress;

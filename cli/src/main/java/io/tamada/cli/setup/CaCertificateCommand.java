@@ -6,6 +6,7 @@ import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.Prompter;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.NodeDirectory;
+import io.tamada.config.RotatedSecret;
 import io.tamada.config.Secret;
 import io.tamada.config.TamadaSettings;
 import io.tamada.platform.os.FileFailure;
@@ -86,14 +87,13 @@ public final class CaCertificateCommand extends DcsCommand {
                     "the file of a node whose certificates Tamada issues; for other members, ask"
                             + " whoever issued the certificate in ssl_cert_file");
         }
+        Secret secret = RotatedSecret.inEffect(settings, node);
         Path inUse = NodeDirectory.of(settings.postgresql().dataDirectory()).caCertificate();
         String current =
                 Files.isReadable(inUse)
                         ? Files.readString(inUse)
-                        : derived(node.secret(), settings.scope());
-        return newSecret
-                ? current + derived(promptForSecret(node.secret()), settings.scope())
-                : current;
+                        : derived(secret, settings.scope());
+        return newSecret ? current + derived(promptForSecret(secret), settings.scope()) : current;
     }
 
     private static String derived(Secret secret, String cluster)
@@ -114,7 +114,7 @@ public final class CaCertificateCommand extends DcsCommand {
         if (secret.equals(current)) {
             throw SetupPrompts.wrong(
                     NEW_SECRET_VARIABLE,
-                    "the secret that is in the configuration file",
+                    "the secret that is in use",
                     "the secret that is to replace it");
         }
         return secret;

@@ -4,7 +4,6 @@ import io.tamada.config.AgentSettings;
 import io.tamada.config.RestSettings;
 import io.tamada.config.RotatedAccount;
 import io.tamada.config.Secret;
-import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +31,7 @@ enum ClusterAccount {
 
     /// Returns the password that applies unless the operator chooses one.
     Secret derivedPassword(Secret secret) {
-        return secret.derived(name().toLowerCase(Locale.ROOT));
+        return account().derivedFrom(secret);
     }
 
     /// @param takenOver whether the cluster started from an existing server.
@@ -56,12 +55,14 @@ enum ClusterAccount {
     }
 
     @Nullable Secret password(AgentSettings settings) {
-        RotatedAccount account =
-                switch (this) {
-                    case SUPERUSER -> RotatedAccount.SUPERUSER;
-                    case REPLICATION -> RotatedAccount.REPLICATION;
-                    case RESTAPI -> RotatedAccount.API;
-                };
-        return account.password(settings);
+        return account().password(settings);
+    }
+
+    private RotatedAccount account() {
+        return switch (this) {
+            case SUPERUSER -> RotatedAccount.SUPERUSER;
+            case REPLICATION -> RotatedAccount.REPLICATION;
+            case RESTAPI -> RotatedAccount.API;
+        };
     }
 }

@@ -5,6 +5,7 @@ import io.tamada.config.AgentSettings;
 import io.tamada.config.Etcd3Settings;
 import io.tamada.config.NewCluster;
 import io.tamada.config.NodePoolerSettings;
+import io.tamada.config.RotatedSecret;
 import io.tamada.config.Secret;
 import io.tamada.config.TamadaSettings;
 import io.tamada.core.cluster.ClusterConfig;
@@ -58,6 +59,10 @@ record JoinLine(AgentSettings settings, NodeService service, boolean showsPasswo
         return Objects.requireNonNull(settings.tamada().node());
     }
 
+    private Secret secret() {
+        return RotatedSecret.inEffect(settings, node());
+    }
+
     private boolean isTakenOver() {
         return ClusterAccount.SUPERUSER
                 .user(settings)
@@ -67,13 +72,13 @@ record JoinLine(AgentSettings settings, NodeService service, boolean showsPasswo
     /// Returns null if the new node derives the password from the secret.
     private @Nullable Secret chosenPassword(ClusterAccount account) {
         Secret password = account.password(settings);
-        return account.derivedPassword(node().secret()).equals(password) ? null : password;
+        return account.derivedPassword(secret()).equals(password) ? null : password;
     }
 
     /// Secrets are passed as variables, because other users can see the arguments of a process.
     private List<String> variables() {
         List<String> words = new ArrayList<>();
-        assign(words, SetupOptions.SECRET_VARIABLE, node().secret().reveal());
+        assign(words, SetupOptions.SECRET_VARIABLE, secret().reveal());
         for (ClusterAccount account : ClusterAccount.values()) {
             if (!account.user(settings).equals(account.defaultUser(isTakenOver()))) {
                 assign(words, account.userVariable(), account.user(settings));

@@ -1,7 +1,6 @@
 package io.tamada.cli.setup;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tamada.cli.doctor.ServedCertificate;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.ShellWord;
 import io.tamada.core.cluster.ClusterConfig;
@@ -9,6 +8,7 @@ import io.tamada.core.net.HostPort;
 import io.tamada.dcs.codec.ClusterConfigCodec;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.platform.http.PeerTls;
+import io.tamada.platform.http.ServedCertificate;
 import io.tamada.platform.http.WebRequests;
 import io.tamada.platform.tls.PemFiles;
 import io.tamada.platform.tls.TlsFileException;

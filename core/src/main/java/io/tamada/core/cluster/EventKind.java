@@ -36,7 +36,8 @@ public enum EventKind {
     DATABASE_ENABLED,
     DATABASE_DROPPED,
     DATABASE_VARIABLES_CHANGED,
-    PASSWORD_ROTATED;
+    PASSWORD_ROTATED,
+    SECRET_ROTATED;
 
     public String label() {
         return name().toLowerCase(Locale.ROOT);

@@ -173,6 +173,39 @@ public final class SecretStore {
         throw contended();
     }
 
+    /// Encrypts all values with a new data key, so that a copy of the previous key is of no use.
+    /// Every member must already have the same cluster secret.
+    ///
+    /// @param removed the name of a secret that is removed in the same write.
+    public synchronized void replaceDataKey(String removed) throws SecretStoreException {
+        for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+            StoredDocument stored = read();
+            ObjectNode values = stored.json().withObjectProperty(VALUES);
+            if (values.isEmpty()) {
+                return;
+            }
+            byte[] previous = unlock(stored, false);
+            if (previous == null) {
+                continue;
+            }
+            values.remove(removed);
+            byte[] next = initialize(stored);
+            for (String name : values.propertyStream().map(Map.Entry::getKey).toList()) {
+                String label = VALUES + "/" + name;
+                byte[] plain = SecretCipher.decrypt(previous, label, values.path(name).asText());
+                // A damaged value stays as it is, and is reported when it is read.
+                if (plain != null) {
+                    values.put(name, SecretCipher.encrypt(next, label, plain));
+                }
+            }
+            if (write(stored)) {
+                remember(stored, next);
+                return;
+            }
+        }
+        throw contended();
+    }
+
     /// Renews the local copy of the data key, and wraps the data key again if this node's secret
     /// has changed.
     ///

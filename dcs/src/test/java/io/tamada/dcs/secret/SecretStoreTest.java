@@ -62,6 +62,21 @@ class SecretStoreTest {
         agent("db2", OLD).refresh(false);
     }
 
+    @Test
+    void aNewDataKeyKeepsTheValuesAndMakesCopiesOfThePreviousKeyUseless()
+            throws SecretStoreException {
+        populate();
+        command(OLD).put("temporary", VALUE);
+
+        agent("db1", NEW).replaceDataKey("temporary");
+
+        assertOpensOnlyWith(NEW, OLD);
+        assertThat(command(NEW).get("temporary")).isNull();
+        assertThatThrownBy(() -> agent("db2", OLD).get("a"))
+                .hasMessageContaining("cannot be decrypted");
+        assertThat(agent("db2", NEW).get("a")).isEqualTo(VALUE);
+    }
+
     private void assertOpensOnlyWith(String secret, String other) throws SecretStoreException {
         assertThat(command(secret).get("a")).isEqualTo(VALUE);
         assertThatThrownBy(() -> command(other).get("a"))

@@ -1,6 +1,8 @@
 package io.tamada.node.etcd;
 
 import io.tamada.platform.files.DurableFiles;
+import io.tamada.platform.tls.PemFiles;
+import io.tamada.platform.tls.TlsFileException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -18,11 +20,14 @@ import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Collection;
 import java.util.Date;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import javax.crypto.Mac;
@@ -91,12 +96,17 @@ public final class NodeCertificates {
             """;
 
     private final Path directory;
-    private final ClusterSecret secret;
     private final InstantSource clock;
     private final String openssl;
 
-    /// The key is derived on first use, because the derivation is slow.
-    private @Nullable String caKey;
+    /// The first secret signs the certificate. During a rotation, a second CA is trusted too.
+    private List<ClusterSecret> secrets;
+
+    /// The keys are derived on first use, because the derivation is slow.
+    private final Map<ClusterSecret, String> caKeys = new HashMap<>();
+
+    /// Whether the CA file is known to match the secrets.
+    private boolean isCaFileCurrent;
 
     /// @param directory a directory for the exclusive use of this class, which is created if it is
     ///     missing.
@@ -107,7 +117,7 @@ public final class NodeCertificates {
     NodeCertificates(Path directory, ClusterSecret secret, InstantSource clock, String openssl) {
         this.openssl = openssl;
         this.directory = directory;
-        this.secret = secret;
+        this.secrets = List.of(secret);
         this.clock = clock;
     }
 
@@ -122,7 +132,55 @@ public final class NodeCertificates {
                 && validity.equals(LIFETIME.plus(CLOCK_SKEW));
     }
 
-    /// Returns the path of the CA certificate, in PEM format.
+    /// Replaces the secrets. The files change at the next renewal.
+    ///
+    /// @param texts the secret that signs, optionally followed by another one whose CA is trusted.
+    public synchronized void replaceSecrets(List<String> texts) {
+        ClusterSecret first = secrets.getFirst();
+        List<ClusterSecret> next =
+                texts.stream()
+                        .map(text -> new ClusterSecret(text, first.cluster(), first.signatures()))
+                        .toList();
+        isCaFileCurrent &= next.equals(secrets);
+        secrets = next;
+        caKeys.keySet().retainAll(next);
+    }
+
+    /// Brings existing files in line with the secrets, and keeps the names of the certificate.
+    ///
+    /// @return whether a certificate was issued.
+    public synchronized boolean renewExisting() throws IOException, InterruptedException {
+        try {
+            return Files.exists(identity()) && renew(namesOf(read(identity())), /* force= */ false);
+        } catch (GeneralSecurityException damaged) {
+            throw new IOException(identity() + " is damaged", damaged);
+        }
+    }
+
+    /// Whether a server presents an earlier certificate that a node has issued to itself.
+    public boolean isOutdated(X509Certificate presented) {
+        try {
+            return isIssuedByNode(presented) && !presented.equals(read(identity()));
+        } catch (IOException | GeneralSecurityException unusable) {
+            return false;
+        }
+    }
+
+    /// Returns the public keys of a CA file in Base64, in the order of the file. The result is
+    /// empty if the file is unusable. Certificates cannot be compared directly, because the
+    /// self-signature may differ each time.
+    public static List<String> caKeysIn(Path file) {
+        try {
+            return PemFiles.certificates(file).stream()
+                    .map(ca -> Base64.getEncoder().encodeToString(ca.getPublicKey().getEncoded()))
+                    .toList();
+        } catch (TlsFileException unusable) {
+            return List.of();
+        }
+    }
+
+    /// Returns the path of the CA file, in PEM format. Its first certificate is that of the CA
+    /// that has signed this node's certificate.
     public Path caCertificate() {
         return directory.resolve("authority.pem");
     }
@@ -133,12 +191,16 @@ public final class NodeCertificates {
         return directory.resolve("node.pem");
     }
 
-    /// Derives another key from the secret. [#renew] must have been called first, and this
+    /// Derives another key from each secret. [#renew] must have been called first, and this
     /// derivation is then fast.
     ///
     /// @param purpose a label. Each label yields a different key.
-    public synchronized byte[] keyFor(String purpose) {
-        String known = caKey;
+    public synchronized List<byte[]> keysFor(String purpose) {
+        return secrets.stream().map(secret -> keyFor(secret, purpose)).toList();
+    }
+
+    private byte[] keyFor(ClusterSecret secret, String purpose) {
+        String known = caKeys.get(secret);
         if (known == null) {
             throw new IllegalStateException("renew() must be called first");
         }
@@ -215,7 +277,7 @@ public final class NodeCertificates {
             throws IOException, InterruptedException {
         Set<String> names = new TreeSet<>(OF_EVERY_NODE);
         names.addAll(hosts);
-        if (!force && caKey != null && isGood(names)) {
+        if (!force && isCaFileCurrent && isGood(names)) {
             return false;
         }
         Files.createDirectories(
@@ -232,26 +294,21 @@ public final class NodeCertificates {
     private boolean make(Path work, Set<String> names, boolean force)
             throws IOException, InterruptedException {
         OpenSsl tool = new OpenSsl(openssl, work);
-        String key = caKey == null ? secret.caKey(tool) : caKey;
-        caKey = key;
         Files.writeString(work.resolve("conf"), CONFIGURATION + alternatives(names));
-        Files.writeString(work.resolve("index"), "");
-        Files.writeString(work.resolve("serial"), "01\n");
-        // The CA certificate has the same validity period and serial number on every node.
-        String _ = tool.run(key, "req -new -config conf -key /dev/stdin -out ca.csr");
-        String _ =
-                tool.run(
-                        key,
-                        "ca -config conf -batch -notext -selfsign -keyfile /dev/stdin"
-                                + " -extensions authority -in ca.csr -out ca.pem"
-                                + " -startdate 20200101000000Z -enddate 21000101000000Z");
-        String authority = Files.readString(work.resolve("ca.pem"));
-        boolean isSame = isCaCertificate(work.resolve("ca.pem"));
+        String authority = "";
+        // The signing CA is made last, so that it remains in ca.pem.
+        for (ClusterSecret secret : secrets.reversed()) {
+            authority = makeCa(tool, work, caKey(tool, secret)) + authority;
+        }
+        String key = caKey(tool, secrets.getFirst());
+        Path all = Files.writeString(work.resolve("all.pem"), authority);
+        boolean isSame = caKeysIn(all).equals(caKeysIn(caCertificate()));
         if (isSame) {
             // Earlier releases wrote the file for its owner only.
             publishCaCertificate();
         }
         if (!force && isSame && isGood(names)) {
+            isCaFileCurrent = true;
             return false;
         }
         Instant now = clock.instant();
@@ -276,6 +333,7 @@ public final class NodeCertificates {
             publishCaCertificate();
         }
         boolean isNew = DurableFiles.replace(identity(), identity);
+        isCaFileCurrent = true;
         LOG.info(
                 "issued a certificate for this node, valid for {} days, with the names {}",
                 LIFETIME.toDays(),
@@ -283,20 +341,35 @@ public final class NodeCertificates {
         return isNew;
     }
 
+    private String caKey(OpenSsl tool, ClusterSecret secret)
+            throws IOException, InterruptedException {
+        String key = caKeys.get(secret);
+        if (key == null) {
+            key = secret.caKey(tool);
+            caKeys.put(secret, key);
+        }
+        return key;
+    }
+
+    /// The CA certificate has the same validity period and serial number on every node.
+    private static String makeCa(OpenSsl tool, Path work, String key)
+            throws IOException, InterruptedException {
+        Files.writeString(work.resolve("index"), "");
+        Files.writeString(work.resolve("serial"), "01\n");
+        String _ = tool.run(key, "req -new -config conf -key /dev/stdin -out ca.csr");
+        String _ =
+                tool.run(
+                        key,
+                        "ca -config conf -batch -notext -selfsign -keyfile /dev/stdin"
+                                + " -extensions authority -in ca.csr -out ca.pem"
+                                + " -startdate 20200101000000Z -enddate 21000101000000Z");
+        return Files.readString(work.resolve("ca.pem"));
+    }
+
     /// The CA certificate is public, and a copy of the file keeps its mode.
     private void publishCaCertificate() throws IOException {
         Files.setPosixFilePermissions(
                 caCertificate(), PosixFilePermissions.fromString("rw-r--r--"));
-    }
-
-    /// Returns whether the CA certificate on disk has the same key as the generated one. Only the
-    /// keys are compared, because the self-signature may differ each time.
-    private boolean isCaCertificate(Path made) {
-        try {
-            return read(caCertificate()).getPublicKey().equals(read(made).getPublicKey());
-        } catch (IOException | GeneralSecurityException unusable) {
-            return false;
-        }
     }
 
     private static String alternatives(Set<String> names) {

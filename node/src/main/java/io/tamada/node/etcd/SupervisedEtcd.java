@@ -4,16 +4,19 @@ import io.tamada.core.membership.EtcdMember;
 import io.tamada.core.membership.NodeAddress;
 import io.tamada.core.port.EtcdCluster;
 import io.tamada.core.port.LocalEtcd;
+import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.os.FileFailure;
 import io.tamada.platform.supervision.SupervisedProcess;
 import io.tamada.platform.supervision.SupervisedProgram;
 import io.tamada.platform.supervision.Supervisor;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.TreeSet;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -46,6 +49,9 @@ public final class SupervisedEtcd implements LocalEtcd, SupervisedProgram, AutoC
 
     /// Whether the member is a learner that must be promoted before that start.
     private boolean promote;
+
+    /// Whether a restart has been requested, so that the member loads the CA file again.
+    private boolean reloadsCa;
 
     private @Nullable EtcdBinary binary;
 
@@ -145,6 +151,26 @@ public final class SupervisedEtcd implements LocalEtcd, SupervisedProgram, AutoC
         return true;
     }
 
+    /// Whether the CA file has changed since the member was started. etcd reads it only then.
+    public boolean trustsOtherCas() throws IOException {
+        return certificates != null
+                && !trustedKeys(certificates).equals(DurableFiles.readOrNull(trustedKeysFile()));
+    }
+
+    /// Restarts the member once, if the CA file has changed since it was started.
+    public synchronized void restartForCas() throws IOException {
+        reloadsCa = trustsOtherCas();
+    }
+
+    private Path trustedKeysFile() {
+        return settings.directory().resolve("trusted-ca-keys");
+    }
+
+    private static String trustedKeys(NodeCertificates certificates) {
+        return String.join(
+                "\n", new TreeSet<>(NodeCertificates.caKeysIn(certificates.caCertificate())));
+    }
+
     @Override
     public synchronized boolean setAside(String proof) {
         if (!supervisor.hasStopped()) {
@@ -187,6 +213,9 @@ public final class SupervisedEtcd implements LocalEtcd, SupervisedProgram, AutoC
             address = self;
             if (running != null && alone) {
                 return "recover-etcd makes it the only member";
+            }
+            if (running != null && reloadsCa) {
+                return "the cluster secret is being rotated";
             }
         }
         return running == null || address == null ? null : whyRestart(running, address);
@@ -239,6 +268,7 @@ public final class SupervisedEtcd implements LocalEtcd, SupervisedProgram, AutoC
         }
         if (certificates != null) {
             boolean _ = certificates.renewFor(address.host());
+            recordTrustedKeys(certificates);
         }
         data.clearIncomplete();
         List<String> line = new ArrayList<>();
@@ -260,6 +290,11 @@ public final class SupervisedEtcd implements LocalEtcd, SupervisedProgram, AutoC
         }
         version.ranBy(binary);
         return line;
+    }
+
+    private synchronized void recordTrustedKeys(NodeCertificates used) throws IOException {
+        reloadsCa = false;
+        boolean _ = DurableFiles.replace(trustedKeysFile(), trustedKeys(used));
     }
 
     @Override

@@ -3,13 +3,18 @@ package io.tamada.node.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tamada.platform.tls.PemFiles;
+import io.tamada.platform.tls.TlsFileException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import javax.net.ssl.X509TrustManager;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -49,6 +54,48 @@ final class NodeCertificatesTest {
         try (var left = Files.list(directory.resolve("one"))) {
             assertThat(left).hasSize(2);
         }
+    }
+
+    private static boolean trusts(NodeCertificates verifier, NodeCertificates peer)
+            throws TlsFileException {
+        var manager = (X509TrustManager) PemFiles.trust(verifier.caCertificate())[0];
+        try {
+            manager.checkClientTrusted(
+                    PemFiles.certificates(peer.identity()).toArray(new X509Certificate[0]), "EC");
+            return true;
+        } catch (CertificateException _) {
+            return false;
+        }
+    }
+
+    @Test
+    void nodesTrustEachOtherOnlyInNeighboringPhasesOfARotation() throws Exception {
+        String next = SECRET + " (next)";
+        List<List<String>> phases =
+                List.of(
+                        List.of(SECRET),
+                        List.of(SECRET, next),
+                        List.of(next, SECRET),
+                        List.of(next));
+        NodeCertificates first = certificates("first", SECRET, "demo");
+        NodeCertificates ahead = certificates("ahead", SECRET, "demo");
+        NodeCertificates behind = certificates("behind", SECRET, "demo");
+        for (NodeCertificates node : List.of(first, ahead, behind)) {
+            assertThat(node.renew(List.of("db.example"))).isTrue();
+        }
+        for (List<String> phase : phases.subList(1, phases.size())) {
+            X509Certificate before = PemFiles.certificates(ahead.identity()).getFirst();
+            ahead.replaceSecrets(phase);
+
+            assertThat(ahead.renewExisting()).isTrue();
+            assertThat(ahead.isOutdated(before)).isTrue();
+            assertThat(ahead.renew(List.of("db.example"))).as("the names are kept").isFalse();
+            assertThat(trusts(ahead, behind) && trusts(behind, ahead)).as("%s", phase).isTrue();
+
+            behind.replaceSecrets(phase);
+            assertThat(behind.renewExisting()).isTrue();
+        }
+        assertThat(trusts(ahead, first) || trusts(first, ahead)).isFalse();
     }
 
     @Test

@@ -6,6 +6,7 @@ import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.HexFormat;
+import java.util.List;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
@@ -18,10 +19,16 @@ public final class HandshakeKey {
     private static final String MAC = "HmacSHA256";
     private static final int KEY_BYTES = 32;
 
-    private final SecretKeySpec key;
+    /// The first key signs. During a rotation of the cluster secret, a second one is accepted too.
+    private volatile List<SecretKeySpec> keys;
 
     public HandshakeKey(byte[] key) {
-        this.key = new SecretKeySpec(key, MAC);
+        this.keys = List.of(new SecretKeySpec(key, MAC));
+    }
+
+    /// @param next the key that signs, followed by any other key that is accepted.
+    public void replace(List<byte[]> next) {
+        keys = next.stream().map(key -> new SecretKeySpec(key, MAC)).toList();
     }
 
     /// One that nobody else has.
@@ -33,6 +40,10 @@ public final class HandshakeKey {
 
     /// @param purpose keeps a proof for one thing from serving for another.
     String sign(String purpose, String... parts) {
+        return signWith(keys.getFirst(), purpose, parts);
+    }
+
+    private static String signWith(SecretKeySpec key, String purpose, String... parts) {
         try {
             Mac mac = Mac.getInstance(MAC);
             mac.init(key);
@@ -47,9 +58,10 @@ public final class HandshakeKey {
     }
 
     boolean verify(String proof, String purpose, String... parts) {
-        return MessageDigest.isEqual(
-                proof.getBytes(StandardCharsets.UTF_8),
-                sign(purpose, parts).getBytes(StandardCharsets.UTF_8));
+        byte[] given = proof.getBytes(StandardCharsets.UTF_8);
+        return keys.stream()
+                .map(key -> signWith(key, purpose, parts).getBytes(StandardCharsets.UTF_8))
+                .anyMatch(expected -> MessageDigest.isEqual(given, expected));
     }
 
     /// With its length before it, so that no two lists of parts look alike.

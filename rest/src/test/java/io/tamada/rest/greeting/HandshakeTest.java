@@ -55,6 +55,31 @@ class HandshakeTest {
     }
 
     @Test
+    void duringARotationEitherKeyIsAccepted() throws IOException {
+        byte[] previous = "previous".getBytes(StandardCharsets.UTF_8);
+        byte[] next = "next".getBytes(StandardCharsets.UTF_8);
+        var serverKey = new HandshakeKey(previous);
+        var clientKey = new HandshakeKey(previous);
+        var server = new HandshakeApi(serverKey, () -> new Monotonic(nanos));
+        server.setOwnHandshake(GREETING);
+        HandshakeRound client = handshakeRound(clientKey);
+        serverKey.replace(List.of(previous, next));
+        clientKey.replace(List.of(next, previous));
+
+        assertThat(client.handshake(greet(client, server).body())).isEqualTo(GREETING);
+
+        serverKey.replace(List.of(next));
+        assertThat(greet(handshakeRound(new HandshakeKey(previous)), server).status())
+                .isEqualTo(403);
+    }
+
+    private static HandshakeApi.HandshakeResponse greet(HandshakeRound client, HandshakeApi server)
+            throws IOException {
+        String path = client.pathAfter(server.respond(Map.of()).body());
+        return server.respond(Objects.requireNonNull(RequestTarget.parse(path)).query());
+    }
+
+    @Test
     void whoHasTheSecretLearnsWhoWeAre() throws IOException {
         desk.setOwnHandshake(GREETING);
         HandshakeRound handshakeRound = handshakeRound(KEY);

@@ -5,6 +5,7 @@ import io.tamada.core.loop.Snapshot;
 import io.tamada.core.port.TimeSource;
 import io.tamada.dcs.grpc.EtcdConnection;
 import io.tamada.dcs.kv.Bytes;
+import io.tamada.node.NodeSecret;
 import io.tamada.platform.http.WebRequests;
 import io.tamada.rest.MonitoringState;
 import io.tamada.rest.RestServerSettings;
@@ -61,6 +62,11 @@ public interface FeatureContext {
     /// The checks of `/primary` that the REST API has recorded, and the totals of the cluster's
     /// events that it exports as metrics.
     MonitoringState monitoring();
+
+    /// The cluster secret and the certificates that are derived from it; null if the node has none.
+    default @Nullable NodeSecret clusterSecret() {
+        return null;
+    }
 
     /// The other features of this agent.
     RunningFeatures features();

@@ -1,6 +1,7 @@
 package io.tamada.features.api;
 
 import io.tamada.config.AgentSettings;
+import io.tamada.config.RotatedSecret;
 import io.tamada.config.TamadaSettings;
 import io.tamada.dcs.ClusterKeys;
 import io.tamada.dcs.grpc.EtcdConnection;
@@ -78,7 +79,7 @@ public final class SecretStores {
                     "%s has no cluster secret with which to encrypt secrets. Write the same random text, such as the output of openssl rand -hex 24, into a file on every node, name that file in tamada.secret_file, and run tamada reload."
                             .formatted(settings.name()));
         }
-        return node.secret().reveal();
+        return RotatedSecret.inEffect(settings, node).reveal();
     }
 
     static String read(String file) throws SecretStoreException {

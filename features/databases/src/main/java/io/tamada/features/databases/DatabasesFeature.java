@@ -5,6 +5,7 @@ import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.EventKind;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.net.HostPort;
+import io.tamada.dcs.ClusterKeys;
 import io.tamada.features.api.Diagnosis;
 import io.tamada.features.api.Feature;
 import io.tamada.features.api.FeatureContext;
@@ -62,6 +63,20 @@ final class DatabasesFeature implements Feature {
         return reconciler.term() == null
                 ? forwarder.forward(caller, request, body, type)
                 : work.get();
+    }
+
+    /// A rotation of the cluster secret is an operation. Backups that follow it need a copy of the
+    /// key that the new secret opens.
+    @Override
+    public void start() {
+        var keys = new ClusterKeys(context.settings().namespace(), context.settings().scope());
+        context.onKeyChange(
+                keys.activeOperations,
+                () -> {
+                    if (reconciler.isUsed()) {
+                        reconciler.wake();
+                    }
+                });
     }
 
     @Override

@@ -4,13 +4,14 @@ import io.tamada.config.AgentSettings;
 import io.tamada.config.RotatedAccount;
 import io.tamada.config.RotatedPasswords;
 import io.tamada.config.RotatedPasswords.RotatedPassword;
+import io.tamada.config.RotatedSecret;
 import io.tamada.config.Secret;
 import io.tamada.core.time.Monotonic;
 import io.tamada.dcs.secret.SecretStoreException;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.api.PrimaryTerm;
 import io.tamada.features.api.SecretStores;
-import io.tamada.platform.os.PosixKill;
+import io.tamada.node.NodeSecret;
 import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlSession;
@@ -115,6 +116,7 @@ final class PasswordKeeper {
             var _ = read();
             if (term.isActive()) {
                 publish(RotatedPasswords.read(data));
+                pinDerivedPasswords();
             }
             copy(data);
             if (term.isActive()) {
@@ -150,6 +152,24 @@ final class PasswordKeeper {
         }
     }
 
+    private void pinDerivedPasswords() throws SecretStoreException {
+        NodeSecret secret = context.clusterSecret();
+        if (secret == null || secret.rotated() == null) {
+            return;
+        }
+        for (RotatedAccount account : RotatedAccount.values()) {
+            ClusterPassword pinned =
+                    RotationRules.pinned(
+                            account,
+                            account.password(context.settings()),
+                            secret.configured(),
+                            Instant.now());
+            if (pinned != null && !lastRead.containsKey(account)) {
+                store(account, pinned);
+            }
+        }
+    }
+
     private void copy(Path data) throws IOException, InterruptedException {
         RotatedPasswords before = RotatedPasswords.read(data);
         Map<RotatedAccount, RotatedPassword> copies = new HashMap<>(before.byAccount());
@@ -165,6 +185,13 @@ final class PasswordKeeper {
                         copies.put(account, copy);
                     }
                 });
+        NodeSecret secret = context.clusterSecret();
+        RotatedSecret rotated = secret == null ? null : secret.rotated();
+        if (rotated != null) {
+            copies.replaceAll(
+                    (account, copy) ->
+                            RotationRules.overridingDerived(account, copy, rotated.trusted()));
+        }
         var local = new RotatedPasswords(copies);
         if (!local.equals(before)) {
             local.write(data);
@@ -182,8 +209,7 @@ final class PasswordKeeper {
     }
 
     private void reload(RotatedPasswords local) throws IOException, InterruptedException {
-        PosixKill.SignalResult _ =
-                PosixKill.signal(ProcessHandle.current().pid(), PosixKill.SIGHUP);
+        NodeSecret.reloadAgent();
         Monotonic deadline = context.clock().now().plus(RELOAD_TIMEOUT);
         while (!isLoaded(local)) {
             if (context.clock().now().isAtOrAfter(deadline)) {

@@ -19,6 +19,7 @@ import io.tamada.core.member.Member;
 import io.tamada.features.operations.command.NoWaitOption;
 import io.tamada.features.operations.command.OperationClient;
 import io.tamada.features.operations.model.PlanResult;
+import io.tamada.node.NodeSecret;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,12 +38,16 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "rotate",
         description = {
-            "Change the password of the replication role, the superuser or the REST API on all members.",
+            "Change the password of the replication role, the superuser or the REST API, or the cluster secret, on all members.",
             "No session is ended. Without an argument, it shows when the passwords were last changed."
         },
-        subcommands = RotateCommand.ShowPassword.class,
+        subcommands = {RotateSecretCommand.class, RotateCommand.ShowPassword.class},
         footerHeading = "%nExamples:%n",
-        footer = {"  tamada rotate replication", "  tamada rotate show superuser"})
+        footer = {
+            "  tamada rotate replication",
+            "  tamada rotate secret",
+            "  tamada rotate show superuser"
+        })
 final class RotateCommand extends DcsCommand {
 
     private static final String ACCOUNT_HELP = "The login: replication, superuser or api.";
@@ -64,13 +69,11 @@ final class RotateCommand extends DcsCommand {
         if (account == null) {
             throw new CommandException(
                     ExitCodes.BAD_CONFIGURATION,
-                    name.equalsIgnoreCase("secret")
-                            ? "ACCOUNT: found secret, expected replication, superuser or api. To change the cluster secret, follow \"Rotate the cluster secret\" in the manual's page \"Passwords and certificates\"."
-                            : "ACCOUNT: found %s, expected replication, superuser or api"
-                                    .formatted(
-                                            name.matches("[A-Za-z]{1,15}")
-                                                    ? "'" + name + "'"
-                                                    : "other text"));
+                    "ACCOUNT: found %s, expected replication, superuser, api or secret"
+                            .formatted(
+                                    name.matches("[A-Za-z]{1,15}")
+                                            ? "'" + name + "'"
+                                            : "other text"));
         }
         return account;
     }
@@ -101,16 +104,25 @@ final class RotateCommand extends DcsCommand {
         }
     }
 
-    private void printStatus(ApiClient api, ClusterView view) {
-        Map<String, PasswordStatus> members = new TreeMap<>();
+    /// Returns the document of every member that responds, by the member's name.
+    static <T> Map<String, T> statuses(
+            ApiClient api, ClusterView view, String path, Class<T> type, Consumer<String> warn) {
+        Map<String, T> members = new TreeMap<>();
         for (Member member : view.members()) {
-            switch (api.get(member, PasswordStatus.PATH, PasswordStatus.class)) {
+            switch (api.get(member, path, type)) {
                 case ApiResult.Succeeded(var status) -> members.put(member.name().value(), status);
                 case ApiResult.Rejected(var problem) ->
-                        warn(member.name() + ": " + problem.detail());
-                case ApiResult.Unanswered(var reason, _) -> warn(member.name() + ": " + reason);
+                        warn.accept(member.name() + ": " + problem.detail());
+                case ApiResult.Unanswered(var reason, _) ->
+                        warn.accept(member.name() + ": " + reason);
             }
         }
+        return members;
+    }
+
+    private void printStatus(ApiClient api, ClusterView view) {
+        Map<String, PasswordStatus> members =
+                statuses(api, view, PasswordStatus.PATH, PasswordStatus.class, this::warn);
         List<List<String>> rows = new ArrayList<>();
         members.forEach(
                 (member, status) -> {
@@ -135,7 +147,7 @@ final class RotateCommand extends DcsCommand {
     @Command(
             name = "show",
             description =
-                    "Print the password that this node uses, whether or not it has been rotated.",
+                    "Print the password or the cluster secret that this node uses, whether or not it has been rotated.",
             footerHeading = "%nExamples:%n",
             footer = {"  tamada rotate show superuser"})
     static final class ShowPassword extends DcsCommand {
@@ -146,11 +158,22 @@ final class RotateCommand extends DcsCommand {
                 description = "Show this help message and exit.")
         boolean help;
 
-        @Parameters(paramLabel = "ACCOUNT", description = ACCOUNT_HELP)
+        @Parameters(
+                paramLabel = "ACCOUNT",
+                description =
+                        "The login (replication, superuser or api), or secret for the cluster secret.")
         private String name = "";
 
         @Override
         public void run(DcsOptions options) throws CommandException {
+            if (name.equalsIgnoreCase("secret")) {
+                Secret secret = NodeSecret.inEffect(options.requireAgent(), System.getenv());
+                if (secret == null) {
+                    throw new CommandException(1, "This member has no cluster secret.");
+                }
+                print(secret.reveal() + "\n");
+                return;
+            }
             Secret password = account(name).password(options.requireAgent());
             if (password == null) {
                 throw new CommandException(1, "The login %s has no password.".formatted(name));

@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Takes over rotated passwords on every member, and starts scheduled rotations on the leader.
+/// Takes over rotated passwords and the rotated cluster secret on every member,
+/// and starts scheduled rotations on the leader.
 /// It also wraps the secret store again when the cluster secret has changed.
 final class RotationFeature implements Feature {
 
@@ -49,6 +50,7 @@ final class RotationFeature implements Feature {
     private final FeatureContext context;
     private final PrimaryTerm term = new PrimaryTerm();
     private final PasswordKeeper keeper;
+    private final ClusterSecretKeeper clusterSecret;
     private final OnDemandWorker worker;
     private final SecretStoreKeeper secretStore;
     private final Map<RotatedAccount, Monotonic> nextAttempts = new EnumMap<>(RotatedAccount.class);
@@ -61,12 +63,22 @@ final class RotationFeature implements Feature {
     RotationFeature(FeatureContext context) {
         this.context = context;
         this.keeper = new PasswordKeeper(context, term);
+        this.clusterSecret = new ClusterSecretKeeper(context);
         this.worker = new OnDemandWorker(context.threads(), "passwords", this::pass);
         this.secretStore = new SecretStoreKeeper(context, term::isActive);
     }
 
-    OperationKind operation() {
-        return new RotationOperation(context, keeper, term);
+    List<OperationKind> operations() {
+        return List.of(
+                new RotationOperation(context, keeper, term),
+                new SecretRotation(context, clusterSecret));
+    }
+
+    ClusterSecretStatus clusterSecret(boolean refresh) {
+        if (refresh) {
+            worker.wake();
+        }
+        return clusterSecret.status();
     }
 
     PasswordStatus passwords(boolean refresh) {
@@ -109,7 +121,8 @@ final class RotationFeature implements Feature {
         if (!SecretStores.isConfigured(context.settings())) {
             return null;
         }
-        boolean isCurrent = keeper.synchronize();
+        boolean isSecretCurrent = clusterSecret.synchronize();
+        boolean isCurrent = keeper.synchronize() && isSecretCurrent;
         if (isCurrent && term.isActive() && !interval.isZero()) {
             startDueRotation();
         }
@@ -155,6 +168,7 @@ final class RotationFeature implements Feature {
 
     @Override
     public void check(Diagnosis diagnosis) {
+        clusterSecret.check(diagnosis);
         String problem = keeper.status().problem();
         if (problem != null && keeper.isUsed()) {
             diagnosis.warn("passwords", "this member may lack a rotated password", problem);

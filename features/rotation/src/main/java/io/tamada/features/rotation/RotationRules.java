@@ -7,6 +7,7 @@ import io.tamada.features.rotation.ClusterPassword.RotationPhase;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -114,6 +115,32 @@ final class RotationRules {
         replaces.add(RotatedPassword.digest(effective));
         replaces.add(RotatedPassword.digest(password));
         return new RotatedPassword(stored.generation(), password, other, replaces);
+    }
+
+    /// Returns the entry that keeps a derived password when the cluster secret changes, or null if
+    /// the password is not derived from that secret.
+    static @Nullable ClusterPassword pinned(
+            RotatedAccount account, @Nullable Secret effective, Secret secret, Instant now) {
+        Secret derived = account.derivedFrom(secret);
+        return derived.equals(effective)
+                ? new ClusterPassword(
+                        generation(null, now),
+                        derived.reveal(),
+                        null,
+                        RotationPhase.SETTLED,
+                        "",
+                        null)
+                : null;
+    }
+
+    /// Makes a copy also override the passwords that are derived from these cluster secrets. The
+    /// password then stays the same when the operator configures the new secret.
+    static RotatedPassword overridingDerived(
+            RotatedAccount account, RotatedPassword copy, List<Secret> secrets) {
+        Set<String> replaces = new HashSet<>(copy.replaces());
+        secrets.forEach(
+                secret -> replaces.add(RotatedPassword.digest(account.derivedFrom(secret))));
+        return new RotatedPassword(copy.generation(), copy.password(), copy.other(), replaces);
     }
 
     /// @param interval zero if passwords are rotated only on request.

@@ -136,6 +136,8 @@ class EventsPageTest {
                     "The [variables of an application](../how-to/databases.md#attach-applications) have changed, because of an attachment, a rotation or a new address. The event contains no password.";
             case PASSWORD_ROTATED ->
                     "`tamada rotate` or its schedule has changed the password of the replication role, the superuser or the REST API. The event does not contain the password.";
+            case SECRET_ROTATED ->
+                    "`tamada rotate secret --finish` has replaced the cluster secret and the CA. The event does not contain the secret.";
             case PROMOTED -> "The leader is running as the primary on a new timeline.";
             case NODE_UNHEALTHY ->
                     "A member's key has disappeared from etcd, or its server has not been running or streaming for %d s. A standby is not reported while there is no primary to stream from."

@@ -1,7 +1,6 @@
-package io.tamada.cli.doctor;
+package io.tamada.platform.http;
 
 import io.tamada.core.net.HostPort;
-import io.tamada.platform.http.PeerTls;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
