@@ -35,6 +35,10 @@ public final class OperationClient implements AutoCloseable {
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
     private static final Duration CLAIM_TIMEOUT = OperationDispatcher.LEASE_TTL.multipliedBy(2);
+
+    /// The first request of a command includes a TLS handshake in a JVM that has just started.
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
+
     private static final Duration ETCD_OUTAGE_TIMEOUT = Duration.ofMinutes(2);
     private static final int MAX_QUOTED_LENGTH = 80;
 
@@ -55,7 +59,8 @@ public final class OperationClient implements AutoCloseable {
                 new OperationStore(
                         etcd.kv(),
                         new ClusterKeys(settings.namespace(), scope),
-                        InstantSource.system());
+                        InstantSource.system(),
+                        REQUEST_TIMEOUT);
         this.out = out;
     }
 

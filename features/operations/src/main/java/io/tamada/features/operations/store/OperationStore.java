@@ -45,7 +45,7 @@ public final class OperationStore {
     private static final int MAX_TRIMMED = 32;
 
     private static final int WRITE_ATTEMPTS = 5;
-    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration AGENT_TIMEOUT = Duration.ofSeconds(3);
 
     /// The result of [#start].
     public sealed interface StartResult {
@@ -57,12 +57,19 @@ public final class OperationStore {
     }
 
     private final EtcdKv kv;
+    private final Duration timeout;
     private final InstantSource wallClock;
     private final ClusterKeys keys;
     private final String locks;
     private final String runners;
 
     public OperationStore(EtcdKv kv, ClusterKeys keys, InstantSource wallClock) {
+        this(kv, keys, wallClock, AGENT_TIMEOUT);
+    }
+
+    /// @param timeout limits each request to etcd.
+    public OperationStore(EtcdKv kv, ClusterKeys keys, InstantSource wallClock, Duration timeout) {
+        this.timeout = timeout;
         this.kv = kv;
         this.wallClock = wallClock;
         this.keys = keys;
@@ -90,7 +97,7 @@ public final class OperationStore {
     public List<StoredOperation> active() throws OperationStoreException {
         Set<String> ids = new TreeSet<>();
         for (KeyValue lock :
-                answer(kv.range(new KeyRange.Prefix(Bytes.utf8(locks)), TIMEOUT)).kvs()) {
+                answer(kv.range(new KeyRange.Prefix(Bytes.utf8(locks)), timeout)).kvs()) {
             ids.add(lock.value().text());
         }
         List<StoredOperation> active = new ArrayList<>();
@@ -169,7 +176,7 @@ public final class OperationStore {
     /// A lock whose record was deleted by hand can never be released, so it counts as free.
     private Compare lockIsFree(String name) throws OperationStoreException {
         Bytes key = Bytes.utf8(locks + name);
-        for (KeyValue lock : answer(kv.range(new KeyRange.Key(key), TIMEOUT)).kvs()) {
+        for (KeyValue lock : answer(kv.range(new KeyRange.Key(key), timeout)).kvs()) {
             if (find(lock.value().text()) == null) {
                 return new Compare.ModRevisionIs(key, lock.modRevision());
             }
@@ -180,7 +187,7 @@ public final class OperationStore {
     /// Makes this member the runner. Returns null if the operation has changed or has a runner.
     public @Nullable RunnerClaim claim(StoredOperation seen, String member, Duration ttl)
             throws OperationStoreException {
-        long lease = answer(kv.leaseGrant(ttl.toSeconds(), TIMEOUT)).leaseId();
+        long lease = answer(kv.leaseGrant(ttl.toSeconds(), timeout)).leaseId();
         TxnResult result =
                 commit(
                         List.of(
@@ -194,7 +201,7 @@ public final class OperationStore {
 
     /// Renews the lease. Returns false if it has expired.
     public boolean renew(RunnerClaim claim) throws OperationStoreException {
-        return answer(kv.leaseKeepAliveOnce(claim.leaseId(), TIMEOUT)).ttlSeconds() > 0;
+        return answer(kv.leaseKeepAliveOnce(claim.leaseId(), timeout)).ttlSeconds() > 0;
     }
 
     /// Gives the claim up, so that another agent need not wait for the lease to expire.
@@ -356,7 +363,7 @@ public final class OperationStore {
 
     private TxnResult commit(List<Compare> conditions, List<Op> requests)
             throws OperationStoreException {
-        return answer(kv.txn(new Txn(conditions, requests, List.of()), TIMEOUT));
+        return answer(kv.txn(new Txn(conditions, requests, List.of()), timeout));
     }
 
     private static <T> T answer(KvResult<T> response) throws OperationStoreException {
