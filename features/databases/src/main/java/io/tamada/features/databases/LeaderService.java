@@ -14,12 +14,14 @@ import io.tamada.features.databases.connection.ClientRoutes;
 import io.tamada.features.databases.connection.ClientTls;
 import io.tamada.features.databases.connection.ConnectionStrings;
 import io.tamada.features.databases.connection.KnownAddresses;
+import io.tamada.node.NodeSecret;
 import io.tamada.platform.os.FileFailure;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlRow;
 import io.tamada.rest.api.ProblemException;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -114,7 +116,9 @@ final class LeaderService {
                                 "SELECT current_setting('ssl')::bool, current_setting('ssl_cert_file')")
                         .getFirst();
         return new ConnectionStrings(
-                routes, ClientTls.of(server.isTrue(1), ownCa(server.text(2)), caFile));
+                routes,
+                ClientTls.of(server.isTrue(1), ownCa(server.text(2)), caFile)
+                        .forNodeFile(configFile()));
     }
 
     /// Returns what keeps the URLs from working, now or after a failover.
@@ -146,6 +150,12 @@ final class LeaderService {
                                                     .formatted(host)));
         }
         return warnings;
+    }
+
+    private @Nullable Path configFile() {
+        NodeSecret secret = context.clusterSecret();
+        Path file = secret == null ? null : secret.configFile();
+        return file == null ? null : file.toAbsolutePath();
     }
 
     private @Nullable String ownCa(String serverCertificate) {

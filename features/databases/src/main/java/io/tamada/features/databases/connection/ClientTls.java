@@ -1,7 +1,9 @@
 package io.tamada.features.databases.connection;
 
+import io.tamada.command.DcsOptions;
 import io.tamada.command.ShellWord;
 import io.tamada.rest.api.ProblemException;
+import java.nio.file.Path;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -10,7 +12,12 @@ import org.jspecify.annotations.Nullable;
 /// @param mode a value of libpq's `sslmode`.
 /// @param caFile the path of the CA certificate on the machine of the application.
 /// @param caCertificate the contents of that file, if the nodes issue their own certificates.
-public record ClientTls(String mode, @Nullable String caFile, @Nullable String caCertificate) {
+/// @param configFile the nodes' configuration file, if commands do not find it by default.
+public record ClientTls(
+        String mode,
+        @Nullable String caFile,
+        @Nullable String caCertificate,
+        @Nullable Path configFile) {
 
     /// The copy of the CA certificate that `tamada setup` writes.
     public static final String DEFAULT_CA_FILE = "/etc/tamada/tamada-ca.pem";
@@ -31,16 +38,27 @@ public record ClientTls(String mode, @Nullable String caFile, @Nullable String c
         }
         if (caFile != null || (serverHasTls && ownCa != null)) {
             return new ClientTls(
-                    "verify-full", Objects.requireNonNullElse(caFile, DEFAULT_CA_FILE), ownCa);
+                    "verify-full",
+                    Objects.requireNonNullElse(caFile, DEFAULT_CA_FILE),
+                    ownCa,
+                    null);
         }
-        return new ClientTls(serverHasTls ? "require" : "disable", null, null);
+        return new ClientTls(serverHasTls ? "require" : "disable", null, null, null);
+    }
+
+    /// Returns these settings for nodes that have this configuration file, if they have one.
+    public ClientTls forNodeFile(@Nullable Path file) {
+        return new ClientTls(
+                mode, caFile, caCertificate, DcsOptions.MACHINES_FILE.equals(file) ? null : file);
     }
 
     /// Returns what the user has to do or to know.
     String note() {
         if (caCertificate != null) {
-            return "The URLs verify the server with the CA certificate %1$s. To install it on the application's machine: ssh NODE tamada ca-certificate > %1$s"
-                    .formatted(ShellWord.of(Objects.requireNonNull(caFile)));
+            return "The URLs verify the server with the CA certificate %1$s. To install it on the application's machine: ssh NODE tamada ca-certificate%2$s > %1$s"
+                    .formatted(
+                            ShellWord.of(Objects.requireNonNull(caFile)),
+                            configFile == null ? "" : " -c " + ShellWord.of(configFile));
         } else if (caFile != null) {
             return "The URLs verify the server with %s, which must contain the certificate of the CA that has issued the server's certificate."
                     .formatted(caFile);

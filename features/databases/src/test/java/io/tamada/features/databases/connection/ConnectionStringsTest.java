@@ -8,6 +8,7 @@ import io.tamada.features.api.ClusterScene;
 import io.tamada.features.databases.connection.ConnectionStrings.PlainLogin;
 import io.tamada.features.databases.connection.KnownAddresses.NodeAddresses;
 import io.tamada.features.databases.model.DatabaseSettings;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -96,6 +97,10 @@ class ConnectionStringsTest {
 
     @Test
     void theUrlVerifiesTheServerWheneverItsCaIsKnown() {
+        assertThat(OWN_CA.forNodeFile(Path.of("/etc/tamada/shop.yml")).note())
+                .contains("tamada ca-certificate -c /etc/tamada/shop.yml >");
+        assertThat(OWN_CA.forNodeFile(Path.of("/etc/tamada/tamada.yml")).note())
+                .contains("tamada ca-certificate >");
         assertThat(ClientTls.of(true, null, null).mode()).isEqualTo("require");
         assertThat(ClientTls.of(false, null, null).mode()).isEqualTo("disable");
         ClientTls named = ClientTls.of(true, null, "/my certs/a&b=ä.pem");
