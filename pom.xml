@@ -35,6 +35,7 @@
     <module>features/backup</module>
     <module>features/databases</module>
     <module>features/rotation</module>
+    <module>features/clusters</module>
     <module>agent</module>
     <module>cli</module>
     <module>chaos-tests</module>
@@ -152,6 +153,11 @@
       <dependency>
         <groupId>io.tamada</groupId>
         <artifactId>tamada-rotation</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tamada</groupId>
+        <artifactId>tamada-clusters</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -81,6 +81,10 @@
     </dependency>
     <dependency>
       <groupId>io.tamada</groupId>
+      <artifactId>tamada-clusters</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tamada</groupId>
       <artifactId>tamada-feature-api</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>

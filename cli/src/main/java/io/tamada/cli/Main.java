@@ -1,6 +1,7 @@
 package io.tamada.cli;
 
 import io.tamada.agent.Wiring;
+import io.tamada.cli.setup.ClusterService;
 import io.tamada.node.NodeProcess;
 import java.nio.file.Path;
 
@@ -31,6 +32,9 @@ public final class Main {
         if (arguments.length == 1 && arguments[0].equals("help-pages")) {
             System.out.print(HelpPages.text());
             return 0;
+        }
+        if (arguments.length == 2 && arguments[0].equals("cluster-service")) {
+            return ClusterService.run(Path.of(arguments[1]));
         }
         if (arguments.length == 2 && arguments[0].equals("train-commands")) {
             return CommandTraining.run(arguments[1]);

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,7 +61,7 @@ class CommandLinesTest {
             String name = command.getCommandName();
             CommandLine root = CommandLines.forArguments("-c", "list", name, "--help");
 
-            assertThat(root.getSubcommands().get(name).getUsageMessage())
+            assertThat(Objects.requireNonNull(root.getSubcommands().get(name)).getUsageMessage())
                     .isEqualTo(command.getUsageMessage());
             assertThat(CommandLines.visibleSubcommands(root))
                     .hasSize(name.equals("help") ? CommandLines.visibleSubcommands(all).size() : 1);

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +33,7 @@ public final class DcsOptions {
             names = {"-c", "--config-file"},
             paramLabel = "FILE",
             description =
-                    "Configuration file of an agent or of patronictl. Default: $PATRONICTL_CONFIG_FILE, then the file that tamada setup wrote, then patronictl's default file.")
+                    "Configuration file of an agent or of patronictl, or the name of another cluster on this machine. Default: $PATRONICTL_CONFIG_FILE, then the file that tamada setup wrote, then patronictl's default file.")
     private @Nullable Path file;
 
     @Option(
@@ -99,6 +100,35 @@ public final class DcsOptions {
         store = store == null ? outer.store : store;
         insecure |= outer.insecure;
         return this;
+    }
+
+    /// Switches to the file of a dedicated cluster if the command's argument or the option `-c` is
+    /// the name of one.
+    ///
+    /// @param named the cluster that the command names; null if it names none.
+    void selectDedicated(@Nullable String named) throws CommandException {
+        Path given = file;
+        if (given != null
+                && DedicatedFiles.isName(given.toString())
+                && !Files.isRegularFile(given)) {
+            file = fileOfCluster(given.toString());
+        } else if (named != null && DedicatedFiles.isName(named) && url() == null) {
+            Path found = DedicatedFiles.find(this, named);
+            file = found == null ? given : found;
+        }
+    }
+
+    /// Also finds the file of a second cluster that was set up by hand. If there is no such file,
+    /// the name is returned as a path, and reading it reports the error.
+    private static Path fileOfCluster(String name) throws CommandException {
+        DcsOptions host = of(null, null);
+        Path dedicated = DedicatedFiles.find(host, name);
+        Path sibling =
+                Objects.requireNonNullElse(host.place(), MACHINES_FILE)
+                        .resolveSibling(name + ".yml");
+        return dedicated != null
+                ? dedicated
+                : Files.isRegularFile(sibling) ? sibling : Path.of(name);
     }
 
     public DcsSettings settings() throws CommandException {

@@ -7,10 +7,14 @@ import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
+import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Spec;
 
 /// The base class of the commands that act on a cluster. It reports a failure as a message on
@@ -35,6 +39,7 @@ public abstract class OperatorCommand implements Callable<Integer> {
         }
         DcsOptions store = inheritedOptions();
         try {
+            store.selectDedicated(namedCluster());
             run(store);
             return CommandLine.ExitCode.OK;
         } catch (DcsOptions.CommandException failure) {
@@ -47,6 +52,29 @@ public abstract class OperatorCommand implements Callable<Integer> {
             }
             return failure.code;
         }
+    }
+
+    /// Returns the existing cluster that the option `--cluster` or the argument `CLUSTER` names.
+    /// Returns null unless exactly one is named.
+    protected @Nullable String namedCluster() {
+        List<ArgSpec> arguments = new ArrayList<>();
+        for (CommandSpec command = spec; command != null; command = command.parent()) {
+            arguments.addAll(command.args());
+        }
+        for (ArgSpec argument : arguments) {
+            List<String> values = argument.originalStringValues();
+            boolean namesCluster =
+                    argument instanceof OptionSpec option
+                            ? option.longestName().equals("--cluster")
+                                    && option.type() == String.class
+                            : argument.paramLabel().startsWith("[CLUSTER")
+                                    || (argument.paramLabel().equals("CLUSTER")
+                                            && values.size() == 1);
+            if (namesCluster && !values.isEmpty()) {
+                return values.getFirst();
+            }
+        }
+        return null;
     }
 
     /// An option that precedes the command's name applies unless the command has its own.

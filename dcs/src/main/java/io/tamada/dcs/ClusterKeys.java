@@ -59,6 +59,9 @@ public final class ClusterKeys {
     /// The key of the secret store, which is outside the cluster's prefix too.
     public final Bytes secrets;
 
+    /// The key that lists the dedicated clusters, which is outside the cluster's prefix too.
+    public final Bytes dedicatedClusters;
+
     /// The prefix of the locks and runners of durable operations. These small keys exist only while
     /// an operation is active. They are below the cluster's prefix, so its watch reports them.
     public final Bytes activeOperations;
@@ -86,6 +89,7 @@ public final class ClusterKeys {
         events = Bytes.utf8(sibling + ".tamada-events");
         operationRecords = Bytes.utf8(sibling + ".tamada-operations/");
         backupRecords = Bytes.utf8(sibling + ".tamada-backup/");
+        dedicatedClusters = Bytes.utf8(sibling + ".tamada-clusters");
         secrets = Bytes.utf8(sibling + ".tamada-secrets");
     }
 

@@ -130,6 +130,7 @@ public final class PatroniControlStore implements ControlStore {
         // An etcd user who may not access the keys outside the prefix has never written them.
         var _ = write(List.of(), new Op.Delete(keys.events), timeout);
         var _ = write(List.of(), new Op.Delete(keys.secrets), timeout);
+        var _ = write(List.of(), new Op.Delete(keys.dedicatedClusters), timeout);
         WriteResult result = delete(all, timeout);
         for (Bytes prefix : List.of(keys.operationRecords, keys.backupRecords)) {
             if (result instanceof WriteResult.Done

@@ -144,6 +144,11 @@ public final class SetupNodes implements AutoCloseable {
         Files.delete(file(node));
     }
 
+    /// Returns the directory of a node's dedicated clusters.
+    Path clusters(int node) {
+        return Path.of(data(node) + ".clusters");
+    }
+
     @Override
     public void close() throws IOException {
         // The agents come first, because they would start the other processes again.
@@ -153,6 +158,7 @@ public final class SetupNodes implements AutoCloseable {
         Processes.withArgument(place + "/").forEach(TestSignal.KILL::to);
         for (int node = 1; node <= 3; node++) {
             Processes.killInstance(data(node));
+            Processes.killInstance(clusters(node).resolve("shop"));
         }
         DurableFiles.deleteTree(place);
     }

@@ -179,6 +179,11 @@ record FirstStart(NodeService service, NodePlan plan, ProgressList progress) {
     }
 
     private String[] backgroundCommand() throws IOException {
+        return backgroundCommand(service);
+    }
+
+    /// Returns the command that runs a node without systemd.
+    static String[] backgroundCommand(NodeService service) throws IOException {
         Path guard = GuardBinary.ofThisInstallation().file();
         if (guard == null) {
             throw new IOException(

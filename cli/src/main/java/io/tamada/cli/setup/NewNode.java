@@ -303,7 +303,7 @@ record NewNode(NodeService service, ProgressList progress, Obstacles obstacles) 
 
     /// Returns the default socket directory of `psql`, if the server may write there. Nodes that
     /// share a machine each get their own directory.
-    private static Path sockets(NodePlan plan, @Nullable UnixUser owner) throws CommandException {
+    static Path sockets(NodePlan plan, @Nullable UnixUser owner) throws CommandException {
         Path directory =
                 plan.listen().equals("*")
                         ? LocalServer.SOCKETS.stream()

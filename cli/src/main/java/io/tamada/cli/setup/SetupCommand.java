@@ -83,6 +83,12 @@ public final class SetupCommand extends OperatorCommand {
         return DcsOptions.of(null, null);
     }
 
+    /// Here, `--cluster` names a cluster that this machine does not have yet.
+    @Override
+    protected @Nullable String namedCluster() {
+        return null;
+    }
+
     @Override
     public void run(DcsOptions store) throws DcsOptions.CommandException {
         NodeService service =

@@ -37,7 +37,9 @@ public enum EventKind {
     DATABASE_DROPPED,
     DATABASE_VARIABLES_CHANGED,
     PASSWORD_ROTATED,
-    SECRET_ROTATED;
+    SECRET_ROTATED,
+    CLUSTER_CREATED,
+    CLUSTER_DESTROYED;
 
     public String label() {
         return name().toLowerCase(Locale.ROOT);

@@ -1,6 +1,8 @@
 package io.tamada.platform.process;
 
 import io.tamada.platform.os.PosixKill;
+import io.tamada.platform.os.Privileges;
+import io.tamada.platform.os.UnixUser;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +18,11 @@ public final class ForegroundCommand {
         ProcessBuilder builder = new ProcessBuilder(line).inheritIO();
         builder.environment().clear();
         builder.environment().putAll(environment);
+        UnixUser user = Privileges.changedTo();
+        if (user != null) {
+            // That user cannot read root's home directory, where psql looks for certificates.
+            builder.environment().put("HOME", user.home());
+        }
         this.process = builder.start();
     }
 

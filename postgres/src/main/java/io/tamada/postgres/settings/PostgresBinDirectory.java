@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Locates PostgreSQL's binary directory.
@@ -45,27 +47,32 @@ public final class PostgresBinDirectory {
     }
 
     private static @Nullable Path newestPackaged() {
-        Path debian = newest(PACKAGED, "");
-        return debian != null ? debian : newest(Path.of("/usr"), "pgsql-");
+        SortedMap<Integer, Path> debian = versions(PACKAGED, "");
+        SortedMap<Integer, Path> all = debian.isEmpty() ? packaged() : debian;
+        return all.isEmpty() ? null : all.lastEntry().getValue();
     }
 
-    private static @Nullable Path newest(Path parent, String prefix) {
-        Path newest = null;
-        int newestMajor = 0;
+    /// Returns the binary directories that the packages of Debian and of Red Hat have installed, by
+    /// major version.
+    public static SortedMap<Integer, Path> packaged() {
+        SortedMap<Integer, Path> all = versions(Path.of("/usr"), "pgsql-");
+        all.putAll(versions(PACKAGED, ""));
+        return all;
+    }
+
+    private static SortedMap<Integer, Path> versions(Path parent, String prefix) {
+        SortedMap<Integer, Path> found = new TreeMap<>();
         try (DirectoryStream<Path> versions = Files.newDirectoryStream(parent, prefix + "[0-9]*")) {
             for (Path version : versions) {
                 String name = String.valueOf(version.getFileName()).substring(prefix.length());
                 Path bin = version.resolve("bin");
-                if (name.matches("\\d{1,3}")
-                        && Integer.parseInt(name) > newestMajor
-                        && hasPostgres(bin)) {
-                    newestMajor = Integer.parseInt(name);
-                    newest = bin;
+                if (name.matches("\\d{1,3}") && hasPostgres(bin)) {
+                    found.put(Integer.parseInt(name), bin);
                 }
             }
-        } catch (IOException none) {
-            return null;
+        } catch (IOException _) {
+            // No version is installed in this way.
         }
-        return newest;
+        return found;
     }
 }

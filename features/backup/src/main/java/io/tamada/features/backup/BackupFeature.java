@@ -7,6 +7,7 @@ import io.tamada.features.api.Diagnosis;
 import io.tamada.features.api.Feature;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.api.FeatureThreads;
+import io.tamada.features.api.SharedRepository;
 import io.tamada.features.backup.archive.ArchiveKeeper;
 import io.tamada.features.backup.create.BackupScheduler;
 import io.tamada.features.backup.inplace.InPlaceRestoreCleaner;
@@ -15,16 +16,20 @@ import io.tamada.features.backup.member.ReadinessProbe;
 import io.tamada.features.backup.monitoring.BackupMeters;
 import io.tamada.features.backup.proof.ProofScheduler;
 import io.tamada.features.backup.repository.BackupException;
+import io.tamada.features.backup.repository.Repository;
 import io.tamada.features.backup.settings.BackupSettings;
 import io.tamada.features.backup.setup.AutomaticSetup;
+import io.tamada.features.backup.setup.InitialBackupSettings;
+import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Runs the background work of backups in an agent. An agent of a cluster without a repository
 /// starts no thread for this feature.
-final class BackupFeature implements Feature {
+final class BackupFeature implements Feature, SharedRepository {
 
     private static final Logger LOG = LoggerFactory.getLogger(BackupFeature.class);
     private static final Duration CONFIGURE_INTERVAL = Duration.ofSeconds(2);
@@ -120,5 +125,31 @@ final class BackupFeature implements Feature {
         if (problem != null) {
             diagnosis.fail("backups", "this member could not archive WAL as the primary", problem);
         }
+    }
+
+    @Override
+    public @Nullable String repositoryOf(ClusterConfig config) {
+        Repository repository = BackupSettings.of(config).repository();
+        return repository == null ? null : repository.location();
+    }
+
+    @Override
+    public boolean isUnconfigured(ClusterConfig config) {
+        return InitialBackupSettings.appliesTo(config);
+    }
+
+    @Override
+    public SetupInvocation prepareSetup(String location) throws IOException {
+        return nested().prepareSetup(location);
+    }
+
+    @Override
+    public boolean removeUnlessContinued(String location, String cluster, Instant since)
+            throws IOException, InterruptedException {
+        return nested().removeUnlessContinued(location, cluster, since);
+    }
+
+    private NestedRepositories nested() throws IOException {
+        return new NestedRepositories(services().context(), services().clusterConfig());
     }
 }

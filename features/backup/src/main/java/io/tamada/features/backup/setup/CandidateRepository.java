@@ -2,11 +2,11 @@ package io.tamada.features.backup.setup;
 
 import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.member.LocalRepository;
-import io.tamada.features.backup.member.OperationParameters;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.PgBackRest;
 import io.tamada.features.backup.repository.Repository;
 import io.tamada.features.operations.model.DurableOperation;
+import io.tamada.features.operations.model.OperationParameters;
 
 /// Runs pgBackRest on the repository that a setup names, before the cluster uses that repository.
 final class CandidateRepository {

@@ -121,7 +121,7 @@ public record InitialBackupSettings(Repository repository, RepositorySecrets sec
 
     /// Whether a cluster with this configuration has never had a repository. The managed
     /// `archive_command` remains if somebody has removed the repository with `tamada edit-config`.
-    static boolean appliesTo(ClusterConfig config) {
+    public static boolean appliesTo(ClusterConfig config) {
         SettingValues values = ClusterConfigCodec.values(config);
         return values.find(BackupSettings.REPOSITORY) == null
                 && values.get(AUTOMATIC_SETUP)

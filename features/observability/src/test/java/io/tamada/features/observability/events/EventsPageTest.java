@@ -138,6 +138,10 @@ class EventsPageTest {
                     "`tamada rotate` or its schedule has changed the password of the replication role, the superuser or the REST API. The event does not contain the password.";
             case SECRET_ROTATED ->
                     "`tamada rotate secret --finish` has replaced the cluster secret and the CA. The event does not contain the secret.";
+            case CLUSTER_CREATED ->
+                    "A [dedicated cluster](../how-to/dedicated-clusters.md) has been created on the machines of this cluster.";
+            case CLUSTER_DESTROYED ->
+                    "A dedicated cluster has been destroyed. The event says where its backups are kept, and until when.";
             case PROMOTED -> "The leader is running as the primary on a new timeline.";
             case NODE_UNHEALTHY ->
                     "A member's key has disappeared from etcd, or its server has not been running or streaming for %d s. A standby is not reported while there is no primary to stream from."

@@ -1,10 +1,8 @@
-package io.tamada.features.backup.member;
+package io.tamada.features.operations.model;
 
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
-import io.tamada.features.operations.model.DurableOperation;
-import io.tamada.features.operations.model.PlanResult;
 import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
 import java.util.function.Function;

@@ -1,0 +1,129 @@
+package io.tamada.features.backup;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.dcs.secret.SecretStoreException;
+import io.tamada.features.api.FeatureContext;
+import io.tamada.features.api.SecretStores;
+import io.tamada.features.api.SharedRepository.SetupInvocation;
+import io.tamada.features.backup.repository.BackupException;
+import io.tamada.features.backup.repository.PgBackRest;
+import io.tamada.features.backup.repository.PgBackRestConfig;
+import io.tamada.features.backup.repository.PgBackRestProgram;
+import io.tamada.features.backup.repository.Repository;
+import io.tamada.features.backup.repository.RepositorySecrets;
+import io.tamada.features.backup.settings.BackupSettings;
+import io.tamada.platform.files.DurableFiles;
+import io.tamada.rest.api.ApiJson;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Prepares and removes the repositories that other clusters have below this cluster's repository.
+final class NestedRepositories {
+
+    private static final Duration REMOVAL_TIMEOUT = Duration.ofHours(1);
+
+    private final FeatureContext context;
+    private final Repository own;
+
+    /// @param config this cluster's configuration.
+    NestedRepositories(FeatureContext context, @Nullable ClusterConfig config) throws IOException {
+        Repository repository = BackupSettings.of(config).repository();
+        if (repository == null) {
+            throw new IOException("The host cluster has no backup repository.");
+        }
+        this.context = context;
+        this.own = repository;
+    }
+
+    SetupInvocation prepareSetup(String location) throws IOException {
+        List<String> arguments = new ArrayList<>(List.of("backup", "setup", "--to=" + location));
+        if (own.isS3()) {
+            arguments.add("--s3-region=" + own.s3Region());
+            arguments.add("--s3-uri-style=" + own.s3UriStyle());
+            if (!own.s3Endpoint().isEmpty()) {
+                arguments.add("--s3-endpoint=" + own.s3Endpoint());
+            }
+            if (!own.s3CaFile().isEmpty()) {
+                arguments.add("--s3-ca-file=" + own.s3CaFile());
+            }
+        } else if (Files.isDirectory(Path.of(own.location(), "archive"))) {
+            // Without that directory, the file system is probably not mounted.
+            Files.createDirectories(Path.of(location));
+        }
+        RepositorySecrets secrets = secrets();
+        return new SetupInvocation(
+                arguments,
+                Map.of(
+                        RepositorySecrets.S3_KEY_VARIABLE, secrets.s3Key(),
+                        RepositorySecrets.S3_SECRET_VARIABLE, secrets.s3Secret(),
+                        RepositorySecrets.PASSPHRASE_VARIABLE, secrets.passphrase()));
+    }
+
+    boolean removeUnlessContinued(String location, String cluster, Instant since)
+            throws IOException, InterruptedException {
+        var nested =
+                new Repository(
+                        location,
+                        own.s3Endpoint(),
+                        own.s3Region(),
+                        own.s3UriStyle(),
+                        own.s3CaFile(),
+                        own.credentials());
+        Path work = Files.createTempDirectory(context.stateDirectory(), "expiry");
+        try {
+            PgBackRest tool =
+                    PgBackRest.configure(
+                            PgBackRestProgram.find(),
+                            new PgBackRestConfig(nested, secrets(), cluster, work),
+                            work);
+            JsonNode stanza =
+                    ApiJson.parse(tool.run(PgBackRest.SHORT_TIMEOUT, "info", "--output=json"))
+                            .path(0);
+            // Code 1 means that there is no stanza, and 2 that it has no backup.
+            int status = stanza.at("/status/code").asInt(-1);
+            if (status < 0 || status > 2) {
+                throw new IOException("%s cannot be read.".formatted(location));
+            }
+            if (stanza.path("backup")
+                    .valueStream()
+                    .anyMatch(it -> it.at("/timestamp/start").asLong() > since.getEpochSecond())) {
+                return false;
+            }
+            for (String part : List.of("archive", "backup")) {
+                var _ = tool.run(REMOVAL_TIMEOUT, "repo-rm", "--recurse", part);
+            }
+        } catch (BackupException failure) {
+            throw new IOException(failure.reason(), failure);
+        } finally {
+            DurableFiles.deleteTree(work);
+        }
+        if (!own.isS3()) {
+            // The directory stays if it has other contents.
+            boolean _ = Path.of(location).toFile().delete();
+        }
+        return true;
+    }
+
+    private RepositorySecrets secrets() throws IOException {
+        if (own.credentials().isEmpty()) {
+            return RepositorySecrets.NONE;
+        }
+        try {
+            String text = SecretStores.ofAgent(context).get(own.credentials());
+            if (text == null) {
+                throw new IOException("The secret store has no keys for the repository.");
+            }
+            return RepositorySecrets.decode(text);
+        } catch (SecretStoreException failure) {
+            throw new IOException(failure.getMessage(), failure);
+        }
+    }
+}

@@ -1,0 +1,121 @@
+package io.tamada.features.clusters;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The dedicated clusters of a host cluster, as one etcd key stores them.
+///
+/// A machine deletes a cluster's data only if the cluster's ID is listed in `destroyed`. A record
+/// that is merely missing, for example after the loss of etcd, deletes nothing.
+///
+/// @param format the version of this document.
+record ClusterDirectory(
+        int format, List<DedicatedCluster> clusters, List<DestroyedCluster> destroyed) {
+
+    static final int FORMAT = 1;
+    static final int MAX_CLUSTERS = 100;
+    static final ClusterDirectory EMPTY = new ClusterDirectory(FORMAT, List.of(), List.of());
+
+    /// This many are remembered for machines that were down, in addition to those with backups.
+    private static final int MAX_DESTROYED = 500;
+
+    /// @param backupLocation the repository that is to be removed; empty if there is none.
+    record DestroyedCluster(
+            String name,
+            String id,
+            Instant destroyedAt,
+            String backupLocation,
+            Instant backupsUntil) {}
+
+    @Nullable DedicatedCluster find(String name) {
+        return clusters.stream().filter(it -> it.name().equals(name)).findFirst().orElse(null);
+    }
+
+    boolean isDestroyed(String id) {
+        return destroyed.stream().anyMatch(it -> it.id().equals(id));
+    }
+
+    boolean reserves(PortBlock ports) {
+        return clusters.stream().anyMatch(it -> it.ports().overlaps(ports));
+    }
+
+    /// Adds a cluster, unless it was destroyed, or its name or its ports are in use.
+    ClusterDirectory with(DedicatedCluster cluster) {
+        return find(cluster.name()) != null
+                        || isDestroyed(cluster.id())
+                        || reserves(cluster.ports())
+                ? this
+                : new ClusterDirectory(
+                        format,
+                        Stream.concat(clusters.stream(), Stream.of(cluster)).toList(),
+                        destroyed);
+    }
+
+    ClusterDirectory changed(String id, UnaryOperator<DedicatedCluster> change) {
+        return new ClusterDirectory(
+                format,
+                clusters.stream().map(it -> it.id().equals(id) ? change.apply(it) : it).toList(),
+                destroyed);
+    }
+
+    ClusterDirectory destroying(String id, Instant now, Duration backupRetention) {
+        List<DestroyedCluster> all = new ArrayList<>(destroyed);
+        List<DedicatedCluster> remaining = new ArrayList<>();
+        for (DedicatedCluster cluster : clusters) {
+            if (cluster.id().equals(id)) {
+                all.add(
+                        new DestroyedCluster(
+                                cluster.name(),
+                                id,
+                                now,
+                                cluster.backupLocation(),
+                                now.plus(backupRetention)));
+            } else {
+                remaining.add(cluster);
+            }
+        }
+        all.subList(0, Math.max(0, all.size() - MAX_DESTROYED))
+                .removeIf(it -> it.backupLocation().isEmpty());
+        return new ClusterDirectory(format, remaining, all);
+    }
+
+    ClusterDirectory withoutBackupsOf(String id) {
+        return new ClusterDirectory(
+                format,
+                clusters,
+                destroyed.stream()
+                        .map(
+                                it ->
+                                        it.id().equals(id)
+                                                ? new DestroyedCluster(
+                                                        it.name(),
+                                                        id,
+                                                        it.destroyedAt(),
+                                                        "",
+                                                        it.backupsUntil())
+                                                : it)
+                        .toList());
+    }
+
+    /// Sorts machines so that those with the fewest clusters come first.
+    List<String> leastLoadedFirst(Collection<String> machines) {
+        return machines.stream()
+                .sorted(
+                        Comparator.comparingLong(this::load)
+                                .thenComparing(Comparator.naturalOrder()))
+                .toList();
+    }
+
+    /// A first node counts twice, because it becomes the primary.
+    private long load(String machine) {
+        return clusters.stream().filter(it -> it.nodes().contains(machine)).count()
+                + clusters.stream().filter(it -> it.nodes().getFirst().equals(machine)).count();
+    }
+}

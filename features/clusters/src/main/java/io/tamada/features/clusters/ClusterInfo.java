@@ -1,0 +1,72 @@
+package io.tamada.features.clusters;
+
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The host cluster, or one of its dedicated clusters.
+///
+/// @param state `creating`; `running`; `degraded` if a node is missing or is not streaming; or
+///     `unavailable` if no primary is known.
+/// @param plan absent for the host cluster.
+/// @param limitsEnforced whether systemd enforces the plan on the machine that has reported.
+/// @param port the port of PostgreSQL.
+/// @param poolerPort the port of the read-write pooler, if pooling is on.
+/// @param mode the replication mode: `asynchronous`, `synchronous`, `strict` or `quorum`.
+/// @param members one for each machine on which the cluster runs or should run.
+/// @param databases the databases that `tamada db` manages. Lists omit them.
+/// @param backups absent in lists, and if the cluster has no repository.
+/// @param problem why the state could not be read completely.
+public record ClusterInfo(
+        String name,
+        String state,
+        int version,
+        @Nullable ResourcePlan plan,
+        boolean limitsEnforced,
+        int port,
+        @Nullable Integer poolerPort,
+        @Nullable String mode,
+        List<ClusterMemberInfo> members,
+        @Nullable List<ClusterDatabaseInfo> databases,
+        @Nullable ClusterBackupInfo backups,
+        @Nullable String problem) {
+
+    static final String PATH = "/v1/clusters";
+    static final String RUNNING = "running";
+
+    /// @param role as in `GET /cluster`, such as `leader` or `sync_standby`; absent if unknown.
+    /// @param state as in `GET /cluster`, or `absent`.
+    public record ClusterMemberInfo(
+            String name,
+            @Nullable String host,
+            @Nullable String role,
+            String state,
+            @Nullable Long lagBytes) {
+
+        boolean isPrimary() {
+            return "leader".equals(role) && state.equals(RUNNING);
+        }
+    }
+
+    /// @param applications the applications that are attached.
+    public record ClusterDatabaseInfo(String name, long sizeBytes, List<String> applications) {}
+
+    /// @param latestAt when the newest backup was finished.
+    public record ClusterBackupInfo(String repository, int count, @Nullable Instant latestAt) {}
+
+    /// @param clusters the host cluster, followed by the dedicated ones.
+    /// @param destroyed the destroyed clusters whose backups are still kept.
+    public record ClusterListing(List<ClusterInfo> clusters, List<KeptBackups> destroyed) {}
+
+    public record KeptBackups(String name, String repository, Instant until) {}
+
+    /// Returns the state of a cluster that has been created.
+    static String stateOf(List<ClusterMemberInfo> members) {
+        if (members.stream().noneMatch(ClusterMemberInfo::isPrimary)) {
+            return "unavailable";
+        }
+        return members.stream().allMatch(it -> it.isPrimary() || it.state().equals("streaming"))
+                ? RUNNING
+                : "degraded";
+    }
+}

@@ -1,0 +1,176 @@
+package io.tamada.features.clusters;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.tamada.command.ApiClient;
+import io.tamada.command.ApiResult;
+import io.tamada.command.DedicatedFiles;
+import io.tamada.config.AgentSettings;
+import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.core.member.Member;
+import io.tamada.features.clusters.ClusterInfo.ClusterBackupInfo;
+import io.tamada.features.clusters.ClusterInfo.ClusterDatabaseInfo;
+import io.tamada.features.clusters.ClusterInfo.ClusterMemberInfo;
+import io.tamada.rest.api.ApiJson;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the state of the clusters. Only a machine that has a node of a cluster has its
+/// credentials, so other machines ask such a machine.
+final class ClusterInspector {
+
+    private final HostMachine host;
+
+    ClusterInspector(HostMachine host) {
+        this.host = host;
+    }
+
+    ClusterInfo.ClusterListing list() throws IOException {
+        ClusterDirectory directory = host.registry().read();
+        List<ClusterInfo> all = new ArrayList<>(List.of(describeHost(false)));
+        for (DedicatedCluster cluster : directory.clusters()) {
+            all.add(describe(cluster, false, true));
+        }
+        return new ClusterInfo.ClusterListing(
+                all,
+                directory.destroyed().stream()
+                        .filter(it -> !it.backupLocation().isEmpty())
+                        .map(
+                                it ->
+                                        new ClusterInfo.KeptBackups(
+                                                it.name(), it.backupLocation(), it.backupsUntil()))
+                        .toList());
+    }
+
+    ClusterInfo describeHost(boolean withDetails) throws IOException {
+        return read(NodeAccess.of(host.file()), null, withDetails);
+    }
+
+    /// @param asksOthers whether to ask other machines if this one has no working node.
+    ClusterInfo describe(DedicatedCluster cluster, boolean withDetails, boolean asksOthers)
+            throws IOException {
+        String problem = "No machine of the cluster is responding.";
+        Path config = host.files(cluster.name()).config();
+        try {
+            if (config != null) {
+                return read(NodeAccess.of(config), cluster, withDetails);
+            }
+        } catch (IOException failure) {
+            problem = String.valueOf(failure.getMessage());
+        }
+        String path =
+                "%s/%s?local=true&details=%s"
+                        .formatted(ClusterInfo.PATH, cluster.name(), withDetails);
+        for (Member member : asksOthers ? host.view().members() : List.<Member>of()) {
+            String name = member.name().value();
+            if (cluster.nodes().contains(name)
+                    && !name.equals(host.name())
+                    && new ApiClient(NodeAccess.of(host.file()).api())
+                                    .get(member, path, ClusterInfo.class)
+                            instanceof ApiResult.Succeeded(ClusterInfo info)
+                    && info.mode() != null) {
+                return info;
+            }
+        }
+        return new ClusterInfo(
+                cluster.name(),
+                cluster.created() ? "unavailable" : "creating",
+                cluster.version(),
+                cluster.plan(),
+                /* limitsEnforced= */ false,
+                cluster.port(),
+                null,
+                null,
+                members(MissingNode.getInstance(), cluster.nodes()),
+                null,
+                null,
+                problem);
+    }
+
+    /// @param cluster null for the host cluster.
+    private ClusterInfo read(
+            NodeAccess node, @Nullable DedicatedCluster cluster, boolean withDetails)
+            throws IOException {
+        JsonNode document = node.get("/cluster");
+        ClusterConfig config = node.config();
+        // A lost node that etcd still counts is listed too, because the cluster is not whole yet.
+        List<String> expected = new ArrayList<>(cluster == null ? List.of() : cluster.nodes());
+        document.at("/membership/nodes").forEach(it -> expected.add(it.path("name").asText()));
+        List<ClusterMemberInfo> members = members(document, expected);
+        List<ClusterDatabaseInfo> databases = null;
+        ClusterBackupInfo backups = null;
+        String problem = null;
+        try {
+            if (withDetails) {
+                backups = backups(node.get("/v1/backups"));
+                databases =
+                        node.get("/v1/databases")
+                                .path("databases")
+                                .valueStream()
+                                .map(
+                                        it ->
+                                                ApiJson.MAPPER.convertValue(
+                                                        it, ClusterDatabaseInfo.class))
+                                .toList();
+            }
+        } catch (IOException failure) {
+            problem = failure.getMessage();
+        }
+        AgentSettings agent = node.agent();
+        return new ClusterInfo(
+                agent.scope(),
+                cluster == null || cluster.created() ? ClusterInfo.stateOf(members) : "creating",
+                cluster == null ? host.version() : cluster.version(),
+                cluster == null ? null : cluster.plan(),
+                cluster != null && DedicatedFiles.isMarked(host.files(cluster.name()).unitConfig()),
+                agent.postgresql().connectAddress().port(),
+                config.pooling().enabled() ? agent.tamada().pooler().port() : null,
+                switch (config.synchronous().mode()) {
+                    case OFF -> "asynchronous";
+                    case QUORUM -> "quorum";
+                    case ON -> config.synchronous().strict() ? "strict" : "synchronous";
+                },
+                members,
+                databases,
+                backups,
+                problem);
+    }
+
+    /// @param expected the names of the machines that should have a member.
+    static List<ClusterMemberInfo> members(JsonNode document, List<String> expected) {
+        SortedMap<String, ClusterMemberInfo> members = new TreeMap<>();
+        expected.forEach(
+                name -> members.put(name, new ClusterMemberInfo(name, null, null, "absent", null)));
+        for (JsonNode member : document.path("members")) {
+            String name = member.path("name").asText();
+            members.put(
+                    name,
+                    new ClusterMemberInfo(
+                            name,
+                            member.path("host").asText(),
+                            member.path("role").asText(),
+                            member.path("state").asText(),
+                            member.path("lag").isNumber() ? member.path("lag").asLong() : null));
+        }
+        return List.copyOf(members.values());
+    }
+
+    private static @Nullable ClusterBackupInfo backups(JsonNode document) {
+        if (!document.has("repository")) {
+            return null;
+        }
+        JsonNode all = document.path("backups");
+        return new ClusterBackupInfo(
+                document.path("repository").asText(),
+                all.size(),
+                all.isEmpty()
+                        ? null
+                        : Instant.parse(all.path(all.size() - 1).path("finished_at").asText()));
+    }
+}

@@ -1,0 +1,147 @@
+package io.tamada.features.clusters;
+
+import io.tamada.command.DedicatedFiles;
+import io.tamada.config.NewCluster;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// The parameters of the operation `create-cluster`. Every field but the name is optional.
+///
+/// @param version the major version of PostgreSQL. The default is that of the host cluster.
+/// @param nodes the number of machines. The default is all, but at most three.
+/// @param synchronous `off`, `on`, `strict` or `quorum`. The default is `on` with several nodes.
+record ClusterRequest(
+        @Nullable String name,
+        @Nullable Integer version,
+        @Nullable String plan,
+        @Nullable Integer nodes,
+        @Nullable String synchronous) {
+
+    private static final int DEFAULT_NODES = 3;
+    private static final int OLDEST_VERSION = 13;
+    private static final int NEWEST_VERSION = 99;
+
+    /// The result of choosing the machines.
+    sealed interface Placement {
+        record PlacedOn(int version, List<String> machines) implements Placement {}
+
+        record Unplaceable(String reason) implements Placement {}
+    }
+
+    /// Returns what is wrong with a name, or null.
+    static @Nullable String nameProblem(@Nullable String name) {
+        return name != null && DedicatedFiles.isName(name)
+                ? null
+                : "name: found %s, expected %s"
+                        .formatted(quoted(name), DedicatedFiles.EXPECTED_NAME);
+    }
+
+    private static String quoted(@Nullable String text) {
+        return text == null
+                ? "nothing"
+                : text.matches("[ -~]{1,40}") ? "'" + text + "'" : "a long or unprintable text";
+    }
+
+    /// Returns what is wrong with the request, whatever the machines are like, or null.
+    @Nullable String problem(DedicatedSettings settings) {
+        if (nameProblem(name) != null) {
+            return nameProblem(name);
+        } else if (planIn(settings) == null) {
+            return "plan: found %s, expected one of %s"
+                    .formatted(quoted(plan), String.join(", ", settings.plans().keySet()));
+        } else if (version != null && (version < OLDEST_VERSION || version > NEWEST_VERSION)) {
+            return "version: found %d, expected a major version of PostgreSQL from %d"
+                    .formatted(version, OLDEST_VERSION);
+        } else if (nodes != null
+                && (nodes < 1 || nodes > ServiceRequest.NodeParameters.MAX_HOSTS)) {
+            return "nodes: found %d, expected 1 to %d"
+                    .formatted(nodes, ServiceRequest.NodeParameters.MAX_HOSTS);
+        } else if (synchronous != null && !synchronous.matches("(?i)off|on|strict|quorum")) {
+            return "synchronous: found %s, expected off, on, strict or quorum"
+                    .formatted(quoted(synchronous));
+        }
+        return null;
+    }
+
+    @Nullable ResourcePlan planIn(DedicatedSettings settings) {
+        return settings.plans()
+                .get(plan == null ? ResourcePlan.DEFAULT : plan.toLowerCase(Locale.ROOT));
+    }
+
+    NewCluster.SyncPreset presetFor(int machines) {
+        if (synchronous != null) {
+            return NewCluster.SyncPreset.valueOf(synchronous.toUpperCase(Locale.ROOT));
+        }
+        return machines > 1 ? NewCluster.SyncPreset.ON : NewCluster.SyncPreset.OFF;
+    }
+
+    /// A machine that is down counts toward the default number of nodes. The request then fails,
+    /// instead of silently creating a cluster with less redundancy.
+    ///
+    /// @param machines all machines of the host cluster, the preferred ones first.
+    Placement place(
+            List<String> machines,
+            Map<String, HostReport> reports,
+            ResourcePlan limits,
+            int hostVersion) {
+        int major = Objects.requireNonNullElse(version, hostVersion);
+        int wanted = nodes == null ? Math.min(machines.size(), DEFAULT_NODES) : nodes;
+        if (wanted == 1 && presetFor(1) == NewCluster.SyncPreset.STRICT) {
+            return new Placement.Unplaceable(
+                    "A single node in strict synchronous mode could not commit anything.");
+        }
+        List<String> usable = new ArrayList<>();
+        Map<String, Set<String>> reasons = new TreeMap<>();
+        for (String machine : machines) {
+            String reason = whyNot(reports.get(machine), major, limits);
+            if (reason == null) {
+                usable.add(machine);
+            } else {
+                reasons.computeIfAbsent(reason, _ -> new TreeSet<>()).add(machine);
+            }
+        }
+        return usable.size() >= wanted
+                ? new Placement.PlacedOn(major, List.copyOf(usable.subList(0, wanted)))
+                : new Placement.Unplaceable(
+                        "The cluster needs %d of the host's machines, but only %d can run it.%s%s"
+                                .formatted(
+                                        wanted,
+                                        usable.size(),
+                                        reasons.entrySet().stream()
+                                                .map(
+                                                        it ->
+                                                                " On %s, %s."
+                                                                        .formatted(
+                                                                                String.join(
+                                                                                        ", ",
+                                                                                        it
+                                                                                                .getValue()),
+                                                                                it.getKey()))
+                                                .collect(Collectors.joining()),
+                                        usable.isEmpty()
+                                                ? ""
+                                                : " For a smaller cluster, use --nodes."));
+    }
+
+    private static @Nullable String whyNot(
+            @Nullable HostReport report, int major, ResourcePlan limits) {
+        if (report == null) {
+            return "the agent is down, or runs a release without dedicated clusters";
+        } else if (report.obstacle() != null) {
+            return report.obstacle();
+        } else if (!report.versions().contains(major)) {
+            return "PostgreSQL %d is not installed; install its package".formatted(major);
+        } else if (report.memoryMb() < limits.memoryMb()) {
+            return "there is less memory than in the plan " + limits.name();
+        }
+        return report.freePort() == 0 ? "no ports are free" : null;
+    }
+}

@@ -1,0 +1,168 @@
+package io.tamada.features.clusters;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tamada.command.DedicatedFiles;
+import io.tamada.config.Secret;
+import io.tamada.core.member.Member;
+import io.tamada.core.time.Monotonic;
+import io.tamada.dcs.secret.SecretStore;
+import io.tamada.dcs.secret.SecretStoreException;
+import io.tamada.features.api.SecretStores;
+import io.tamada.node.NodeSecret;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The recurring work for the dedicated clusters. The host's leader replaces machines that have
+/// left and removes expired backups. The machine of each cluster's primary does the rest.
+final class ClusterUpkeep {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterUpkeep.class);
+
+    /// Work that has failed is repeated after this time.
+    private static final Duration RETRY_INTERVAL = Duration.ofMinutes(1);
+
+    private record UpkeepFailure(String problem, Monotonic retryAt) {}
+
+    private interface UpkeepWork {
+        void run() throws IOException, SecretStoreException, InterruptedException;
+    }
+
+    private final HostMachine host;
+    private final InheritedBackups backups;
+    private final Map<String, UpkeepFailure> failures = new ConcurrentHashMap<>();
+    private final Set<String> attempted = new HashSet<>();
+
+    ClusterUpkeep(HostMachine host) {
+        this.host = host;
+        this.backups = new InheritedBackups(host);
+    }
+
+    List<String> problems() {
+        return failures.values().stream().map(UpkeepFailure::problem).sorted().toList();
+    }
+
+    /// Returns whether there is anything to look after.
+    boolean run() throws IOException, InterruptedException {
+        ClusterDirectory directory = host.registry().read();
+        attempted.clear();
+        Member leader = host.view().leaderMember();
+        List<ClusterDirectory.DestroyedCluster> kept =
+                directory.destroyed().stream()
+                        .filter(it -> !it.backupLocation().isEmpty())
+                        .toList();
+        if (leader != null && leader.name().value().equals(host.name())) {
+            replaceDepartedMachines(directory);
+            for (ClusterDirectory.DestroyedCluster destroyed : kept) {
+                if (Instant.now().isAfter(destroyed.backupsUntil())) {
+                    attempt(
+                            "Removing the expired backups of " + destroyed.name(),
+                            () -> backups.expire(destroyed));
+                }
+            }
+        }
+        for (DedicatedCluster cluster : directory.clusters()) {
+            DedicatedFiles files = host.files(cluster.name());
+            Path config = files.config();
+            if (config != null && cluster.created() && isRunningPrimary(files.data())) {
+                attempt(
+                        "Storing the secret of " + cluster.name(),
+                        () -> storeSecret(cluster, config));
+                attempt(
+                        "Removing former machines from " + cluster.name(),
+                        () -> removeDeparted(cluster, config));
+                attempt(
+                        "Setting up the backups of " + cluster.name(),
+                        () -> backups.setUp(cluster, config));
+            }
+        }
+        failures.keySet().retainAll(attempted);
+        return !directory.clusters().isEmpty() || !kept.isEmpty();
+    }
+
+    private static boolean isRunningPrimary(Path data) {
+        return Files.exists(data.resolve("postmaster.pid"))
+                && Files.notExists(data.resolve("standby.signal"));
+    }
+
+    private void attempt(String what, UpkeepWork work) throws InterruptedException {
+        attempted.add(what);
+        UpkeepFailure before = failures.get(what);
+        if (before != null && host.context().clock().now().isBefore(before.retryAt())) {
+            return;
+        }
+        try {
+            work.run();
+            failures.remove(what);
+        } catch (IOException | SecretStoreException failure) {
+            String problem = what + " has failed. " + failure.getMessage();
+            failures.put(
+                    what,
+                    new UpkeepFailure(problem, host.context().clock().now().plus(RETRY_INTERVAL)));
+            if (before == null || !before.problem().equals(problem)) {
+                LOG.warn("{}", problem);
+            }
+        }
+    }
+
+    private void replaceDepartedMachines(ClusterDirectory directory) throws IOException {
+        Set<String> machines = new HashSet<>(host.knownMachines());
+        if (!machines.contains(host.name())) {
+            return;
+        }
+        List<String> running = host.view().members().stream().map(it -> it.name().value()).toList();
+        machines.addAll(running);
+        for (DedicatedCluster cluster : directory.clusters()) {
+            if (!cluster.placedOn(machines, running).equals(cluster)) {
+                var _ =
+                        host.registry()
+                                .update(
+                                        present ->
+                                                present.changed(
+                                                        cluster.id(),
+                                                        it ->
+                                                                it.placedOn(
+                                                                        machines,
+                                                                        present.leastLoadedFirst(
+                                                                                running))));
+            }
+        }
+    }
+
+    /// A machine that joins needs the present secret, which `tamada rotate secret` may have
+    /// changed.
+    private void storeSecret(DedicatedCluster cluster, Path config)
+            throws IOException, SecretStoreException {
+        Secret secret = NodeSecret.inEffect(NodeAccess.of(config).agent(), Map.of());
+        SecretStore store = SecretStores.ofAgent(host.context());
+        String name = DedicatedCluster.secretName(cluster.id());
+        if (secret != null && !secret.reveal().equals(store.get(name))) {
+            store.put(name, secret.reveal());
+        }
+    }
+
+    /// The command has its own safeguards. It refuses to remove a node that still responds.
+    private void removeDeparted(DedicatedCluster cluster, Path config)
+            throws IOException, InterruptedException {
+        if (cluster.departed().isEmpty()) {
+            return;
+        }
+        for (JsonNode node :
+                NodeAccess.of(config).get("/cluster").path("membership").path("nodes")) {
+            String name = node.path("name").asText();
+            if (cluster.departed().contains(name)) {
+                host.run(config, List.of("leave", "--", name), Map.of());
+                LOG.info("Removed {} from the dedicated cluster {}", name, cluster.name());
+            }
+        }
+    }
+}

@@ -1,0 +1,134 @@
+package io.tamada.features.clusters;
+
+import io.tamada.command.DedicatedFiles;
+import io.tamada.dcs.ClusterKeys;
+import io.tamada.features.api.Diagnosis;
+import io.tamada.features.api.Feature;
+import io.tamada.features.api.FeatureContext;
+import io.tamada.features.api.OnDemandWorker;
+import io.tamada.features.operations.model.OperationKind;
+import io.tamada.node.NodeSecret;
+import io.tamada.rest.api.ProblemException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Runs this machine's part of the dedicated clusters. It has no thread while there are none.
+final class ClustersFeature implements Feature {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ClustersFeature.class);
+
+    static final String NOT_A_HOST =
+            "Only a cluster that tamada setup has created can have dedicated clusters, and a dedicated cluster cannot have any.";
+
+    private static final Duration INTERVAL = Duration.ofSeconds(10);
+    private static final Duration UPKEEP_INTERVAL = Duration.ofSeconds(30);
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
+
+    /// The members' requests wake the worker, and must not make it flood etcd.
+    private static final Duration MIN_INTERVAL = Duration.ofMillis(200);
+
+    /// The parts that exist only on a node that can be a host.
+    record HostParts(HostMachine machine, LocalClusters local, ClusterUpkeep upkeep) {}
+
+    private final FeatureContext context;
+    private final OnDemandWorker nodeWorker;
+    private final OnDemandWorker upkeepWorker;
+    private volatile @Nullable HostParts parts;
+
+    ClustersFeature(FeatureContext context) {
+        this.context = context;
+        this.nodeWorker = new OnDemandWorker(context.threads(), "nodes", this::reconcile);
+        this.upkeepWorker = new OnDemandWorker(context.threads(), "upkeep", this::lookAfter);
+    }
+
+    @Override
+    public void start() {
+        NodeSecret secret = context.clusterSecret();
+        Path file = secret == null ? null : secret.configFile();
+        if (file == null || DedicatedFiles.isMarked(file)) {
+            return;
+        }
+        var machine = new HostMachine(context, file.toAbsolutePath());
+        parts = new HostParts(machine, new LocalClusters(machine), new ClusterUpkeep(machine));
+        var keys = new ClusterKeys(context.settings().namespace(), context.settings().scope());
+        context.onEtcdConnected(_ -> wake());
+        context.onKeyChange(keys.activeOperations, this::wake);
+    }
+
+    private void wake() {
+        nodeWorker.wake();
+        upkeepWorker.wake();
+    }
+
+    /// @throws ProblemException if this node cannot be a host.
+    HostParts host() {
+        HostParts now = parts;
+        if (now == null) {
+            throw new ProblemException(409, "not_a_host", NOT_A_HOST);
+        }
+        return now;
+    }
+
+    HostReport report(@Nullable String name, PortBlock from) throws InterruptedException {
+        HostParts now = host();
+        nodeWorker.wake();
+        return MachineSurvey.report(now.machine(), now.local(), name, from);
+    }
+
+    List<OperationKind> operations() {
+        HostParts now = parts;
+        return now == null
+                ? List.of()
+                : List.of(
+                        new CreateClusterOperation(now.machine()),
+                        new DestroyClusterOperation(now.machine(), now.local()));
+    }
+
+    private @Nullable Duration reconcile() throws InterruptedException {
+        LocalClusters local = host().local();
+        if (context.snapshot() == null) {
+            return RETRY_INTERVAL;
+        }
+        try {
+            local.reconcile();
+        } catch (IOException failure) {
+            LOG.debug("The dedicated clusters cannot be read", failure);
+            return INTERVAL;
+        }
+        Thread.sleep(MIN_INTERVAL);
+        return local.lastRead().clusters().isEmpty() && local.problems().isEmpty()
+                ? null
+                : INTERVAL;
+    }
+
+    private @Nullable Duration lookAfter() throws InterruptedException {
+        if (context.snapshot() == null) {
+            return RETRY_INTERVAL;
+        }
+        try {
+            return host().upkeep().run() || !host().local().clusterIds().isEmpty()
+                    ? UPKEEP_INTERVAL
+                    : null;
+        } catch (IOException | ProblemException failure) {
+            LOG.debug("The dedicated clusters cannot be read", failure);
+            return INTERVAL;
+        }
+    }
+
+    @Override
+    public void check(Diagnosis diagnosis) {
+        HostParts now = parts;
+        if (now != null) {
+            Stream.concat(
+                            now.local().problems().values().stream(),
+                            now.upkeep().problems().stream())
+                    .forEach(problem -> diagnosis.warn("dedicated clusters", problem, ""));
+        }
+    }
+}

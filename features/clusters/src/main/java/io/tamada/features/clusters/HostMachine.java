@@ -1,0 +1,186 @@
+package io.tamada.features.clusters;
+
+import io.tamada.command.DcsOptions;
+import io.tamada.command.DedicatedFiles;
+import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.cluster.EventKind;
+import io.tamada.core.loop.Snapshot;
+import io.tamada.features.api.ClusterEventRecorder;
+import io.tamada.features.api.FeatureContext;
+import io.tamada.features.api.SharedRepository;
+import io.tamada.node.EtcdTrust;
+import io.tamada.node.NodeSecret;
+import io.tamada.platform.process.ShortCommand;
+import io.tamada.platform.process.Tool;
+import java.io.IOException;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.Channels;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/// This machine as a member of the host cluster.
+final class HostMachine {
+
+    /// A command may take a backup, whose duration depends on the size of the database.
+    static final Duration COMMAND_TIMEOUT = Duration.ofDays(7);
+
+    private static final Path SOCKET = Path.of("/run/tamada-clusters.sock");
+
+    private final FeatureContext context;
+    private final Path file;
+    private final ClusterRegistry registry;
+
+    HostMachine(FeatureContext context, Path file) {
+        this.context = context;
+        this.file = file;
+        this.registry = new ClusterRegistry(context);
+    }
+
+    FeatureContext context() {
+        return context;
+    }
+
+    ClusterRegistry registry() {
+        return registry;
+    }
+
+    String name() {
+        return context.settings().name().value();
+    }
+
+    Path file() {
+        return file;
+    }
+
+    Path directory() {
+        return DedicatedFiles.directoryOf(context.settings().postgresql().dataDirectory());
+    }
+
+    DedicatedFiles files(String cluster) {
+        return new DedicatedFiles(file, context.settings().postgresql().dataDirectory(), cluster);
+    }
+
+    ClusterView view() throws IOException {
+        Snapshot snapshot = context.snapshot();
+        ClusterView view = snapshot == null ? null : snapshot.view();
+        if (view == null) {
+            throw new IOException("etcd is not responding.");
+        }
+        return view;
+    }
+
+    /// Returns the machines of the host cluster, including those that are down. The result is empty
+    /// if that is not known: with an external etcd, and shortly after the agent has started.
+    List<String> knownMachines() {
+        NodeSecret secret = context.clusterSecret();
+        EtcdTrust etcd = secret == null ? null : secret.etcd();
+        return etcd == null ? List.of() : etcd.nodeNames();
+    }
+
+    ClusterConfig config() throws IOException {
+        return Objects.requireNonNullElse(view().config(), ClusterConfig.DEFAULTS);
+    }
+
+    /// Returns the major version of the host cluster, or 0 while this node has no data.
+    int version() {
+        return versionOf(context.settings().postgresql().dataDirectory());
+    }
+
+    static int versionOf(Path data) {
+        try {
+            return Integer.parseInt(Files.readString(data.resolve("PG_VERSION")).strip());
+        } catch (IOException | NumberFormatException _) {
+            return 0;
+        }
+    }
+
+    void record(EventKind kind, String text, String actor) {
+        ClusterEventRecorder recorder = context.features().find(ClusterEventRecorder.class);
+        if (recorder != null) {
+            recorder.record(kind, "", text, actor);
+        }
+    }
+
+    /// Whether new nodes get a systemd unit, which enforces their limits.
+    boolean hasService() {
+        return file.equals(DcsOptions.MACHINES_FILE) && Files.isWritable(SOCKET);
+    }
+
+    /// Starts or removes a node. An existing node stays in the mode in which it was created.
+    void send(ServiceRequest request) throws IOException {
+        DedicatedFiles files = files(request.name());
+        Path existing = files.config();
+        boolean usesUnit = existing == null ? hasService() : existing.equals(files.unitConfig());
+        String output =
+                usesUnit
+                        ? exchange(request.line())
+                        : ShortCommand.run(
+                                List.of(launcher(), "cluster-service", file.toString()),
+                                request.line());
+        String response = output.strip().lines().reduce("no response", (_, later) -> later);
+        if (!response.equals(ServiceRequest.SUCCESS)) {
+            throw new IOException(response);
+        }
+    }
+
+    /// systemd ends the service after two minutes, which limits the wait.
+    private static String exchange(String line) throws IOException {
+        try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(SOCKET))) {
+            Channels.newOutputStream(channel).write(line.getBytes(StandardCharsets.UTF_8));
+            channel.shutdownOutput();
+            return new String(
+                    Channels.newInputStream(channel).readNBytes(ServiceRequest.MAX_BYTES),
+                    StandardCharsets.UTF_8);
+        } catch (IOException failure) {
+            throw new IOException(
+                    "%s cannot be used (%s); run systemctl start tamada-clusters.socket"
+                            .formatted(SOCKET, failure.getMessage()),
+                    failure);
+        }
+    }
+
+    private static String launcher() {
+        return System.getProperty("tamada.script", System.getProperty("tamada.launcher", "tamada"));
+    }
+
+    /// Runs a `tamada` command for a dedicated cluster, as an operator would.
+    ///
+    /// @param variables are added to the environment, and may contain secrets.
+    void run(Path config, List<String> arguments, Map<String, String> variables)
+            throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of(launcher(), "-c", config.toString()));
+        command.addAll(arguments);
+        Map<String, String> environment = new HashMap<>(System.getenv());
+        environment.keySet().removeIf(name -> name.matches("PATRONI_.*|TAMADA_BACKUP_.*|DCS_URL"));
+        environment.putAll(variables);
+        Path output = Files.createTempFile(directory(), "command", ".log");
+        Tool tool = Tool.start(command, environment, directory(), output);
+        try {
+            if (!tool.await(COMMAND_TIMEOUT)) {
+                throw new IOException("The command has not finished in time.");
+            } else if (!tool.result().succeeded()) {
+                throw new IOException(tool.progress().replaceFirst("^Error: ", ""));
+            }
+        } finally {
+            tool.kill();
+            Files.delete(output);
+        }
+    }
+
+    SharedRepository backups() throws IOException {
+        SharedRepository backups = context.features().find(SharedRepository.class);
+        if (backups == null) {
+            throw new IOException("The backup feature of %s is not running.".formatted(name()));
+        }
+        return backups;
+    }
+}

@@ -1,0 +1,64 @@
+package io.tamada.features.clusters;
+
+import io.tamada.features.api.SharedRepository;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Gives each dedicated cluster a path in the host's repository, and removes that path some time
+/// after the cluster has been destroyed.
+final class InheritedBackups {
+
+    private static final Logger LOG = LoggerFactory.getLogger(InheritedBackups.class);
+
+    private final HostMachine host;
+
+    InheritedBackups(HostMachine host) {
+        this.host = host;
+    }
+
+    /// Returns null if the host has no repository. The ID keeps a later cluster of the same name
+    /// away from these backups.
+    private @Nullable String locationOf(String name, String id) throws IOException {
+        String repository = host.backups().repositoryOf(host.config());
+        return repository == null ? null : "%s/clusters/%s-%s".formatted(repository, name, id);
+    }
+
+    /// Does nothing if the host has no repository, or if the cluster has ever had one.
+    void setUp(DedicatedCluster cluster, Path config) throws IOException, InterruptedException {
+        String location = locationOf(cluster.name(), cluster.id());
+        if (location == null || !host.backups().isUnconfigured(NodeAccess.of(config).config())) {
+            return;
+        }
+        var _ =
+                host.registry()
+                        .update(
+                                all ->
+                                        all.changed(
+                                                cluster.id(),
+                                                it -> it.withBackupLocation(location)));
+        SharedRepository.SetupInvocation setup = host.backups().prepareSetup(location);
+        host.run(config, setup.arguments(), setup.variables());
+        LOG.info("The dedicated cluster {} is backed up to {}", cluster.name(), location);
+    }
+
+    void expire(ClusterDirectory.DestroyedCluster destroyed)
+            throws IOException, InterruptedException {
+        String location = destroyed.backupLocation();
+        if (!location.equals(locationOf(destroyed.name(), destroyed.id()))) {
+            LOG.warn(
+                    "The backups in {} have expired, but are kept, because the host no longer uses that repository",
+                    location);
+        } else if (host.backups()
+                .removeUnlessContinued(location, destroyed.name(), destroyed.destroyedAt())) {
+            LOG.info("Removed the expired backups in {}", location);
+        } else {
+            LOG.warn(
+                    "The backups in {} have expired, but are kept, because another cluster has added a backup",
+                    location);
+        }
+        var _ = host.registry().update(all -> all.withoutBackupsOf(destroyed.id()));
+    }
+}

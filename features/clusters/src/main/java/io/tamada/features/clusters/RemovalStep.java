@@ -1,0 +1,93 @@
+package io.tamada.features.clusters;
+
+import io.tamada.core.cluster.EventKind;
+import io.tamada.dcs.secret.SecretStoreException;
+import io.tamada.features.api.SecretStores;
+import io.tamada.features.operations.model.DurableOperation;
+import io.tamada.features.operations.model.StepCheck;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Marks a cluster as destroyed, and waits until the running machines have deleted it. A machine
+/// that is down does so when it returns.
+final class RemovalStep extends ClusterStep {
+
+    private final HostMachine host;
+    private final boolean isUndo;
+
+    /// @param isUndo whether the step undoes a creation. It then removes only that operation's
+    ///     cluster.
+    RemovalStep(HostMachine host, boolean isUndo) {
+        this.host = host;
+        this.isUndo = isUndo;
+    }
+
+    private @Nullable DedicatedCluster target(
+            ClusterDirectory directory, DurableOperation operation) {
+        DedicatedCluster cluster = directory.find(nameOf(operation));
+        return cluster == null || (isUndo && !cluster.id().equals(operation.id())) ? null : cluster;
+    }
+
+    @Override
+    StepCheck inspect(DurableOperation operation) throws IOException {
+        ClusterDirectory directory = host.registry().read();
+        if (target(directory, operation) != null) {
+            return StepCheck.execute("Stopping the nodes.");
+        }
+        List<ClusterDirectory.DestroyedCluster> destroyed =
+                directory.destroyed().stream()
+                        .filter(it -> it.name().equals(nameOf(operation)))
+                        .toList();
+        if (destroyed.isEmpty()) {
+            return StepCheck.skip("There is nothing to remove.");
+        }
+        ClusterDirectory.DestroyedCluster last = destroyed.getLast();
+        for (Map.Entry<String, HostReport> machine : HostReport.collect(host, "").entrySet()) {
+            if (machine.getValue().clusterIds().contains(last.id())) {
+                return StepCheck.waiting(
+                        machine.getValue()
+                                .problems()
+                                .getOrDefault(
+                                        last.id(), "Waiting for %s.".formatted(machine.getKey())));
+            }
+        }
+        return StepCheck.done(
+                ("The running machines have deleted the cluster. " + keptBackups(last)).strip());
+    }
+
+    private static String keptBackups(ClusterDirectory.DestroyedCluster destroyed) {
+        return destroyed.backupLocation().isEmpty()
+                ? ""
+                : "Its backups are kept in %s until %s."
+                        .formatted(
+                                destroyed.backupLocation(),
+                                destroyed.backupsUntil().truncatedTo(ChronoUnit.SECONDS));
+    }
+
+    @Override
+    void apply(DurableOperation operation) throws IOException, SecretStoreException {
+        DedicatedCluster cluster = target(host.registry().read(), operation);
+        if (cluster == null) {
+            return;
+        }
+        Duration retention = DedicatedSettings.of(host.config()).backupRetention();
+        ClusterDirectory after =
+                host.registry()
+                        .update(all -> all.destroying(cluster.id(), Instant.now(), retention));
+        if (!isUndo) {
+            host.record(
+                    EventKind.CLUSTER_DESTROYED,
+                    "The cluster %s has been destroyed. %s"
+                            .formatted(cluster.name(), keptBackups(after.destroyed().getLast()))
+                            .strip(),
+                    operation.actor());
+        }
+        SecretStores.ofAgent(host.context())
+                .removeIf(DedicatedCluster.secretName(cluster.id())::equals);
+    }
+}

@@ -1,0 +1,110 @@
+package io.tamada.features.clusters;
+
+import io.tamada.command.DedicatedFiles;
+import io.tamada.config.NewCluster;
+import io.tamada.config.Secret;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// A request to the service that starts and removes the nodes of dedicated clusters. The service
+/// may run as root, so a request is one line whose words cannot be a path, a command or markup.
+///
+/// @param node null to remove the node.
+public record ServiceRequest(String name, @Nullable NodeParameters node) {
+
+    public static final int MAX_BYTES = 4096;
+    public static final String SUCCESS = "ok";
+
+    private static final String HOST = "[A-Za-z0-9:][A-Za-z0-9.:-]{0,252}";
+    private static final Pattern REMOVE = Pattern.compile("remove (\\S+)\n");
+    private static final Pattern START =
+            Pattern.compile(
+                    "start (?<name>\\S+) (?<version>\\d{1,3}) (?<port>\\d{1,5}) (?<memory>\\d{1,8}) (?<weight>\\d{1,5})"
+                            + " (?<ttl>\\d{1,4}) (?<sync>OFF|ON|STRICT|QUORUM) (?<pooling>true|false)"
+                            + " (?<secret>[A-Za-z0-9+/=_.-]{16,256})(?<hosts>(?: "
+                            + HOST
+                            + "){0,12})\n");
+
+    /// @param version the major version of PostgreSQL, or [#HOST_VERSION].
+    /// @param hosts the machines on which the cluster runs already; empty for its first node.
+    public record NodeParameters(
+            int version,
+            PortBlock ports,
+            int memoryMb,
+            int cpuWeight,
+            NewCluster cluster,
+            Secret secret,
+            List<String> hosts) {
+
+        /// Selects the binaries of the host cluster, wherever they are installed.
+        public static final int HOST_VERSION = 0;
+
+        static final int MAX_HOSTS = 12;
+    }
+
+    /// Returns null if the line is not a valid request.
+    public static @Nullable ServiceRequest parse(String line) {
+        Matcher remove = REMOVE.matcher(line);
+        if (remove.matches()) {
+            return DedicatedFiles.isName(remove.group(1))
+                    ? new ServiceRequest(remove.group(1), null)
+                    : null;
+        }
+        Matcher start = START.matcher(line);
+        if (!start.matches() || !DedicatedFiles.isName(start.group("name"))) {
+            return null;
+        }
+        var node =
+                new NodeParameters(
+                        Integer.parseInt(start.group("version")),
+                        new PortBlock(Integer.parseInt(start.group("port"))),
+                        Integer.parseInt(start.group("memory")),
+                        Integer.parseInt(start.group("weight")),
+                        new NewCluster(
+                                Integer.parseInt(start.group("ttl")),
+                                NewCluster.SyncPreset.valueOf(start.group("sync")),
+                                Boolean.parseBoolean(start.group("pooling"))),
+                        new Secret(start.group("secret")),
+                        Stream.of(start.group("hosts").split(" ", -1)).skip(1).toList());
+        return isWithin(node.ports().first(), PortBlock.LOWEST, PortBlock.HIGHEST)
+                        && isWithin(
+                                node.memoryMb(),
+                                ResourcePlan.MIN_MEMORY_MB,
+                                ResourcePlan.MAX_MEMORY_MB)
+                        && isWithin(node.cpuWeight(), 1, ResourcePlan.MAX_CPU_WEIGHT)
+                        && isWithin(node.cluster().ttl(), NewCluster.MIN_TTL, NewCluster.MAX_TTL)
+                ? new ServiceRequest(start.group("name"), node)
+                : null;
+    }
+
+    private static boolean isWithin(int value, int least, int most) {
+        return value >= least && value <= most;
+    }
+
+    /// The line contains the secret of the cluster.
+    String line() {
+        if (node == null) {
+            return "remove " + name + "\n";
+        }
+        List<Object> words =
+                new ArrayList<>(
+                        List.of(
+                                "start",
+                                name,
+                                node.version(),
+                                node.ports().first(),
+                                node.memoryMb(),
+                                node.cpuWeight(),
+                                node.cluster().ttl(),
+                                node.cluster().synchronous(),
+                                node.cluster().pooling(),
+                                node.secret().reveal()));
+        words.addAll(node.hosts());
+        return words.stream().map(String::valueOf).collect(Collectors.joining(" ", "", "\n"));
+    }
+}
