@@ -64,7 +64,7 @@ class DedicatedClusterTest {
         nodes.await(
                 "tamada -c db1.yml cluster info shop | grep 'Backups: *1 in %s/clusters/shop-'"
                         .formatted(repository));
-        tamada(1, "edit-config --force -s tamada.clusters.backup_retention=20s");
+        tamada(1, "edit-config --force -s tamada.clusters.backup_retention=40s");
         assertThat(tamada(1, "cluster destroy shop --confirm shop"))
                 .contains("Its backups are kept in");
 

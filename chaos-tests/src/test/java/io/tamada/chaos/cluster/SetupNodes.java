@@ -93,7 +93,7 @@ public final class SetupNodes implements AutoCloseable {
         var _ =
                 Await.value(
                         line,
-                        Duration.ofMinutes(1),
+                        TIMEOUT,
                         () -> {
                             Result result = attempt(line + " || { sleep 0.5; false; }");
                             return result.code() == 0
