@@ -60,7 +60,7 @@ public final class EtcdTrust {
 
     public TrustState state() throws IOException {
         // This is checked first. A response that follows it then comes from the restarted process.
-        boolean isOutdated = etcd.trustsOtherCas();
+        boolean isOutdated = etcd.isCaFileChanged();
         List<EtcdMember> members = membership.latest().members();
         List<String> urls =
                 members.stream()
@@ -82,6 +82,6 @@ public final class EtcdTrust {
 
     /// Returns at once. The member is restarted within a second, unless it is up to date.
     public void restartIfOutdated() throws IOException {
-        etcd.restartForCas();
+        etcd.restartIfCaFileChanged();
     }
 }

@@ -23,22 +23,11 @@ class DedicatedClusterTest {
         nodes.close();
     }
 
-    private String tamada(int node, String arguments) {
-        return nodes.run("tamada -c db%d.yml %s".formatted(node, arguments)).output().strip();
-    }
-
-    private void assertRefused(int node, String arguments, int code, String reason) {
-        SetupNodes.Result result =
-                nodes.attempt("tamada -c db%d.yml %s".formatted(node, arguments));
-        assertThat(result.output()).contains(reason);
-        assertThat(result.code()).isEqualTo(code);
-    }
-
     private void prepare(int... numbers) throws IOException {
         for (int node : numbers) {
             Launched.giveToPostgres(Files.createDirectory(nodes.clusters(node)));
         }
-        tamada(
+        nodes.tamada(
                 1,
                 "edit-config --force -s tamada.clusters.first_port="
                         + (10_000 + nodes.postgres % 1000 * 4));
@@ -51,27 +40,28 @@ class DedicatedClusterTest {
         nodes.first("");
         prepare(1);
 
-        assertThat(tamada(1, "cluster create shop"))
+        assertThat(nodes.tamada(1, "cluster create shop"))
                 .contains("is writable", "limits are not enforced");
-        assertRefused(1, "cluster create shop", 2, "already exists");
-        tamada(1, "db create orders --cluster shop");
-        assertThat(tamada(1, "db psql orders --cluster shop -- -XAtc 'SHOW shared_buffers'"))
+        nodes.assertRefused(1, "cluster create shop", 2, "already exists");
+        nodes.tamada(1, "db create orders --cluster shop");
+        assertThat(nodes.tamada(1, "db psql orders --cluster shop -- -XAtc 'SHOW shared_buffers'"))
                 .isEqualTo("256MB");
-        assertRefused(1, "cluster destroy shop --confirm other", 2, "Nothing was changed");
-        assertRefused(1, "cluster destroy shop --confirm shop", 1, "no backup repository");
+        nodes.assertRefused(1, "cluster destroy shop --confirm other", 2, "Nothing was changed");
+        nodes.assertRefused(1, "cluster destroy shop --confirm shop", 1, "no backup repository");
 
-        tamada(1, "backup setup --to " + repository);
+        nodes.tamada(1, "backup setup --to " + repository);
         nodes.await(
                 "tamada -c db1.yml cluster info shop | grep 'Backups: *1 in %s/clusters/shop-'"
                         .formatted(repository));
-        tamada(1, "edit-config --force -s tamada.clusters.backup_retention=40s");
-        assertThat(tamada(1, "cluster destroy shop --confirm shop"))
+        nodes.tamada(1, "edit-config --force -s tamada.clusters.backup_retention=40s");
+        assertThat(nodes.tamada(1, "cluster destroy shop --confirm shop"))
                 .contains("Its backups are kept in");
 
         assertThat(nodes.clusters(1)).isEmptyDirectory();
         assertThat(Processes.withArgument(nodes.clusters(1).toString())).isEmpty();
         nodes.run("grep -q 'final backup' repository/clusters/shop-*/backup/shop/backup.info");
-        nodes.await("[ -z \"$(ls repository/clusters)\" ]");
+        // The leader looks for expired backups every 30 s.
+        nodes.await("[ -z \"$(ls repository/clusters)\" ]", SetupNodes.TIMEOUT);
         assertThat(repository.resolve("backup/main/backup.info")).exists();
     }
 
@@ -82,29 +72,29 @@ class DedicatedClusterTest {
         prepare(1, 2);
 
         String canceled =
-                tamada(2, "cluster create shop --no-wait")
+                nodes.tamada(2, "cluster create shop --no-wait")
                         .replaceFirst("(?s).*operation (\\w+).*", "$1");
         nodes.await("test -e '%s/shop.yml'".formatted(nodes.clusters(1)));
-        tamada(2, "operation cancel " + canceled);
+        nodes.tamada(2, "operation cancel " + canceled);
         assertThat(nodes.clusters(1)).isEmptyDirectory();
 
         Launched creating = nodes.start("tamada -c db2.yml cluster create shop");
         nodes.await("test -e '%s/shop.json'".formatted(nodes.clusters(1)));
         TestSignal.KILL.to(nodes.agentPid(1));
         assertThat(creating.exitWithin(SetupNodes.TIMEOUT)).as(creating.output()).isZero();
-        assertThat(tamada(2, "list shop")).contains("Cluster: shop", "Sync Standby");
+        assertThat(nodes.tamada(2, "list shop")).contains("Cluster: shop", "Sync Standby");
 
         // A machine that is down deletes its node when it returns.
-        int leader = tamada(1, "list -f tsv").matches("(?s).*\tdb1\t[^\n]*Leader.*") ? 1 : 2;
+        int leader = nodes.tamada(1, "list -f tsv").matches("(?s).*\tdb1\t[^\n]*Leader.*") ? 1 : 2;
         int absent = 3 - leader;
         nodes.stop(absent);
-        tamada(leader, "cluster destroy shop --confirm shop --no-backup");
+        nodes.tamada(leader, "cluster destroy shop --confirm shop --no-backup");
         assertThat(nodes.clusters(absent).resolve("shop/PG_VERSION")).exists();
         var _ = nodes.start("tamada agent " + nodes.file(absent));
         nodes.await("[ -z \"$(ls '%s')\" ]".formatted(nodes.clusters(absent)));
 
-        tamada(leader, "cluster create shop --nodes 1");
-        assertThat(tamada(2, "cluster info shop")).contains("running", "db1");
-        assertRefused(2, "list shop", 1, "has no node on this machine");
+        nodes.tamada(leader, "cluster create shop --nodes 1");
+        assertThat(nodes.tamada(2, "cluster info shop")).contains("running", "db1");
+        nodes.assertRefused(2, "list shop", 1, "has no node on this machine");
     }
 }

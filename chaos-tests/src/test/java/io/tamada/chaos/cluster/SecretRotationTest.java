@@ -24,16 +24,6 @@ class SecretRotationTest {
         nodes.close();
     }
 
-    private String tamada(int node, String arguments) {
-        return nodes.run("tamada -c db%d.yml %s".formatted(node, arguments)).output().strip();
-    }
-
-    private void assertRefused(String arguments, String reason) {
-        SetupNodes.Result result = nodes.attempt("tamada -c db1.yml " + arguments);
-        assertThat(result.output()).contains(reason);
-        assertThat(result.code()).isEqualTo(1);
-    }
-
     private void start(int node) {
         var _ = nodes.start("tamada agent " + nodes.file(node));
     }
@@ -44,7 +34,7 @@ class SecretRotationTest {
     }
 
     private String joinLine() {
-        return tamada(1, "join-command")
+        return nodes.tamada(1, "join-command")
                 .lines()
                 .filter(line -> line.contains("TAMADA_SECRET="))
                 .findFirst()
@@ -56,34 +46,35 @@ class SecretRotationTest {
         Path repository = Files.createDirectory(nodes.place.resolve("repository"));
         Launched.giveToPostgres(repository);
         String oldJoinLine = nodes.first("").lastLine();
-        String previous = tamada(1, "rotate show secret");
-        tamada(1, "db create shop");
-        String url = tamada(1, "db url shop");
-        tamada(1, "db psql shop -- -c 'CREATE TABLE orders AS SELECT 7'");
-        tamada(1, "backup setup --to " + repository);
+        String previous = nodes.tamada(1, "rotate show secret");
+        nodes.tamada(1, "db create shop");
+        String url = nodes.tamada(1, "db url shop");
+        nodes.tamada(1, "db psql shop -- -c 'CREATE TABLE orders AS SELECT 7'");
+        nodes.tamada(1, "backup setup --to " + repository);
         nodes.run("cp db1-ca.pem old-ca.pem");
-        String started = tamada(1, "db psql shop -- -XAtc 'SELECT pg_postmaster_start_time()'");
+        String started =
+                nodes.tamada(1, "db psql shop -- -XAtc 'SELECT pg_postmaster_start_time()'");
 
-        assertRefused("rotate secret --finish", "No rotation is in progress");
+        nodes.assertRefused(1, "rotate secret --finish", 1, "No rotation is in progress");
         nodes.await("tamada -c db1.yml rotate secret");
-        tamada(1, "rotate secret --cancel");
-        assertThat(tamada(1, "rotate show secret")).isEqualTo(previous);
-        assertThat(tamada(1, "ca-certificate")).containsOnlyOnce("BEGIN CERTIFICATE");
+        nodes.tamada(1, "rotate secret --cancel");
+        assertThat(nodes.tamada(1, "rotate show secret")).isEqualTo(previous);
+        assertThat(nodes.tamada(1, "ca-certificate")).containsOnlyOnce("BEGIN CERTIFICATE");
 
-        tamada(1, "rotate secret");
+        nodes.tamada(1, "rotate secret");
         assertThat(nodes.attempt("tamada -c db1.yml doctor").output())
                 .contains("has not been finished");
-        assertRefused("rotate secret --finish", "lacks the new CA on db1");
-        tamada(1, "ca-certificate --publish");
-        String printed = tamada(1, "rotate secret --finish");
+        nodes.assertRefused(1, "rotate secret --finish", 1, "lacks the new CA on db1");
+        nodes.tamada(1, "ca-certificate --publish");
+        String printed = nodes.tamada(1, "rotate secret --finish");
 
-        String next = tamada(1, "rotate show secret");
+        String next = nodes.tamada(1, "rotate show secret");
         assertThat(next).isNotEqualTo(previous);
-        assertThat(printed + tamada(1, "events --cluster"))
+        assertThat(printed + nodes.tamada(1, "events --cluster"))
                 .contains("secret_rotated")
                 .doesNotContain(next);
-        assertThat(tamada(1, "db url shop")).isEqualTo(url);
-        assertThat(tamada(1, "db psql shop -- -XAtc 'SELECT pg_postmaster_start_time()'"))
+        assertThat(nodes.tamada(1, "db url shop")).isEqualTo(url);
+        assertThat(nodes.tamada(1, "db psql shop -- -XAtc 'SELECT pg_postmaster_start_time()'"))
                 .isEqualTo(started);
         assertThat(
                         nodes.attempt("psql -c '' '%s'".formatted(url.replace("db1-ca", "old-ca")))
@@ -106,14 +97,14 @@ class SecretRotationTest {
     void theRotationWaitsForEveryNodeAndSurvivesTheDeathOfTheLeadersAgent() throws IOException {
         nodes.first("");
         nodes.run(joinLine() + nodes.own(2));
-        tamada(1, "rotate secret");
+        nodes.tamada(1, "rotate secret");
         nodes.run(joinLine() + nodes.own(3));
         awaitThreeNodes();
         for (int node = 1; node <= 3; node++) {
-            tamada(node, "ca-certificate --publish");
+            nodes.tamada(node, "ca-certificate --publish");
         }
         nodes.stop(3);
-        assertRefused("rotate secret --finish", "db3 is not responding");
+        nodes.assertRefused(1, "rotate secret --finish", 1, "db3 is not responding");
         start(3);
         awaitThreeNodes();
 
@@ -128,7 +119,7 @@ class SecretRotationTest {
                 .as(finishing.output())
                 .isZero();
 
-        String next = tamada(1, "rotate show secret");
+        String next = nodes.tamada(1, "rotate show secret");
         nodes.destroy(3);
         nodes.await("tamada -c db1.yml leave db3");
         assertThat(joinLine()).contains(next);
@@ -140,7 +131,7 @@ class SecretRotationTest {
         List.of(3, 2, 1).forEach(nodes::stop);
         List.of(1, 2, 3).forEach(this::start);
         awaitThreeNodes();
-        tamada(2, "switchover --force");
-        tamada(3, "db create shop");
+        nodes.tamada(2, "switchover --force");
+        nodes.tamada(3, "db create shop");
     }
 }

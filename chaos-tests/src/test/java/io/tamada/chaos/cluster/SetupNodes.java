@@ -1,5 +1,7 @@
 package io.tamada.chaos.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.tamada.platform.files.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -88,12 +90,31 @@ public final class SetupNodes implements AutoCloseable {
         return result;
     }
 
+    /// Runs a command with the configuration file of a node, and returns its output.
+    String tamada(int node, String arguments) {
+        return run(commandLine(node, arguments)).output().strip();
+    }
+
+    void assertRefused(int node, String arguments, int code, String reason) {
+        Result result = attempt(commandLine(node, arguments));
+        assertThat(result.output()).contains(reason);
+        assertThat(result.code()).isEqualTo(code);
+    }
+
+    private static String commandLine(int node, String arguments) {
+        return "tamada -c db%d.yml %s".formatted(node, arguments);
+    }
+
     /// Repeats a command until it succeeds.
     void await(String line) {
+        await(line, Duration.ofMinutes(1));
+    }
+
+    void await(String line, Duration timeout) {
         var _ =
                 Await.value(
                         line,
-                        TIMEOUT,
+                        timeout,
                         () -> {
                             Result result = attempt(line + " || { sleep 0.5; false; }");
                             return result.code() == 0

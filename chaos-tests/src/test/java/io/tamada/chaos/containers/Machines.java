@@ -2,6 +2,7 @@ package io.tamada.chaos.containers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +34,14 @@ final class Machines implements AfterEachCallback {
         }
         assertThat(all.getFirst().peek("command -v java; command -v cc; command -v git")).isEmpty();
         return List.copyOf(all);
+    }
+
+    /// Boots machines with the usual packages and PgBouncer, and installs Tamada on each.
+    List<BareMachine> bootWithPackage(int count) {
+        List<BareMachine> booted = boot(count, USUAL + " pgbouncer");
+        Path deb = BareMachine.shipped("*.deb");
+        booted.forEach(machine -> machine.install(deb));
+        return booted;
     }
 
     /// @return the line that `tamada setup` prints for the next node.

@@ -3,7 +3,6 @@ package io.tamada.chaos.containers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.chaos.Thorough;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -21,9 +20,7 @@ class PackagedClustersTest {
 
     @Test
     void aDedicatedClusterHasLimitsAndFollowsTheMachinesOfItsHost() {
-        List<BareMachine> all = machines.boot(4, Machines.USUAL + " pgbouncer");
-        Path deb = BareMachine.shipped("*.deb");
-        all.forEach(machine -> machine.install(deb));
+        List<BareMachine> all = machines.bootWithPackage(4);
         BareMachine db1 = all.get(0);
         BareMachine db2 = all.get(1);
         BareMachine db3 = all.get(2);

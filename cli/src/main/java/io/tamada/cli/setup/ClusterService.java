@@ -155,9 +155,7 @@ public record ClusterService(AgentSettings host, DedicatedFiles files, @Nullable
                         options);
         Map<String, Object> config =
                 NodeConfig.of(plan, binDirectory(node.version()), NewNode.sockets(plan, owner));
-        if (service.unit() == null) {
-            config.put("log", Map.of("dir", NodeDirectory.of(plan.data()).path().toString()));
-        }
+        NodeConfig.addLogDirectory(config, plan, service);
         Map<String, Object> dynamic =
                 Map.of(
                         "postgresql",

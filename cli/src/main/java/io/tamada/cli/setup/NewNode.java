@@ -215,9 +215,7 @@ record NewNode(NodeService service, ProgressList progress, Obstacles obstacles) 
                 plan.takesOver() && existing != null
                         ? NodeConfig.takingOver(plan, existing.facts(), sockets)
                         : NodeConfig.of(plan, binDirectory, sockets);
-        if (service.unit() == null) {
-            config.put("log", Map.of("dir", NodeDirectory.of(plan.data()).path().toString()));
-        }
+        NodeConfig.addLogDirectory(config, plan, service);
         return config;
     }
 

@@ -116,6 +116,13 @@ final class NodeConfig {
         return file;
     }
 
+    /// A node that runs without systemd has no journal, so it writes its log to a file.
+    static void addLogDirectory(Map<String, Object> config, NodePlan plan, NodeService service) {
+        if (service.unit() == null) {
+            config.put("log", Map.of("dir", NodeDirectory.of(plan.data()).path().toString()));
+        }
+    }
+
     private static Map<String, Object> overlaid(
             Map<String, Object> file, String section, Map<String, Object> settings) {
         return GeneratedConfig.overlaid(file, Map.of(section, settings));

@@ -152,14 +152,14 @@ public final class SupervisedEtcd implements LocalEtcd, SupervisedProgram, AutoC
     }
 
     /// Whether the CA file has changed since the member was started. etcd reads it only then.
-    public boolean trustsOtherCas() throws IOException {
+    public boolean isCaFileChanged() throws IOException {
         return certificates != null
                 && !trustedKeys(certificates).equals(DurableFiles.readOrNull(trustedKeysFile()));
     }
 
     /// Restarts the member once, if the CA file has changed since it was started.
-    public synchronized void restartForCas() throws IOException {
-        reloadsCa = trustsOtherCas();
+    public synchronized void restartIfCaFileChanged() throws IOException {
+        reloadsCa = isCaFileChanged();
     }
 
     private Path trustedKeysFile() {

@@ -140,16 +140,12 @@ final class BackupFeature implements Feature, SharedRepository {
 
     @Override
     public SetupInvocation prepareSetup(String location) throws IOException {
-        return nested().prepareSetup(location);
+        return new NestedRepositories(services).prepareSetup(location);
     }
 
     @Override
     public boolean removeUnlessContinued(String location, String cluster, Instant since)
             throws IOException, InterruptedException {
-        return nested().removeUnlessContinued(location, cluster, since);
-    }
-
-    private NestedRepositories nested() throws IOException {
-        return new NestedRepositories(services().context(), services().clusterConfig());
+        return new NestedRepositories(services).removeUnlessContinued(location, cluster, since);
     }
 }

@@ -1,11 +1,8 @@
 package io.tamada.features.backup;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tamada.core.cluster.ClusterConfig;
-import io.tamada.dcs.secret.SecretStoreException;
-import io.tamada.features.api.FeatureContext;
-import io.tamada.features.api.SecretStores;
 import io.tamada.features.api.SharedRepository.SetupInvocation;
+import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.PgBackRest;
 import io.tamada.features.backup.repository.PgBackRestConfig;
@@ -23,23 +20,21 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /// Prepares and removes the repositories that other clusters have below this cluster's repository.
 final class NestedRepositories {
 
     private static final Duration REMOVAL_TIMEOUT = Duration.ofHours(1);
 
-    private final FeatureContext context;
+    private final BackupServices services;
     private final Repository own;
 
-    /// @param config this cluster's configuration.
-    NestedRepositories(FeatureContext context, @Nullable ClusterConfig config) throws IOException {
-        Repository repository = BackupSettings.of(config).repository();
+    NestedRepositories(BackupServices services) throws IOException {
+        Repository repository = BackupSettings.of(services.clusterConfig()).repository();
         if (repository == null) {
             throw new IOException("The host cluster has no backup repository.");
         }
-        this.context = context;
+        this.services = services;
         this.own = repository;
     }
 
@@ -77,7 +72,7 @@ final class NestedRepositories {
                         own.s3UriStyle(),
                         own.s3CaFile(),
                         own.credentials());
-        Path work = Files.createTempDirectory(context.stateDirectory(), "expiry");
+        Path work = Files.createTempDirectory(services.context().stateDirectory(), "expiry");
         try {
             PgBackRest tool =
                     PgBackRest.configure(
@@ -113,17 +108,10 @@ final class NestedRepositories {
     }
 
     private RepositorySecrets secrets() throws IOException {
-        if (own.credentials().isEmpty()) {
-            return RepositorySecrets.NONE;
-        }
         try {
-            String text = SecretStores.ofAgent(context).get(own.credentials());
-            if (text == null) {
-                throw new IOException("The secret store has no keys for the repository.");
-            }
-            return RepositorySecrets.decode(text);
-        } catch (SecretStoreException failure) {
-            throw new IOException(failure.getMessage(), failure);
+            return services.localRepository().secrets(own);
+        } catch (BackupException failure) {
+            throw new IOException(failure.reason(), failure);
         }
     }
 }

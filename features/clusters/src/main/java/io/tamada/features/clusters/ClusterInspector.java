@@ -32,15 +32,14 @@ final class ClusterInspector {
     }
 
     ClusterInfo.ClusterListing list() throws IOException {
-        ClusterDirectory directory = host.registry().read();
+        ClusterInventory inventory = host.registry().read();
         List<ClusterInfo> all = new ArrayList<>(List.of(describeHost(false)));
-        for (DedicatedCluster cluster : directory.clusters()) {
+        for (DedicatedCluster cluster : inventory.clusters()) {
             all.add(describe(cluster, false, true));
         }
         return new ClusterInfo.ClusterListing(
                 all,
-                directory.destroyed().stream()
-                        .filter(it -> !it.backupLocation().isEmpty())
+                inventory.withKeptBackups().stream()
                         .map(
                                 it ->
                                         new ClusterInfo.KeptBackups(
@@ -143,7 +142,7 @@ final class ClusterInspector {
     }
 
     /// @param expected the names of the machines that should have a member.
-    static List<ClusterMemberInfo> members(JsonNode document, List<String> expected) {
+    private static List<ClusterMemberInfo> members(JsonNode document, List<String> expected) {
         SortedMap<String, ClusterMemberInfo> members = new TreeMap<>();
         expected.forEach(
                 name -> members.put(name, new ClusterMemberInfo(name, null, null, "absent", null)));

@@ -15,14 +15,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/// Reads and changes the [ClusterDirectory] in the host cluster's etcd.
+/// Reads and changes the [ClusterInventory] in the host cluster's etcd.
 final class ClusterRegistry {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final int MAX_ATTEMPTS = 5;
 
     /// @param revision 0 if the key does not exist.
-    private record StoredDirectory(ClusterDirectory directory, long revision) {}
+    private record StoredInventory(ClusterInventory inventory, long revision) {}
 
     private final FeatureContext context;
     private final Bytes key;
@@ -34,34 +34,39 @@ final class ClusterRegistry {
                         .dedicatedClusters;
     }
 
-    ClusterDirectory read() throws IOException {
-        return stored().directory();
+    ClusterInventory read() throws IOException {
+        return stored().inventory();
     }
 
     /// Applies the change atomically, and returns the result. It may be computed more than once.
-    ClusterDirectory update(UnaryOperator<ClusterDirectory> change) throws IOException {
+    ClusterInventory update(UnaryOperator<ClusterInventory> change) throws IOException {
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-            StoredDirectory before = stored();
-            ClusterDirectory after = change.apply(before.directory());
+            StoredInventory before = stored();
+            ClusterInventory after = change.apply(before.inventory());
             var put =
                     new Txn(
                             List.of(new Txn.Compare.ModRevisionIs(key, before.revision())),
                             List.of(new Txn.Op.Put(key, Bytes.utf8(ApiJson.text(after)), 0)),
                             List.of());
-            if (after.equals(before.directory()) || answer(kv().txn(put, TIMEOUT)).succeeded()) {
+            if (after.equals(before.inventory()) || answer(kv().txn(put, TIMEOUT)).succeeded()) {
                 return after;
             }
         }
         throw new IOException("Other agents keep changing the list of clusters.");
     }
 
-    private StoredDirectory stored() throws IOException {
+    /// Changes the record of one cluster, if it exists.
+    void change(String id, UnaryOperator<DedicatedCluster> change) throws IOException {
+        var _ = update(inventory -> inventory.changed(id, change));
+    }
+
+    private StoredInventory stored() throws IOException {
         List<EtcdKv.KeyValue> found = answer(kv().range(new KeyRange.Key(key), TIMEOUT)).kvs();
         if (found.isEmpty()) {
-            return new StoredDirectory(ClusterDirectory.EMPTY, 0);
+            return new StoredInventory(ClusterInventory.EMPTY, 0);
         }
         JsonNode json = ApiJson.parse(found.getFirst().value().text());
-        if (json.path("format").asInt() > ClusterDirectory.FORMAT) {
+        if (json.path("format").asInt() > ClusterInventory.FORMAT) {
             throw new IOException(
                     "A later release of Tamada has written the list of clusters. Upgrade this node.");
         } else if (!json.path("clusters").isArray() || !json.path("destroyed").isArray()) {
@@ -69,8 +74,8 @@ final class ClusterRegistry {
                     "The etcd key %s is damaged. Delete it; the agents then restore it."
                             .formatted(key.text()));
         }
-        return new StoredDirectory(
-                ApiJson.MAPPER.treeToValue(json, ClusterDirectory.class),
+        return new StoredInventory(
+                ApiJson.MAPPER.treeToValue(json, ClusterInventory.class),
                 found.getFirst().modRevision());
     }
 

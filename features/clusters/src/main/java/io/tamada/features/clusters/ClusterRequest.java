@@ -10,7 +10,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The parameters of the operation `create-cluster`. Every field but the name is optional.
@@ -108,27 +107,20 @@ record ClusterRequest(
                 reasons.computeIfAbsent(reason, _ -> new TreeSet<>()).add(machine);
             }
         }
-        return usable.size() >= wanted
-                ? new Placement.PlacedOn(major, List.copyOf(usable.subList(0, wanted)))
-                : new Placement.Unplaceable(
-                        "The cluster needs %d of the host's machines, but only %d can run it.%s%s"
-                                .formatted(
-                                        wanted,
-                                        usable.size(),
-                                        reasons.entrySet().stream()
-                                                .map(
-                                                        it ->
-                                                                " On %s, %s."
-                                                                        .formatted(
-                                                                                String.join(
-                                                                                        ", ",
-                                                                                        it
-                                                                                                .getValue()),
-                                                                                it.getKey()))
-                                                .collect(Collectors.joining()),
-                                        usable.isEmpty()
-                                                ? ""
-                                                : " For a smaller cluster, use --nodes."));
+        if (usable.size() >= wanted) {
+            return new Placement.PlacedOn(major, List.copyOf(usable.subList(0, wanted)));
+        }
+        var text =
+                new StringBuilder(
+                        "The cluster needs %d of the host's machines, but only %d can run it."
+                                .formatted(wanted, usable.size()));
+        reasons.forEach(
+                (reason, names) ->
+                        text.append(" On %s, %s.".formatted(String.join(", ", names), reason)));
+        if (!usable.isEmpty()) {
+            text.append(" For a smaller cluster, use --nodes.");
+        }
+        return new Placement.Unplaceable(text.toString());
     }
 
     private static @Nullable String whyNot(

@@ -53,16 +53,13 @@ final class ClusterUpkeep {
 
     /// Returns whether there is anything to look after.
     boolean run() throws IOException, InterruptedException {
-        ClusterDirectory directory = host.registry().read();
+        ClusterInventory inventory = host.registry().read();
         attempted.clear();
         Member leader = host.view().leaderMember();
-        List<ClusterDirectory.DestroyedCluster> kept =
-                directory.destroyed().stream()
-                        .filter(it -> !it.backupLocation().isEmpty())
-                        .toList();
+        List<ClusterInventory.DestroyedCluster> kept = inventory.withKeptBackups();
         if (leader != null && leader.name().value().equals(host.name())) {
-            replaceDepartedMachines(directory);
-            for (ClusterDirectory.DestroyedCluster destroyed : kept) {
+            replaceDepartedMachines(inventory);
+            for (ClusterInventory.DestroyedCluster destroyed : kept) {
                 if (Instant.now().isAfter(destroyed.backupsUntil())) {
                     attempt(
                             "Removing the expired backups of " + destroyed.name(),
@@ -70,7 +67,7 @@ final class ClusterUpkeep {
                 }
             }
         }
-        for (DedicatedCluster cluster : directory.clusters()) {
+        for (DedicatedCluster cluster : inventory.clusters()) {
             DedicatedFiles files = host.files(cluster.name());
             Path config = files.config();
             if (config != null && cluster.created() && isRunningPrimary(files.data())) {
@@ -86,7 +83,7 @@ final class ClusterUpkeep {
             }
         }
         failures.keySet().retainAll(attempted);
-        return !directory.clusters().isEmpty() || !kept.isEmpty();
+        return !inventory.clusters().isEmpty() || !kept.isEmpty();
     }
 
     private static boolean isRunningPrimary(Path data) {
@@ -114,26 +111,21 @@ final class ClusterUpkeep {
         }
     }
 
-    private void replaceDepartedMachines(ClusterDirectory directory) throws IOException {
+    private void replaceDepartedMachines(ClusterInventory inventory) throws IOException {
         Set<String> machines = new HashSet<>(host.knownMachines());
         if (!machines.contains(host.name())) {
             return;
         }
         List<String> running = host.view().members().stream().map(it -> it.name().value()).toList();
         machines.addAll(running);
-        for (DedicatedCluster cluster : directory.clusters()) {
+        for (DedicatedCluster cluster : inventory.clusters()) {
             if (!cluster.placedOn(machines, running).equals(cluster)) {
                 var _ =
                         host.registry()
                                 .update(
-                                        present ->
-                                                present.changed(
-                                                        cluster.id(),
-                                                        it ->
-                                                                it.placedOn(
-                                                                        machines,
-                                                                        present.leastLoadedFirst(
-                                                                                running))));
+                                        all ->
+                                                all.withMachinesReplaced(
+                                                        cluster.id(), machines, running));
             }
         }
     }

@@ -95,8 +95,8 @@ final class CreateClusterOperation implements OperationKind {
 
         @Override
         StepCheck inspect(DurableOperation operation) throws IOException {
-            ClusterDirectory directory = host.registry().read();
-            DedicatedCluster existing = directory.find(nameOf(operation));
+            ClusterInventory inventory = host.registry().read();
+            DedicatedCluster existing = inventory.find(nameOf(operation));
             if (existing != null && existing.id().equals(operation.id())) {
                 return StepCheck.done(
                         "PostgreSQL %d will run on %s, with the ports %d to %d."
@@ -106,31 +106,31 @@ final class CreateClusterOperation implements OperationKind {
                                         existing.port(),
                                         existing.ports().next().first() - 1));
             }
-            Proposal proposal = propose(operation, directory);
+            Proposal proposal = propose(operation, inventory);
             return proposal.cluster() == null
                     ? StepCheck.fail(proposal.refusal())
                     : StepCheck.execute("Recording the cluster.");
         }
 
-        private Proposal propose(DurableOperation operation, ClusterDirectory directory)
+        private Proposal propose(DurableOperation operation, ClusterInventory inventory)
                 throws IOException {
             ClusterRequest request = OperationParameters.of(operation, ClusterRequest.class);
             DedicatedSettings settings = DedicatedSettings.of(host.config());
             String name = nameOf(operation);
             ResourcePlan plan = request.planIn(settings);
-            if (directory.find(name) != null || name.equals(host.context().settings().scope())) {
+            if (inventory.find(name) != null || name.equals(host.context().settings().scope())) {
                 return new Proposal(null, "A cluster named %s already exists.".formatted(name));
-            } else if (directory.clusters().size() >= ClusterDirectory.MAX_CLUSTERS) {
+            } else if (inventory.clusters().size() >= ClusterInventory.MAX_CLUSTERS) {
                 return new Proposal(
                         null,
                         "A host can have at most %d clusters."
-                                .formatted(ClusterDirectory.MAX_CLUSTERS));
+                                .formatted(ClusterInventory.MAX_CLUSTERS));
             } else if (plan == null) {
                 return new Proposal(null, String.valueOf(request.problem(settings)));
             }
             PortBlock ports = settings.firstPorts();
             while (true) {
-                while (directory.reserves(ports)) {
+                while (inventory.reserves(ports)) {
                     ports = ports.next();
                 }
                 Map<String, HostReport> reports =
@@ -138,7 +138,7 @@ final class CreateClusterOperation implements OperationKind {
                 int hostVersion =
                         reports.values().stream().mapToInt(HostReport::hostVersion).max().orElse(0);
                 switch (request.place(
-                        directory.leastLoadedFirst(machines()), reports, plan, hostVersion)) {
+                        inventory.leastLoadedFirst(machines()), reports, plan, hostVersion)) {
                     case Placement.Unplaceable(String reason) -> {
                         return new Proposal(null, reason);
                     }
@@ -191,7 +191,7 @@ final class CreateClusterOperation implements OperationKind {
             if (store.get(entry) == null) {
                 store.put(entry, HexFormat.of().formatHex(SecretCipher.randomBytes(SECRET_BYTES)));
             }
-            var _ = host.registry().update(directory -> directory.with(cluster));
+            var _ = host.registry().update(inventory -> inventory.with(cluster));
         }
 
         @Override
@@ -234,12 +234,7 @@ final class CreateClusterOperation implements OperationKind {
 
         @Override
         void apply(DurableOperation operation) throws IOException {
-            var _ =
-                    host.registry()
-                            .update(
-                                    all ->
-                                            all.changed(
-                                                    operation.id(), DedicatedCluster::asCreated));
+            host.registry().change(operation.id(), DedicatedCluster::asCreated);
             host.record(
                     EventKind.CLUSTER_CREATED,
                     "The cluster %s has been created.".formatted(nameOf(operation)),
@@ -248,7 +243,7 @@ final class CreateClusterOperation implements OperationKind {
     }
 
     /// Returns what a new cluster still lacks, or null if it is complete.
-    static @Nullable String pending(
+    private static @Nullable String pending(
             DedicatedCluster cluster, List<ClusterInfo.ClusterMemberInfo> members) {
         if (members.stream().noneMatch(ClusterInfo.ClusterMemberInfo::isPrimary)) {
             return "Waiting for the primary on %s.".formatted(cluster.nodes().getFirst());

@@ -92,10 +92,7 @@ final class HostMachine {
 
     /// Returns the major version of the host cluster, or 0 while this node has no data.
     int version() {
-        return versionOf(context.settings().postgresql().dataDirectory());
-    }
-
-    static int versionOf(Path data) {
+        Path data = context.settings().postgresql().dataDirectory();
         try {
             return Integer.parseInt(Files.readString(data.resolve("PG_VERSION")).strip());
         } catch (IOException | NumberFormatException _) {

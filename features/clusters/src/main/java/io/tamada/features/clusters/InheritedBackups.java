@@ -32,19 +32,13 @@ final class InheritedBackups {
         if (location == null || !host.backups().isUnconfigured(NodeAccess.of(config).config())) {
             return;
         }
-        var _ =
-                host.registry()
-                        .update(
-                                all ->
-                                        all.changed(
-                                                cluster.id(),
-                                                it -> it.withBackupLocation(location)));
+        host.registry().change(cluster.id(), it -> it.withBackupLocation(location));
         SharedRepository.SetupInvocation setup = host.backups().prepareSetup(location);
         host.run(config, setup.arguments(), setup.variables());
         LOG.info("The dedicated cluster {} is backed up to {}", cluster.name(), location);
     }
 
-    void expire(ClusterDirectory.DestroyedCluster destroyed)
+    void expire(ClusterInventory.DestroyedCluster destroyed)
             throws IOException, InterruptedException {
         String location = destroyed.backupLocation();
         if (!location.equals(locationOf(destroyed.name(), destroyed.id()))) {

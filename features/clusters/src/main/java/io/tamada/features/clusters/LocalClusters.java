@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Starts and removes this machine's nodes of the dedicated clusters, as the directory requires.
+/// Starts and removes this machine's nodes of the dedicated clusters, as the inventory requires.
 final class LocalClusters {
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalClusters.class);
@@ -54,13 +54,13 @@ final class LocalClusters {
     private final HostMachine host;
     private final Map<String, String> problems = new ConcurrentHashMap<>();
     private final Map<String, Monotonic> startedAt = new HashMap<>();
-    private volatile ClusterDirectory lastRead = ClusterDirectory.EMPTY;
+    private volatile ClusterInventory lastRead = ClusterInventory.EMPTY;
 
     LocalClusters(HostMachine host) {
         this.host = host;
     }
 
-    ClusterDirectory lastRead() {
+    ClusterInventory lastRead() {
         return lastRead;
     }
 
@@ -76,19 +76,19 @@ final class LocalClusters {
         }
     }
 
-    /// @throws IOException if the directory cannot be read.
+    /// @throws IOException if the inventory cannot be read.
     void reconcile() throws IOException, InterruptedException {
-        ClusterDirectory directory = host.registry().read();
+        ClusterInventory inventory = host.registry().read();
         for (DedicatedCluster copy : copies()) {
-            if (directory.isDestroyed(copy.id())) {
+            if (inventory.isDestroyed(copy.id())) {
                 attempt(copy, () -> remove(copy));
-            } else if (directory.find(copy.name()) == null) {
+            } else if (inventory.find(copy.name()) == null) {
                 // etcd has lost the record.
-                directory = host.registry().update(present -> present.with(copy));
+                inventory = host.registry().update(present -> present.with(copy));
             }
         }
-        lastRead = directory;
-        for (DedicatedCluster cluster : directory.clusters()) {
+        lastRead = inventory;
+        for (DedicatedCluster cluster : inventory.clusters()) {
             attempt(cluster, () -> follow(cluster));
         }
     }

@@ -43,10 +43,7 @@ record NodeAccess(AgentSettings agent, MemberApi api) {
 
     /// Returns a document of the local node.
     ObjectNode get(String path) throws IOException {
-        return get(MemberApi.of(agent), path);
-    }
-
-    ObjectNode get(Member member, String path) throws IOException {
+        Member member = MemberApi.of(agent);
         MemberApi.MemberApiResponse response = api.get(member, path);
         ObjectNode json = response.json();
         if (response.isSuccess() && json != null) {

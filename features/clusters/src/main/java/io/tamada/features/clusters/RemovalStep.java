@@ -28,25 +28,25 @@ final class RemovalStep extends ClusterStep {
     }
 
     private @Nullable DedicatedCluster target(
-            ClusterDirectory directory, DurableOperation operation) {
-        DedicatedCluster cluster = directory.find(nameOf(operation));
+            ClusterInventory inventory, DurableOperation operation) {
+        DedicatedCluster cluster = inventory.find(nameOf(operation));
         return cluster == null || (isUndo && !cluster.id().equals(operation.id())) ? null : cluster;
     }
 
     @Override
     StepCheck inspect(DurableOperation operation) throws IOException {
-        ClusterDirectory directory = host.registry().read();
-        if (target(directory, operation) != null) {
+        ClusterInventory inventory = host.registry().read();
+        if (target(inventory, operation) != null) {
             return StepCheck.execute("Stopping the nodes.");
         }
-        List<ClusterDirectory.DestroyedCluster> destroyed =
-                directory.destroyed().stream()
+        List<ClusterInventory.DestroyedCluster> destroyed =
+                inventory.destroyed().stream()
                         .filter(it -> it.name().equals(nameOf(operation)))
                         .toList();
         if (destroyed.isEmpty()) {
             return StepCheck.skip("There is nothing to remove.");
         }
-        ClusterDirectory.DestroyedCluster last = destroyed.getLast();
+        ClusterInventory.DestroyedCluster last = destroyed.getLast();
         for (Map.Entry<String, HostReport> machine : HostReport.collect(host, "").entrySet()) {
             if (machine.getValue().clusterIds().contains(last.id())) {
                 return StepCheck.waiting(
@@ -60,7 +60,7 @@ final class RemovalStep extends ClusterStep {
                 ("The running machines have deleted the cluster. " + keptBackups(last)).strip());
     }
 
-    private static String keptBackups(ClusterDirectory.DestroyedCluster destroyed) {
+    private static String keptBackups(ClusterInventory.DestroyedCluster destroyed) {
         return destroyed.backupLocation().isEmpty()
                 ? ""
                 : "Its backups are kept in %s until %s."
@@ -76,7 +76,7 @@ final class RemovalStep extends ClusterStep {
             return;
         }
         Duration retention = DedicatedSettings.of(host.config()).backupRetention();
-        ClusterDirectory after =
+        ClusterInventory after =
                 host.registry()
                         .update(all -> all.destroying(cluster.id(), Instant.now(), retention));
         if (!isUndo) {

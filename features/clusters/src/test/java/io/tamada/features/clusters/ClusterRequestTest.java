@@ -49,7 +49,7 @@ class ClusterRequestTest {
             String machines, @Nullable Integer version, @Nullable Integer nodes, String expected) {
         Placement placement =
                 new ClusterRequest("shop", version, null, nodes, null)
-                        .place(ClusterDirectoryTest.words(machines), REPORTS, SMALL, 15);
+                        .place(ClusterInventoryTest.words(machines), REPORTS, SMALL, 15);
 
         assertThat(
                         switch (placement) {

@@ -30,9 +30,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Takes over rotated passwords and the rotated cluster secret on every member,
-/// and starts scheduled rotations on the leader.
-/// It also wraps the secret store again when the cluster secret has changed.
+/// Applies rotated passwords and the rotated cluster secret on every member, and starts scheduled
+/// rotations on the leader. It also wraps the secret store again when the secret has changed.
 final class RotationFeature implements Feature {
 
     private static final Logger LOG = LoggerFactory.getLogger(RotationFeature.class);

@@ -111,7 +111,7 @@ public final class LocalRepository {
         return program;
     }
 
-    private RepositorySecrets secrets(Repository repository) throws BackupException {
+    public RepositorySecrets secrets(Repository repository) throws BackupException {
         if (repository.credentials().isEmpty()) {
             return RepositorySecrets.NONE;
         }

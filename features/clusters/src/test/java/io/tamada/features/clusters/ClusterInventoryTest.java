@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class ClusterDirectoryTest {
+class ClusterInventoryTest {
 
     private static final Instant NOW = Instant.parse("2027-01-31T00:00:00Z");
 
@@ -39,8 +39,8 @@ class ClusterDirectoryTest {
     @Test
     void aNameAPortBlockAndTheIdOfADestroyedClusterAreNotGivenOutAgain() {
         DedicatedCluster shop = cluster("shop", "1", 20_000, "a");
-        ClusterDirectory one = ClusterDirectory.EMPTY.with(shop);
-        ClusterDirectory none = one.destroying("1", NOW, Duration.ofDays(30));
+        ClusterInventory one = ClusterInventory.EMPTY.with(shop);
+        ClusterInventory none = one.destroying("1", NOW, Duration.ofDays(30));
 
         assertThat(one.with(cluster("shop", "2", 20_010, "a"))).isEqualTo(one);
         assertThat(one.with(cluster("other", "2", 20_009, "a"))).isEqualTo(one);
@@ -51,32 +51,32 @@ class ClusterDirectoryTest {
 
     @Test
     void backupsThatAreKeptAreNeverForgotten() {
-        ClusterDirectory directory =
-                ClusterDirectory.EMPTY
+        ClusterInventory inventory =
+                ClusterInventory.EMPTY
                         .with(cluster("shop", "kept", 20_000, "a").withBackupLocation("/mnt/x"))
                         .destroying("kept", NOW, Duration.ofDays(30));
         for (int i = 0; i < 600; i++) {
-            directory =
-                    directory
+            inventory =
+                    inventory
                             .with(cluster("shop", "id" + i, 20_000, "a"))
                             .destroying("id" + i, NOW, Duration.ZERO);
         }
 
-        assertThat(directory.destroyed()).hasSize(501);
-        assertThat(directory.destroyed().getFirst().backupsUntil())
+        assertThat(inventory.destroyed()).hasSize(501);
+        assertThat(inventory.destroyed().getFirst().backupsUntil())
                 .isEqualTo("2027-03-02T00:00:00Z");
         assertThat(
                         ApiJson.MAPPER.convertValue(
-                                ApiJson.parse(ApiJson.text(directory)), ClusterDirectory.class))
-                .isEqualTo(directory);
+                                ApiJson.parse(ApiJson.text(inventory)), ClusterInventory.class))
+                .isEqualTo(inventory);
     }
 
     @Test
     void primariesAreSpreadOverTheMachines() {
-        ClusterDirectory directory =
-                ClusterDirectory.EMPTY.with(cluster("shop", "1", 20_000, "a b c"));
+        ClusterInventory inventory =
+                ClusterInventory.EMPTY.with(cluster("shop", "1", 20_000, "a b c"));
 
-        assertThat(directory.leastLoadedFirst(words("a b c d")))
+        assertThat(inventory.leastLoadedFirst(words("a b c d")))
                 .containsExactly("d", "b", "c", "a");
     }
 

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -16,14 +17,15 @@ import org.jspecify.annotations.Nullable;
 /// that is merely missing, for example after the loss of etcd, deletes nothing.
 ///
 /// @param format the version of this document.
-record ClusterDirectory(
+record ClusterInventory(
         int format, List<DedicatedCluster> clusters, List<DestroyedCluster> destroyed) {
 
     static final int FORMAT = 1;
     static final int MAX_CLUSTERS = 100;
-    static final ClusterDirectory EMPTY = new ClusterDirectory(FORMAT, List.of(), List.of());
+    static final ClusterInventory EMPTY = new ClusterInventory(FORMAT, List.of(), List.of());
 
-    /// This many are remembered for machines that were down, in addition to those with backups.
+    /// This many destroyed clusters are remembered for machines that were down, in addition to
+    // those with backups.
     private static final int MAX_DESTROYED = 500;
 
     /// @param backupLocation the repository that is to be removed; empty if there is none.
@@ -42,30 +44,40 @@ record ClusterDirectory(
         return destroyed.stream().anyMatch(it -> it.id().equals(id));
     }
 
+    /// Returns the destroyed clusters whose backups are still kept.
+    List<DestroyedCluster> withKeptBackups() {
+        return destroyed.stream().filter(it -> !it.backupLocation().isEmpty()).toList();
+    }
+
     boolean reserves(PortBlock ports) {
         return clusters.stream().anyMatch(it -> it.ports().overlaps(ports));
     }
 
     /// Adds a cluster, unless it was destroyed, or its name or its ports are in use.
-    ClusterDirectory with(DedicatedCluster cluster) {
+    ClusterInventory with(DedicatedCluster cluster) {
         return find(cluster.name()) != null
                         || isDestroyed(cluster.id())
                         || reserves(cluster.ports())
                 ? this
-                : new ClusterDirectory(
+                : new ClusterInventory(
                         format,
                         Stream.concat(clusters.stream(), Stream.of(cluster)).toList(),
                         destroyed);
     }
 
-    ClusterDirectory changed(String id, UnaryOperator<DedicatedCluster> change) {
-        return new ClusterDirectory(
+    ClusterInventory changed(String id, UnaryOperator<DedicatedCluster> change) {
+        return new ClusterInventory(
                 format,
                 clusters.stream().map(it -> it.id().equals(id) ? change.apply(it) : it).toList(),
                 destroyed);
     }
 
-    ClusterDirectory destroying(String id, Instant now, Duration backupRetention) {
+    /// Replaces the machines of one cluster that have left the host, preferring idle machines.
+    ClusterInventory withMachinesReplaced(String id, Set<String> machines, List<String> running) {
+        return changed(id, cluster -> cluster.placedOn(machines, leastLoadedFirst(running)));
+    }
+
+    ClusterInventory destroying(String id, Instant now, Duration backupRetention) {
         List<DestroyedCluster> all = new ArrayList<>(destroyed);
         List<DedicatedCluster> remaining = new ArrayList<>();
         for (DedicatedCluster cluster : clusters) {
@@ -83,11 +95,11 @@ record ClusterDirectory(
         }
         all.subList(0, Math.max(0, all.size() - MAX_DESTROYED))
                 .removeIf(it -> it.backupLocation().isEmpty());
-        return new ClusterDirectory(format, remaining, all);
+        return new ClusterInventory(format, remaining, all);
     }
 
-    ClusterDirectory withoutBackupsOf(String id) {
-        return new ClusterDirectory(
+    ClusterInventory withoutBackupsOf(String id) {
+        return new ClusterInventory(
                 format,
                 clusters,
                 destroyed.stream()
