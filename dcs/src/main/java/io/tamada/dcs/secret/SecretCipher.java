@@ -6,6 +6,7 @@ import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.List;
 import javax.crypto.Cipher;
 import javax.crypto.Mac;
 import javax.crypto.SecretKeyFactory;
@@ -23,6 +24,9 @@ public final class SecretCipher {
     private static final int TAG_BITS = 128;
     private static final SecureRandom RANDOM = new SecureRandom();
 
+    private static List<Object> lastInput = List.of();
+    private static byte[] lastKey = {};
+
     private SecretCipher() {}
 
     public static byte[] randomBytes(int count) {
@@ -31,7 +35,18 @@ public final class SecretCipher {
         return bytes;
     }
 
-    static byte[] deriveKey(String secret, byte[] salt, int iterations) {
+    /// A derivation takes seconds of processor time, and several threads of an agent need the same
+    /// one when the secret changes. They therefore wait for each other, and share the result.
+    static synchronized byte[] deriveKey(String secret, byte[] salt, int iterations) {
+        List<Object> input = List.of(secret, ByteBuffer.wrap(salt.clone()), iterations);
+        if (!input.equals(lastInput)) {
+            lastKey = computeKey(secret, salt, iterations);
+            lastInput = input;
+        }
+        return lastKey.clone();
+    }
+
+    private static byte[] computeKey(String secret, byte[] salt, int iterations) {
         try {
             return SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256")
                     .generateSecret(

@@ -280,8 +280,11 @@ public final class SecretStore {
                 != null;
     }
 
+    /// The store keeps its salt. When the secret changes, each member then needs one derivation,
+    /// whichever of them wraps the key first.
     private void wrap(StoredDocument stored, byte[] secretKey) {
-        byte[] salt = SecretCipher.randomBytes(SALT_BYTES);
+        byte[] known = base64(stored.json().path(WRAPPED_KEY).path("salt"));
+        byte[] salt = known.length == SALT_BYTES ? known : SecretCipher.randomBytes(SALT_BYTES);
         byte[] wrapping = SecretCipher.deriveKey(clusterSecret, salt, iterations);
         stored.json()
                 .putObject(WRAPPED_KEY)

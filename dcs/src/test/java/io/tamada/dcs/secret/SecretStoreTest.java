@@ -63,6 +63,19 @@ class SecretStoreTest {
     }
 
     @Test
+    void aChangeOfTheSecretKeepsTheSaltSoThatEachMemberDerivesOneKey()
+            throws SecretStoreException, IOException {
+        populate();
+        String salt = document().at("/wrapped_key/salt").asText();
+
+        agent("db1", NEW).refresh(false);
+        agent("db2", NEW).replaceDataKey("temporary");
+
+        assertOpensOnlyWith(NEW, OLD);
+        assertThat(document().at("/wrapped_key/salt").asText()).isEqualTo(salt);
+    }
+
+    @Test
     void aNewDataKeyKeepsTheValuesAndMakesCopiesOfThePreviousKeyUseless()
             throws SecretStoreException {
         populate();
