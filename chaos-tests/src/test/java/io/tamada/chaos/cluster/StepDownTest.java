@@ -101,7 +101,8 @@ class StepDownTest {
 
     @Test
     void anAgentThatComesBackWithinTheTtlTakesItsServerUpAgain() {
-        TestCluster cluster = CLUSTERS.healthy(PLAN);
+        // With the usual timeouts, the guard would leave the new agent only 2.5 s to start.
+        TestCluster cluster = CLUSTERS.healthy(PLAN.withTimes(14, 1, 6));
         TestNode primary = cluster.awaitOnePrimaryAndStreaming(3, BACK);
         long postmaster = Processes.postmaster(primary.dataDirectory());
         WriteLedger ledger = CLUSTERS.closing(WriteLedger.begin(cluster, primary));
