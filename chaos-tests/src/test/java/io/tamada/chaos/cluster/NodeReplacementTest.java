@@ -3,6 +3,7 @@ package io.tamada.chaos.cluster;
 import static io.tamada.chaos.cluster.TestMachines.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.chaos.Thorough;
 import io.tamada.chaos.cluster.TestMachines.Result;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -70,6 +71,7 @@ class NodeReplacementTest {
     }
 
     @Test
+    @Thorough
     void twoNodesTolerateTheLossOfTheStandbyAndRecoverFromTheLossOfThePrimary() throws IOException {
         begin(3);
         nodes.awaitMembership(1, "db1 voter", "db2 voter", "db3 voter");

@@ -3,6 +3,7 @@ package io.tamada.chaos.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tamada.chaos.Thorough;
 import io.tamada.postgres.server.Sessions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -246,6 +247,7 @@ class PoolingTest {
     }
 
     @Test
+    @Thorough
     void everyDrillReportsAndLeavesNothingBehind() {
         assertThatThrownBy(() -> drill(cluster.others(whole()).getFirst(), "server"))
                 .hasMessageContaining("must run on the node of");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tamada.chaos.Thorough;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -73,6 +74,7 @@ class RollingRestartTest {
     }
 
     @Test
+    @Thorough
     void completesWhenTheLeaderIsKilledAndWhenTheRunnerIsKilled() {
         TestCluster cluster =
                 CLUSTERS.planned(ClusterPlan.threeNodes().withDcs("synchronous_mode", "quorum"))

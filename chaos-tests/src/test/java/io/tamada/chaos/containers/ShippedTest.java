@@ -2,6 +2,7 @@ package io.tamada.chaos.containers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.chaos.Thorough;
 import io.tamada.chaos.cluster.Await;
 import io.tamada.chaos.cluster.Sql;
 import java.sql.SQLException;
@@ -69,6 +70,7 @@ class ShippedTest {
     }
 
     @Test
+    @Thorough
     void nodesBesideAnEtcdOfTheirOwnOutliveTheDeathOfTheirLeader() throws Exception {
         try (Compose compose = new Compose("external-etcd.yaml")) {
             compose.run("up", "--no-build", "--detach");
@@ -147,6 +149,7 @@ class ShippedTest {
 
     /// As root, which in a container may not look into the processes of others.
     @Test
+    @Thorough
     void everyKeyOfTheDemoWorksInAContainerAndNothingRunsOn() {
         List<String> script =
                 List.of(
