@@ -73,6 +73,10 @@ final class SecretRotation implements OperationKind {
 
     @Override
     public PlanResult plan(JsonNode parameters, ClusterView cluster) {
+        if (parameters.size() > (parameters.has("action") ? 1 : 0)) {
+            return new PlanResult.InvalidParameters(
+                    "parameters: found an unknown field, expected only action");
+        }
         SecretRotationPlan plan = SecretRotationPlan.of(parameters);
         return plan == null
                 ? new PlanResult.InvalidParameters(
