@@ -36,6 +36,7 @@
     <module>features/databases</module>
     <module>features/rotation</module>
     <module>features/clusters</module>
+    <module>features/upgrade</module>
     <module>agent</module>
     <module>cli</module>
     <module>chaos-tests</module>
@@ -158,6 +159,11 @@
       <dependency>
         <groupId>io.tamada</groupId>
         <artifactId>tamada-clusters</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tamada</groupId>
+        <artifactId>tamada-upgrade</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
