@@ -60,11 +60,13 @@ tools_of_test() {
     esac
 }
 
-# Takes arguments of the form CLASS or CLASS#METHOD, and sets `modules`, `tools` and `needs_s3` for those tests.
+# Takes arguments of the form CLASS or CLASS#METHOD, and sets `modules`, `tools`, `needs_s3` and `needs_versions` for
+# those tests.
 locate_tests() {
     modules=''
     tools=''
     needs_s3=''
+    needs_versions=''
     for name; do
         class=${name%%#*}
         file=$(for tests in $(module_paths src/test); do (cd "$root" && find "$tests" -name "$class.java"); done | head -n 1)
@@ -72,5 +74,6 @@ locate_tests() {
         modules=${modules:+$modules,}${file%%/src/*}
         tools="$tools $(tools_of_test "$file")"
         case $file in chaos-tests/*) if grep -q S3 "$root/$file"; then needs_s3=yes; fi ;; esac
+        case $file in chaos-tests/*) if grep -q "TestBinaries.ofVersion" "$root/$file"; then needs_versions=yes; fi ;; esac
     done
 }

@@ -24,6 +24,7 @@ public final class SetupNodes implements AutoCloseable {
     final int pooler = Ports.pair();
     final Path place;
 
+    private final Path binDirectory;
     private int commands;
 
     public record Result(int code, String output) {
@@ -34,6 +35,11 @@ public final class SetupNodes implements AutoCloseable {
     }
 
     public SetupNodes() {
+        this(TestBinaries.POSTGRES);
+    }
+
+    public SetupNodes(Path binDirectory) {
+        this.binDirectory = binDirectory;
         try {
             place = Files.createTempDirectory("tamada-setup");
             Files.setPosixFilePermissions(place, PosixFilePermissions.fromString("rwxr-xr-x"));
@@ -53,7 +59,7 @@ public final class SetupNodes implements AutoCloseable {
     /// Returns the options that differ from node to node.
     public String own(int node) {
         return " --yes --name db%d --address 127.0.0.%1$d --bin-dir %s --data-dir '%s' --output %s"
-                .formatted(node, TestBinaries.POSTGRES, data(node), file(node));
+                .formatted(node, binDirectory, data(node), file(node));
     }
 
     /// Creates the cluster on node 1.

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Assumptions;
 
 /// The programs of PostgreSQL that clusters are made of.
 public final class TestBinaries {
@@ -30,6 +31,15 @@ public final class TestBinaries {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /// Returns the binaries of a major version, next to which the agent finds the other versions.
+    /// The test is skipped if `./tamada test` could not provide that version.
+    public static Path ofVersion(int major) {
+        String versions = System.getenv("TAMADA_TEST_POSTGRES_VERSIONS");
+        Path directory = versions == null ? installed(major) : Path.of(versions, major + "/bin");
+        Assumptions.assumeTrue(isServer(directory), "PostgreSQL " + major + " is not installed");
+        return directory;
     }
 
     static Path installed(int major) {

@@ -169,11 +169,13 @@ public record ClusterService(AgentSettings host, DedicatedFiles files, @Nullable
     }
 
     private Path binDirectory(int version) throws IOException {
+        Path own =
+                PostgresBinDirectory.directory(
+                        host.postgresql().binaryDirectory(), System.getenv("PATH"));
         Path directory =
                 version == NodeParameters.HOST_VERSION
-                        ? PostgresBinDirectory.directory(
-                                host.postgresql().binaryDirectory(), System.getenv("PATH"))
-                        : PostgresBinDirectory.packaged().get(version);
+                        ? own
+                        : PostgresBinDirectory.installed(own).get(version);
         if (directory == null) {
             throw new IOException("this version of PostgreSQL is not installed");
         }

@@ -6,12 +6,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Locates PostgreSQL's binary directory.
 public final class PostgresBinDirectory {
 
     private static final Path PACKAGED = Path.of("/usr/lib/postgresql");
+    private static final Pattern VERSIONED_NAME = Pattern.compile("([A-Za-z_-]*)\\d{1,3}");
 
     private PostgresBinDirectory() {}
 
@@ -57,6 +60,22 @@ public final class PostgresBinDirectory {
     public static SortedMap<Integer, Path> packaged() {
         SortedMap<Integer, Path> all = versions(Path.of("/usr"), "pgsql-");
         all.putAll(versions(PACKAGED, ""));
+        return all;
+    }
+
+    /// Returns the binary directories of all major versions on this machine. These are the packaged
+    /// ones, and those whose path differs from the given one only in the version, such as
+    /// `/opt/pg17/bin` next to `/opt/pg15/bin`.
+    public static SortedMap<Integer, Path> installed(@Nullable Path binDirectory) {
+        SortedMap<Integer, Path> all = packaged();
+        Path home = binDirectory == null ? null : binDirectory.getParent();
+        Path parent = home == null ? null : home.getParent();
+        if (home != null && parent != null) {
+            Matcher name = VERSIONED_NAME.matcher(String.valueOf(home.getFileName()));
+            if (name.matches()) {
+                all.putAll(versions(parent, name.group(1)));
+            }
+        }
         return all;
     }
 

@@ -30,7 +30,11 @@ final class MachineSurvey {
     static HostReport report(
             HostMachine host, LocalClusters local, @Nullable String name, PortBlock from)
             throws InterruptedException {
-        Set<Integer> versions = new TreeSet<>(PostgresBinDirectory.packaged().keySet());
+        Set<Integer> versions =
+                new TreeSet<>(
+                        PostgresBinDirectory.installed(
+                                        host.context().server().settings().binaries().directory())
+                                .keySet());
         versions.add(host.version());
         return new HostReport(
                 name == null ? null : obstacle(host, name),
