@@ -25,6 +25,7 @@ final class NodeReader {
         TamadaSettings.Node node =
                 new TamadaSettings.Node(
                         secret(section),
+                        section.find(TamadaSchema.NODE_CA_NAME),
                         hosts(section),
                         section.get(TamadaSchema.NODE_VOTE),
                         section.get(TamadaSchema.ETCD_CLIENT_PORT),

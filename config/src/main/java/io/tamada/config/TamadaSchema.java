@@ -37,6 +37,17 @@ final class TamadaSchema {
                             [`tamada.node`](../how-to/configure.md) is present.
                             """);
 
+    static final SettingDefinition<String> NODE_CA_NAME =
+            CATALOG.declare("tamada.node.ca_name", SettingType.NAME)
+                    .needsRestart()
+                    .describedAs(
+                            """
+                            Specifies the cluster name from which, together with the secret, the CA
+                            is derived. The default is `scope`. A
+                            [follower](../how-to/forks-and-followers.md) uses it to share the CA of
+                            its source. It must be the same on every node.
+                            """);
+
     static final SettingDefinition<List<String>> NODE_HOSTS =
             CATALOG.declare("tamada.node.hosts", SettingType.TEXT_LIST)
                     .withDefault(List.of())

@@ -20,11 +20,13 @@ public record TamadaSettings(
     /// etcd if the file configures none.
     ///
     /// @param secret the secret that proves that a node belongs to the cluster.
+    /// @param caName the cluster name from which the CA is derived; null for the scope.
     /// @param hosts the seed list of other nodes; one reachable node is enough.
     /// @param vote whether this node may run an etcd member.
     /// @param runsEtcd whether the cluster uses managed etcd.
     public record Node(
             Secret secret,
+            @Nullable String caName,
             List<String> hosts,
             boolean vote,
             int etcdClientPort,
@@ -35,6 +37,10 @@ public record TamadaSettings(
 
         public Node {
             hosts = List.copyOf(hosts);
+        }
+
+        public String caNameIn(String scope) {
+            return caName == null ? scope : caName;
         }
     }
 

@@ -45,7 +45,8 @@ public final class ConfiguredNode {
         try {
             new StateDirectory(InstanceSettings.stateDirectoryOf(data)).create();
             Files.createDirectories(place.path());
-            NodeSecret secret = new NodeSecret(settings, Signatures.P256, file);
+            NodeSecret secret =
+                    new NodeSecret(settings, node.caNameIn(agent.scope()), Signatures.P256, file);
             NodeCertificates certificates = secret.certificates();
             NodeAddress address = ConfigurationWriter.guess(settings, null);
             CertificateNameWatch names =

@@ -63,7 +63,8 @@ public final class NodeProcess {
             MemberName member =
                     new MemberName(
                             name == null ? "node-" + id.value().substring(0, NAME_DIGITS) : name);
-            NodeSecret secret = new NodeSecret(settings, Signatures.ED25519, null);
+            NodeSecret secret =
+                    new NodeSecret(settings, settings.application(), Signatures.ED25519, null);
             secret.onChange(container::writeSecretFile);
             WrittenPatroniFile file =
                     new WrittenPatroniFile(

@@ -35,7 +35,11 @@ public final class NodeSecret {
     private volatile @Nullable EtcdTrust etcd;
 
     /// @param configFile null if the node is configured by environment variables.
-    NodeSecret(NodeSettings settings, Signatures signatures, @Nullable Path configFile) {
+    NodeSecret(
+            NodeSettings settings,
+            String caName,
+            Signatures signatures,
+            @Nullable Path configFile) {
         this.configured = settings.secret();
         this.dataDirectory = settings.places().data();
         this.configFile = configFile;
@@ -43,7 +47,7 @@ public final class NodeSecret {
         this.certificates =
                 new NodeCertificates(
                         new NodeDirectory(settings.places().volume()).tls(),
-                        new ClusterSecret(configured.reveal(), settings.application(), signatures),
+                        new ClusterSecret(configured.reveal(), caName, signatures),
                         InstantSource.system());
         RotatedSecret stored = rotated;
         if (stored != null) {

@@ -89,11 +89,10 @@ public final class CaCertificateCommand extends DcsCommand {
         }
         Secret secret = RotatedSecret.inEffect(settings, node);
         Path inUse = NodeDirectory.of(settings.postgresql().dataDirectory()).caCertificate();
+        String caName = node.caNameIn(settings.scope());
         String current =
-                Files.isReadable(inUse)
-                        ? Files.readString(inUse)
-                        : derived(secret, settings.scope());
-        return newSecret ? current + derived(promptForSecret(secret), settings.scope()) : current;
+                Files.isReadable(inUse) ? Files.readString(inUse) : derived(secret, caName);
+        return newSecret ? current + derived(promptForSecret(secret), caName) : current;
     }
 
     private static String derived(Secret secret, String cluster)
