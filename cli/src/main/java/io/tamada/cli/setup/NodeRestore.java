@@ -19,6 +19,7 @@ import io.tamada.features.backup.repository.PgBackRestConfig;
 import io.tamada.features.backup.repository.RepositorySecrets;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.os.UnixUser;
+import io.tamada.postgres.offline.OfflineServer;
 import io.tamada.postgres.settings.InstanceSettings;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -226,10 +227,10 @@ final class NodeRestore implements AutoCloseable {
         List<String> statements = new ArrayList<>();
         for (var account : List.of(ClusterAccount.SUPERUSER, ClusterAccount.REPLICATION)) {
             statements.addAll(
-                    RebuildServer.provideRole(
+                    OfflineServer.provideRole(
                             account.user(settings),
                             account.name(),
-                            Objects.requireNonNull(account.password(settings))));
+                            Objects.requireNonNull(account.password(settings)).reveal()));
         }
         if (isCopy) {
             statements.add("UPDATE pg_catalog.pg_subscription SET subenabled = false");

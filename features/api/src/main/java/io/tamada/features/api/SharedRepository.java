@@ -1,7 +1,10 @@
 package io.tamada.features.api;
 
 import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.postgres.settings.InstanceSettings;
+import io.tamada.postgres.sql.SqlSession;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -35,5 +38,22 @@ public interface SharedRepository {
     ///
     /// @return false if nothing was removed, because a backup has begun after `since`.
     boolean removeUnlessContinued(String location, String cluster, Instant since)
+            throws IOException, InterruptedException;
+
+    /// Restores the backups of a cluster that has a node on this machine, and leaves a cleanly
+    /// stopped primary. The repository is only read.
+    ///
+    /// @param source the settings of that node.
+    /// @param primary a superuser's session on the source's primary, which is made to archive its
+    ///     latest WAL first; null if the source has no primary.
+    /// @param target a text that [RestoreTargetSyntax#isAbsoluteTarget] accepts.
+    /// @param data an empty directory.
+    /// @param log the file that receives the output of the recovery.
+    void restoreCopy(
+            InstanceSettings source,
+            @Nullable SqlSession primary,
+            String target,
+            Path data,
+            Path log)
             throws IOException, InterruptedException;
 }

@@ -9,20 +9,26 @@ import io.tamada.features.api.FeatureContext;
 import io.tamada.features.api.FeatureThreads;
 import io.tamada.features.api.SharedRepository;
 import io.tamada.features.backup.archive.ArchiveKeeper;
+import io.tamada.features.backup.catalog.RestoreTargets;
 import io.tamada.features.backup.create.BackupScheduler;
 import io.tamada.features.backup.inplace.InPlaceRestoreCleaner;
 import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.member.ReadinessProbe;
 import io.tamada.features.backup.monitoring.BackupMeters;
 import io.tamada.features.backup.proof.ProofScheduler;
+import io.tamada.features.backup.rebuild.CopyRestore;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.Repository;
 import io.tamada.features.backup.settings.BackupSettings;
 import io.tamada.features.backup.setup.AutomaticSetup;
 import io.tamada.features.backup.setup.InitialBackupSettings;
+import io.tamada.postgres.settings.InstanceSettings;
+import io.tamada.postgres.sql.SqlSession;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -147,5 +153,21 @@ final class BackupFeature implements Feature, SharedRepository {
     public boolean removeUnlessContinued(String location, String cluster, Instant since)
             throws IOException, InterruptedException {
         return new NestedRepositories(services).removeUnlessContinued(location, cluster, since);
+    }
+
+    @Override
+    public void restoreCopy(
+            InstanceSettings source,
+            @Nullable SqlSession primary,
+            String target,
+            Path data,
+            Path log)
+            throws IOException, InterruptedException {
+        try {
+            new CopyRestore(source, data, log)
+                    .run(Objects.requireNonNull(RestoreTargets.parseAbsolute(target)), primary);
+        } catch (BackupException failure) {
+            throw new IOException(failure.reason(), failure);
+        }
     }
 }

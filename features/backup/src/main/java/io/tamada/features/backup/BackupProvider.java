@@ -5,8 +5,11 @@ import io.tamada.features.api.DoctorContext;
 import io.tamada.features.api.Feature;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.api.FeatureProvider;
+import io.tamada.features.api.RestoreTargetSyntax;
 import io.tamada.features.api.SecretStores;
 import io.tamada.features.backup.archive.ArchiveSettings;
+import io.tamada.features.backup.catalog.RestoreTarget;
+import io.tamada.features.backup.catalog.RestoreTargets;
 import io.tamada.features.backup.command.BackupCommand;
 import io.tamada.features.backup.command.RestoreCommand;
 import io.tamada.features.backup.monitoring.BackupChecks;
@@ -14,11 +17,14 @@ import io.tamada.features.backup.proof.ProofSettings;
 import io.tamada.features.backup.settings.BackupSettings;
 import io.tamada.features.backup.setup.InitialBackupSettings;
 import io.tamada.platform.settings.SettingDefinition;
+import java.time.Instant;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Declares the feature that takes backups, archives WAL and restores.
-public final class BackupProvider implements FeatureProvider {
+public final class BackupProvider implements FeatureProvider, RestoreTargetSyntax {
 
     @Override
     public String name() {
@@ -48,5 +54,21 @@ public final class BackupProvider implements FeatureProvider {
     @Override
     public void checkCluster(DoctorContext cluster, Diagnosis diagnosis) {
         BackupChecks.checkCluster(cluster, diagnosis);
+    }
+
+    @Override
+    public @Nullable String resolveTarget(String text) {
+        RestoreTarget target = RestoreTargets.parse(text, Instant.now(), ZoneId.systemDefault());
+        return target == null ? null : target.text();
+    }
+
+    @Override
+    public boolean isAbsoluteTarget(String text) {
+        return RestoreTargets.parseAbsolute(text) != null;
+    }
+
+    @Override
+    public String expectedTarget() {
+        return RestoreTargets.EXPECTED;
     }
 }

@@ -33,6 +33,7 @@ public final class RebuildSource implements AutoCloseable {
     private final Path directory;
     private final @Nullable UnixUser owner;
     private final PgBackRest pgBackRest;
+    private final Thread cleanUp = Thread.ofPlatform().unstarted(this::removeDirectory);
 
     /// @param owner null if the current user owns the data.
     public RebuildSource(PgBackRestConfig config, @Nullable UnixUser owner)
@@ -40,7 +41,7 @@ public final class RebuildSource implements AutoCloseable {
         PgBackRestProgram program = PgBackRestProgram.find();
         this.owner = owner;
         directory = Files.createTempDirectory("tamada-restore");
-        Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().unstarted(this::close));
+        Runtime.getRuntime().addShutdownHook(cleanUp);
         pgBackRest = PgBackRest.configure(program, config, directory).asUser(owner);
         giveToOwner(pgBackRest.configFile());
         for (String name : List.of("lock", "spool")) {
@@ -81,6 +82,8 @@ public final class RebuildSource implements AutoCloseable {
         Files.deleteIfExists(data().resolve("postmaster.pid"));
         int processes = Math.min(Runtime.getRuntime().availableProcessors(), MAX_PROCESSES);
         List<String> arguments = new ArrayList<>(List.of("restore", "--process-max=" + processes));
+        // The argument lets a later attempt find a process that has survived its parent.
+        arguments.add("--pg1-path=" + data());
         if (!DurableFiles.isEmptyOrAbsent(data())) {
             arguments.add("--delta");
         }
@@ -120,7 +123,16 @@ public final class RebuildSource implements AutoCloseable {
     }
 
     @Override
-    public synchronized void close() {
+    public void close() {
+        removeDirectory();
+        try {
+            Runtime.getRuntime().removeShutdownHook(cleanUp);
+        } catch (IllegalStateException _) {
+            // The process is exiting.
+        }
+    }
+
+    private synchronized void removeDirectory() {
         try {
             if (Files.exists(directory)) {
                 DurableFiles.deleteTree(directory);
