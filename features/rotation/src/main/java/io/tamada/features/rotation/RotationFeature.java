@@ -11,6 +11,7 @@ import io.tamada.dcs.secret.SecretStoreException;
 import io.tamada.features.api.Diagnosis;
 import io.tamada.features.api.Feature;
 import io.tamada.features.api.FeatureContext;
+import io.tamada.features.api.FollowerSlots;
 import io.tamada.features.api.OnDemandWorker;
 import io.tamada.features.api.PrimaryTerm;
 import io.tamada.features.api.SecretStoreKeeper;
@@ -54,7 +55,7 @@ final class RotationFeature implements Feature {
     private final SecretStoreKeeper secretStore;
     private final Map<RotatedAccount, Monotonic> nextAttempts = new EnumMap<>(RotatedAccount.class);
     private int failures;
-    private @Nullable ClusterConfig config;
+    private volatile @Nullable ClusterConfig config;
     private @Nullable AgentSettings settings;
     private volatile Duration interval = Duration.ZERO;
     private volatile List<String> scheduled = List.of();
@@ -144,7 +145,8 @@ final class RotationFeature implements Feature {
         try {
             for (String label : scheduled) {
                 RotatedAccount account = Objects.requireNonNull(RotationOperation.account(label));
-                if (now.isAtOrAfter(nextAttempts.getOrDefault(account, now))
+                if ((account == RotatedAccount.API || !FollowerSlots.areUsedBy(snapshot.config()))
+                        && now.isAtOrAfter(nextAttempts.getOrDefault(account, now))
                         && RotationRules.isDue(
                                 keeper.read().get(account), interval, Instant.now())) {
                     String id =
@@ -176,6 +178,14 @@ final class RotationFeature implements Feature {
                     "passwords",
                     "no password is rotated, because this member has no cluster secret",
                     "set tamada.secret_file");
+        } else if (!interval.isZero()
+                && term.isActive()
+                && config != null
+                && FollowerSlots.areUsedBy(config)) {
+            diagnosis.warn(
+                    "passwords",
+                    "the replication and superuser passwords are not rotated while the cluster has followers",
+                    "run tamada cluster list");
         }
     }
 }

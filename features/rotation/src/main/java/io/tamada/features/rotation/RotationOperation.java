@@ -12,6 +12,7 @@ import io.tamada.dcs.secret.SecretCipher;
 import io.tamada.dcs.secret.SecretStoreException;
 import io.tamada.features.api.ClusterEventRecorder;
 import io.tamada.features.api.FeatureContext;
+import io.tamada.features.api.FollowerSlots;
 import io.tamada.features.api.PrimaryTerm;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationKind;
@@ -74,12 +75,15 @@ final class RotationOperation implements OperationKind {
 
     static PlanResult plan(@Nullable RotatedAccount account, ClusterView cluster) {
         ClusterConfig config = cluster.config();
+        String followers = FollowerSlots.obstacle(config, "rotate a password");
         if (account == null) {
             return new PlanResult.InvalidParameters(
                     "account: found other text, expected replication, superuser or api");
         } else if (config != null && config.standbyCluster()) {
             return new PlanResult.NotPossible(
                     "A standby cluster has no primary, and its roles are those of the cluster that it follows.");
+        } else if (followers != null && account != RotatedAccount.API) {
+            return new PlanResult.NotPossible(followers);
         } else if (cluster.leaderMember() == null) {
             return new PlanResult.NotPossible("The cluster has no leader. Run tamada why.");
         }

@@ -10,6 +10,7 @@ import io.tamada.dcs.secret.SecretCipher;
 import io.tamada.dcs.secret.SecretStoreException;
 import io.tamada.features.api.ClusterEventRecorder;
 import io.tamada.features.api.FeatureContext;
+import io.tamada.features.api.FollowerSlots;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationKind;
 import io.tamada.features.operations.model.OperationStep;
@@ -111,7 +112,10 @@ final class SecretRotation implements OperationKind {
         } else if (entry != null && entry.phase() != SecretPhase.WITHDRAWN) {
             return failure(ALREADY_SWITCHED);
         }
-        String obstacle = state.members().obstacle();
+        String followers =
+                FollowerSlots.obstacle(
+                        Objects.requireNonNull(context.snapshot()).config(), "rotate its secret");
+        String obstacle = followers == null ? state.members().obstacle() : followers;
         if (obstacle != null) {
             return failure(obstacle);
         }
