@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /// Nodes that `tamada setup` creates on one machine. Node N has the address 127.0.0.N, and all
 /// nodes have the same ports. Commands are typed into a shell, as an operator types them.
@@ -185,7 +186,11 @@ public final class SetupNodes implements AutoCloseable {
         Processes.withArgument(place + "/").forEach(TestSignal.KILL::to);
         for (int node = 1; node <= 3; node++) {
             Processes.killInstance(data(node));
-            Processes.killInstance(clusters(node).resolve("shop"));
+            if (Files.isDirectory(clusters(node))) {
+                try (Stream<Path> entries = Files.list(clusters(node))) {
+                    entries.filter(Files::isDirectory).forEach(Processes::killInstance);
+                }
+            }
         }
         DurableFiles.deleteTree(place);
     }

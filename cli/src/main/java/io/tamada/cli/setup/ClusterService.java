@@ -6,6 +6,7 @@ import io.tamada.command.DedicatedFiles;
 import io.tamada.command.Systemctl;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.NodeDirectory;
+import io.tamada.config.TamadaSettings;
 import io.tamada.features.clusters.ResourcePlan;
 import io.tamada.features.clusters.ServiceRequest;
 import io.tamada.features.clusters.ServiceRequest.NodeParameters;
@@ -96,7 +97,7 @@ public record ClusterService(AgentSettings host, DedicatedFiles files, @Nullable
         String unit = service.unit();
         if (Files.notExists(service.file())) {
             String text = configuration(service, node);
-            try (CaCertificate ca = CaCertificate.derive(node.secret(), files.name())) {
+            try (CaCertificate ca = CaCertificate.derive(node.secret(), caName(node))) {
                 CaCertificate.publish(DcsOptions.caCertificateOf(service.file()), ca.pem());
             }
             if (unit != null) {
@@ -138,6 +139,7 @@ public record ClusterService(AgentSettings host, DedicatedFiles files, @Nullable
         options.etcdPort = node.ports().etcd();
         options.poolerPort = node.ports().pooler();
         options.ttl = node.cluster().ttl();
+        ServiceRequest.SharedIdentity identity = node.identity();
         var plan =
                 new NodePlan(
                         files.name(),
@@ -148,7 +150,7 @@ public record ClusterService(AgentSettings host, DedicatedFiles files, @Nullable
                         files.data(),
                         node.secret(),
                         Map.of(),
-                        /* takenOver= */ false,
+                        /* takenOver= */ identity != null && identity.takenOver(),
                         node.cluster().pooling(),
                         node.cluster().synchronous(),
                         List.of(),
@@ -156,16 +158,39 @@ public record ClusterService(AgentSettings host, DedicatedFiles files, @Nullable
         Map<String, Object> config =
                 NodeConfig.of(plan, binDirectory(node.version()), NewNode.sockets(plan, owner));
         NodeConfig.addLogDirectory(config, plan, service);
-        Map<String, Object> dynamic =
-                Map.of(
-                        "postgresql",
-                        Map.of("parameters", ResourcePlan.parameters(node.memoryMb())));
+        if (identity != null) {
+            config =
+                    GeneratedConfig.overlaid(
+                            config,
+                            Map.of("tamada", Map.of("node", Map.of("ca_name", caName(node)))));
+        }
+        // The server is a new one even if the cluster has the roles of one that was taken over.
+        Map<String, Object> bootstrap =
+                GeneratedConfig.overlaid(
+                        node.cluster().bootstrap(),
+                        Map.of(
+                                "dcs",
+                                Map.of(
+                                        "postgresql",
+                                        Map.of(
+                                                "parameters",
+                                                ResourcePlan.parameters(node.memoryMb())))));
         return GeneratedConfig.text(
                 SharedMemorySetting.addedTo(
-                        GeneratedConfig.overlaid(
-                                config, Map.of("bootstrap", Map.of("dcs", dynamic))),
-                        owner),
+                        GeneratedConfig.overlaid(config, Map.of("bootstrap", bootstrap)), owner),
                 List.of(DedicatedFiles.MARK));
+    }
+
+    private String caName(NodeParameters node) {
+        ServiceRequest.SharedIdentity identity = node.identity();
+        if (identity == null) {
+            return files.name();
+        }
+        TamadaSettings.Node own = host.tamada().node();
+        if (!identity.caName().isEmpty()) {
+            return identity.caName();
+        }
+        return own == null ? host.scope() : own.caNameIn(host.scope());
     }
 
     private Path binDirectory(int version) throws IOException {

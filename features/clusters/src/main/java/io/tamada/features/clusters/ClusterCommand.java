@@ -34,11 +34,14 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "cluster",
         description = {
-            "Create and destroy dedicated clusters on the machines of this cluster.",
+            "Create, copy and destroy dedicated clusters on the machines of this cluster.",
             "Without a subcommand, it lists the clusters."
         },
         subcommands = {
             ClusterCommand.CreateCluster.class,
+            CopyCommands.ForkCluster.class,
+            CopyCommands.FollowCluster.class,
+            CopyCommands.UnfollowCluster.class,
             ClusterCommand.ListClusters.class,
             ClusterCommand.ShowCluster.class,
             ClusterCommand.DestroyCluster.class
@@ -76,7 +79,7 @@ final class ClusterCommand extends DcsCommand {
         };
     }
 
-    private static ClusterInfo info(DcsOptions options, String name) throws CommandException {
+    static ClusterInfo info(DcsOptions options, String name) throws CommandException {
         String problem = ClusterRequest.nameProblem(name);
         // The name of the host cluster follows other rules.
         if (problem != null && !name.equals(options.requireAgent().scope())) {
@@ -117,28 +120,8 @@ final class ClusterCommand extends DcsCommand {
         }
     }
 
-    @Command(
-            name = "create",
-            description = {
-                "Create a dedicated cluster on the machines of this cluster.",
-                "The command returns when the new cluster is writable and its standbys are streaming."
-            },
-            footerHeading = "%nExamples:%n",
-            footer = {
-                "  tamada cluster create shop",
-                "  tamada cluster create reports --version 17 --plan medium --nodes 1"
-            })
-    static final class CreateCluster extends ClusterSubcommand {
-
-        @Parameters(paramLabel = "NAME", description = NAME_HELP)
-        private String name = "";
-
-        @Option(
-                names = "--version",
-                paramLabel = "MAJOR",
-                description =
-                        "Major version of PostgreSQL, which must be installed on the machines. Default: that of this cluster.")
-        private @Nullable Integer version;
+    /// A subcommand that creates a cluster.
+    abstract static class CreatingSubcommand extends ClusterSubcommand {
 
         @Option(
                 names = "--plan",
@@ -162,9 +145,18 @@ final class ClusterCommand extends DcsCommand {
 
         @Mixin private NoWaitOption noWait = new NoWaitOption();
 
-        @Override
-        public void run(DcsOptions options) throws CommandException {
-            var request = new ClusterRequest(name, version, plan, nodes, synchronous);
+        ClusterRequest request(
+                String name,
+                @Nullable Integer version,
+                @Nullable String source,
+                @Nullable String at) {
+            return new ClusterRequest(name, version, plan, nodes, synchronous, source, at, null);
+        }
+
+        /// @param advice what the user can do next.
+        void create(DcsOptions options, CreationKind kind, ClusterRequest request, String advice)
+                throws CommandException {
+            String name = String.valueOf(request.name());
             AgentSettings agent = options.requireAgent();
             Path file = options.place();
             if (agent.tamada().node() == null || file == null || DedicatedFiles.isMarked(file)) {
@@ -180,21 +172,56 @@ final class ClusterCommand extends DcsCommand {
                         "name: found '%s', which already exists, expected a new name"
                                 .formatted(name));
             }
+            String source = request.source();
+            if (source != null) {
+                // An unknown source is refused before an operation is started.
+                var _ = info(options, source);
+            }
             ClusterView view = DcsOptions.read(options.settings(), agent.scope()).view();
             operate(
                     options,
-                    CreateClusterOperation.KIND,
+                    kind.operation,
                     request,
-                    CreateClusterOperation.plan(request, view),
+                    CreateClusterOperation.plan(kind, request, view),
                     noWait);
             if (noWait.waits()) {
                 ClusterInfo info = info(options, name);
-                print(
-                        output.write(
-                                info,
-                                "\n%s\nTo give an application a database, run: tamada db create DATABASE --cluster %s\n"
-                                        .formatted(ClusterText.info(info), name)));
+                print(output.write(info, "\n%s\n%s\n".formatted(ClusterText.info(info), advice)));
             }
+        }
+    }
+
+    @Command(
+            name = "create",
+            description = {
+                "Create a dedicated cluster on the machines of this cluster.",
+                "The command returns when the new cluster is writable and its standbys are streaming."
+            },
+            footerHeading = "%nExamples:%n",
+            footer = {
+                "  tamada cluster create shop",
+                "  tamada cluster create reports --version 17 --plan medium --nodes 1"
+            })
+    static final class CreateCluster extends CreatingSubcommand {
+
+        @Parameters(paramLabel = "NAME", description = NAME_HELP)
+        private String name = "";
+
+        @Option(
+                names = "--version",
+                paramLabel = "MAJOR",
+                description =
+                        "Major version of PostgreSQL, which must be installed on the machines. Default: that of this cluster.")
+        private @Nullable Integer version;
+
+        @Override
+        public void run(DcsOptions options) throws CommandException {
+            create(
+                    options,
+                    CreationKind.CREATE,
+                    request(name, version, null, null),
+                    "To give an application a database, run: tamada db create DATABASE --cluster "
+                            + name);
         }
     }
 
@@ -267,6 +294,10 @@ final class ClusterCommand extends DcsCommand {
                 throw new CommandException(
                         ExitCodes.BAD_CONFIGURATION,
                         "name: found the host cluster, expected a dedicated cluster");
+            }
+            String obstacle = RemovalStep.obstacle(name, info.followers());
+            if (obstacle != null) {
+                throw new CommandException(1, obstacle);
             }
             String typed = confirmation;
             if (typed == null) {

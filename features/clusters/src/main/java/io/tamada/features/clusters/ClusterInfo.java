@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /// The host cluster, or one of its dedicated clusters.
 ///
 /// @param state `creating`; `running`; `degraded` if a node is missing or is not streaming; or
-///     `unavailable` if no primary is known.
+///     `unavailable` if no leader is known.
 /// @param plan absent for the host cluster.
 /// @param limitsEnforced whether systemd enforces the plan on the machine that has reported.
 /// @param port the port of PostgreSQL.
@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 /// @param members one for each machine on which the cluster runs or should run.
 /// @param databases the databases that `tamada db` manages. Lists omit them.
 /// @param backups absent in lists, and if the cluster has no repository.
+/// @param source present for a follower.
+/// @param followers the names of the clusters that follow this one.
+/// @param walPosition the position of the leader in bytes; present for a follower and its source.
 /// @param problem why the state could not be read completely.
 public record ClusterInfo(
         String name,
@@ -29,6 +32,9 @@ public record ClusterInfo(
         List<ClusterMemberInfo> members,
         @Nullable List<ClusterDatabaseInfo> databases,
         @Nullable ClusterBackupInfo backups,
+        @Nullable ClusterSourceInfo source,
+        List<String> followers,
+        @Nullable Long walPosition,
         @Nullable String problem) {
 
     static final String PATH = "/v1/clusters";
@@ -46,6 +52,45 @@ public record ClusterInfo(
         boolean isPrimary() {
             return "leader".equals(role) && state.equals(RUNNING);
         }
+
+        /// Whether the member is the primary, or the running leader of a follower.
+        boolean isLeader() {
+            return isPrimary()
+                    || ("standby_leader".equals(role) && (state.equals(RUNNING) || isStreaming()));
+        }
+
+        boolean isStreaming() {
+            return state.equals("streaming");
+        }
+    }
+
+    /// The cluster that a follower follows.
+    ///
+    /// @param streaming whether the leader of the follower receives WAL from it.
+    /// @param lagBytes the WAL that the leader has yet to replay; absent if it is unknown.
+    public record ClusterSourceInfo(String name, boolean streaming, @Nullable Long lagBytes) {}
+
+    @Nullable ClusterMemberInfo leader() {
+        return members.stream().filter(ClusterMemberInfo::isLeader).findFirst().orElse(null);
+    }
+
+    ClusterInfo withRelations(@Nullable ClusterSourceInfo followed, List<String> following) {
+        return new ClusterInfo(
+                name,
+                state,
+                version,
+                plan,
+                limitsEnforced,
+                port,
+                poolerPort,
+                mode,
+                members,
+                databases,
+                backups,
+                followed,
+                following,
+                walPosition,
+                problem);
     }
 
     /// @param applications the applications that are attached.
@@ -62,10 +107,10 @@ public record ClusterInfo(
 
     /// Returns the state of a cluster that has been created.
     static String stateOf(List<ClusterMemberInfo> members) {
-        if (members.stream().noneMatch(ClusterMemberInfo::isPrimary)) {
+        if (members.stream().noneMatch(ClusterMemberInfo::isLeader)) {
             return "unavailable";
         }
-        return members.stream().allMatch(it -> it.isPrimary() || it.state().equals("streaming"))
+        return members.stream().allMatch(it -> it.isPrimary() || it.isStreaming())
                 ? RUNNING
                 : "degraded";
     }

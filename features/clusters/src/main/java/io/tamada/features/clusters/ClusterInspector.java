@@ -8,6 +8,8 @@ import io.tamada.command.DedicatedFiles;
 import io.tamada.config.AgentSettings;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.member.Member;
+import io.tamada.core.member.MemberName;
+import io.tamada.features.api.FollowerSlots;
 import io.tamada.features.clusters.ClusterInfo.ClusterBackupInfo;
 import io.tamada.features.clusters.ClusterInfo.ClusterDatabaseInfo;
 import io.tamada.features.clusters.ClusterInfo.ClusterMemberInfo;
@@ -33,9 +35,9 @@ final class ClusterInspector {
 
     ClusterInfo.ClusterListing list() throws IOException {
         ClusterInventory inventory = host.registry().read();
-        List<ClusterInfo> all = new ArrayList<>(List.of(describeHost(false)));
+        List<ClusterInfo> all = new ArrayList<>(List.of(related(describeHost(false), inventory)));
         for (DedicatedCluster cluster : inventory.clusters()) {
-            all.add(describe(cluster, false, true));
+            all.add(related(describe(cluster, false, true), inventory));
         }
         return new ClusterInfo.ClusterListing(
                 all,
@@ -45,6 +47,42 @@ final class ClusterInspector {
                                         new ClusterInfo.KeptBackups(
                                                 it.name(), it.backupLocation(), it.backupsUntil()))
                         .toList());
+    }
+
+    /// Describes the host cluster or a dedicated one without details. Returns null if there is no
+    /// cluster with this name.
+    @Nullable ClusterInfo find(ClusterInventory inventory, String name) throws IOException {
+        DedicatedCluster cluster = inventory.find(name);
+        if (cluster != null) {
+            return describe(cluster, false, true);
+        }
+        return host.isHost(name) ? describeHost(false) : null;
+    }
+
+    /// Adds the source and the followers of a cluster to its description.
+    ClusterInfo related(ClusterInfo info, ClusterInventory inventory) throws IOException {
+        List<String> followers =
+                inventory.clusters().stream()
+                        .filter(it -> info.name().equals(it.followed()))
+                        .map(DedicatedCluster::name)
+                        .toList();
+        DedicatedCluster cluster = inventory.find(info.name());
+        String followed = cluster == null ? null : cluster.followed();
+        if (followed == null) {
+            return info.withRelations(null, followers);
+        }
+        Long replayed = info.walPosition();
+        ClusterInfo source = replayed == null ? null : find(inventory, followed);
+        Long written = source == null ? null : source.walPosition();
+        ClusterMemberInfo leader = info.leader();
+        return info.withRelations(
+                new ClusterInfo.ClusterSourceInfo(
+                        followed,
+                        leader != null && leader.isStreaming(),
+                        written == null || replayed == null
+                                ? null
+                                : Long.valueOf(Math.max(0, written - replayed))),
+                followers);
     }
 
     ClusterInfo describeHost(boolean withDetails) throws IOException {
@@ -89,6 +127,9 @@ final class ClusterInspector {
                 members(MissingNode.getInstance(), cluster.nodes()),
                 null,
                 null,
+                null,
+                List.of(),
+                null,
                 problem);
     }
 
@@ -130,15 +171,39 @@ final class ClusterInspector {
                 cluster != null && DedicatedFiles.isMarked(host.files(cluster.name()).unitConfig()),
                 agent.postgresql().connectAddress().port(),
                 config.pooling().enabled() ? agent.tamada().pooler().port() : null,
-                switch (config.synchronous().mode()) {
-                    case OFF -> "asynchronous";
-                    case QUORUM -> "quorum";
-                    case ON -> config.synchronous().strict() ? "strict" : "synchronous";
-                },
+                // A follower ignores its replication mode until it is promoted.
+                config.standbyCluster()
+                        ? "asynchronous"
+                        : switch (config.synchronous().mode()) {
+                            case OFF -> "asynchronous";
+                            case QUORUM -> "quorum";
+                            case ON -> config.synchronous().strict() ? "strict" : "synchronous";
+                        },
                 members,
                 databases,
                 backups,
+                null,
+                List.of(),
+                FollowerSlots.areUsedBy(config) ? walPosition(node, document) : null,
                 problem);
+    }
+
+    /// Asks the leader itself, because the position in etcd is that of its last cycle.
+    private static @Nullable Long walPosition(NodeAccess node, JsonNode cluster) {
+        for (JsonNode member : cluster.path("members")) {
+            if (member.path("role").asText().endsWith("leader")) {
+                Member leader =
+                        Member.at(
+                                new MemberName(member.path("name").asText()),
+                                member.path("api_url").asText());
+                JsonNode wal =
+                        ApiJson.parse(node.api().get(leader, "/patroni").text()).path("xlog");
+                JsonNode position =
+                        wal.has("location") ? wal.path("location") : wal.path("replayed_location");
+                return position.isNumber() ? position.asLong() : null;
+            }
+        }
+        return null;
     }
 
     /// @param expected the names of the machines that should have a member.

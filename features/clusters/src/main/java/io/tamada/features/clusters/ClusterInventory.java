@@ -17,12 +17,17 @@ import org.jspecify.annotations.Nullable;
 /// that is merely missing, for example after the loss of etcd, deletes nothing.
 ///
 /// @param format the version of this document.
+/// @param releasedSlots the slots of former followers that their sources have yet to remove.
 record ClusterInventory(
-        int format, List<DedicatedCluster> clusters, List<DestroyedCluster> destroyed) {
+        int format,
+        List<DedicatedCluster> clusters,
+        List<DestroyedCluster> destroyed,
+        List<ReleasedSlot> releasedSlots) {
 
     static final int FORMAT = 1;
     static final int MAX_CLUSTERS = 100;
-    static final ClusterInventory EMPTY = new ClusterInventory(FORMAT, List.of(), List.of());
+    static final ClusterInventory EMPTY =
+            new ClusterInventory(FORMAT, List.of(), List.of(), List.of());
 
     /// This many destroyed clusters are remembered for machines that were down, in addition to
     // those with backups.
@@ -35,6 +40,8 @@ record ClusterInventory(
             Instant destroyedAt,
             String backupLocation,
             Instant backupsUntil) {}
+
+    record ReleasedSlot(String source, String slot) {}
 
     @Nullable DedicatedCluster find(String name) {
         return clusters.stream().filter(it -> it.name().equals(name)).findFirst().orElse(null);
@@ -62,14 +69,16 @@ record ClusterInventory(
                 : new ClusterInventory(
                         format,
                         Stream.concat(clusters.stream(), Stream.of(cluster)).toList(),
-                        destroyed);
+                        destroyed,
+                        releasedSlots);
     }
 
     ClusterInventory changed(String id, UnaryOperator<DedicatedCluster> change) {
         return new ClusterInventory(
                 format,
                 clusters.stream().map(it -> it.id().equals(id) ? change.apply(it) : it).toList(),
-                destroyed);
+                destroyed,
+                releasedSlots);
     }
 
     /// Replaces the machines of one cluster that have left the host, preferring idle machines.
@@ -95,7 +104,7 @@ record ClusterInventory(
         }
         all.subList(0, Math.max(0, all.size() - MAX_DESTROYED))
                 .removeIf(it -> it.backupLocation().isEmpty());
-        return new ClusterInventory(format, remaining, all);
+        return new ClusterInventory(format, remaining, all, releasing(id));
     }
 
     ClusterInventory withoutBackupsOf(String id) {
@@ -113,7 +122,48 @@ record ClusterInventory(
                                                         "",
                                                         it.backupsUntil())
                                                 : it)
-                        .toList());
+                        .toList(),
+                releasedSlots);
+    }
+
+    /// Returns the names of the clusters that follow the source, or are being copied from it.
+    List<String> dependentsOf(String source) {
+        return clusters.stream()
+                .filter(it -> it.dependsOn(source))
+                .map(DedicatedCluster::name)
+                .toList();
+    }
+
+    /// Makes a follower an independent cluster, and releases its slot.
+    ClusterInventory unfollowing(String id) {
+        ClusterInventory after =
+                changed(
+                        id,
+                        it ->
+                                it.followed() == null
+                                        ? it
+                                        : it.withOrigin(ClusterOrigin::unfollowed));
+        return new ClusterInventory(format, after.clusters, destroyed, releasing(id));
+    }
+
+    /// Returns the released slots, including that of this cluster if it is a follower.
+    private List<ReleasedSlot> releasing(String id) {
+        List<ReleasedSlot> all = new ArrayList<>(releasedSlots);
+        for (DedicatedCluster cluster : clusters) {
+            String source = cluster.followed();
+            if (source != null && cluster.id().equals(id)) {
+                all.add(new ReleasedSlot(source, cluster.slot()));
+            }
+        }
+        return all;
+    }
+
+    ClusterInventory without(ReleasedSlot removed) {
+        return new ClusterInventory(
+                format,
+                clusters,
+                destroyed,
+                releasedSlots.stream().filter(it -> !it.equals(removed)).toList());
     }
 
     /// Sorts machines so that those with the fewest clusters come first.

@@ -2,6 +2,7 @@ package io.tamada.features.clusters;
 
 import io.tamada.command.DedicatedFiles;
 import io.tamada.config.NewCluster;
+import io.tamada.features.api.RestoreTargetSyntax;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -12,17 +13,33 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// The parameters of the operation `create-cluster`. Every field but the name is optional.
+/// The parameters of the operations that [CreationKind] lists.
 ///
 /// @param version the major version of PostgreSQL. The default is that of the host cluster.
 /// @param nodes the number of machines. The default is all, but at most three.
 /// @param synchronous `off`, `on`, `strict` or `quorum`. The default is `on` with several nodes.
+/// @param source the cluster to follow or to fork.
+/// @param at the state that a fork restores from the backups; null to copy the running source.
+/// @param identityOf the cluster whose secret, CA and passwords a new, empty cluster gets.
 record ClusterRequest(
         @Nullable String name,
         @Nullable Integer version,
         @Nullable String plan,
         @Nullable Integer nodes,
-        @Nullable String synchronous) {
+        @Nullable String synchronous,
+        @Nullable String source,
+        @Nullable String at,
+        @Nullable String identityOf) {
+
+    /// Requests an empty cluster with its own identity.
+    ClusterRequest(
+            @Nullable String name,
+            @Nullable Integer version,
+            @Nullable String plan,
+            @Nullable Integer nodes,
+            @Nullable String synchronous) {
+        this(name, version, plan, nodes, synchronous, null, null, null);
+    }
 
     private static final int DEFAULT_NODES = 3;
     private static final int OLDEST_VERSION = 13;
@@ -43,7 +60,7 @@ record ClusterRequest(
                         .formatted(quoted(name), DedicatedFiles.EXPECTED_NAME);
     }
 
-    private static String quoted(@Nullable String text) {
+    static String quoted(@Nullable String text) {
         return text == null
                 ? "nothing"
                 : text.matches("[ -~]{1,40}") ? "'" + text + "'" : "a long or unprintable text";
@@ -68,6 +85,31 @@ record ClusterRequest(
                     .formatted(quoted(synchronous));
         }
         return null;
+    }
+
+    /// Returns what is wrong with the fields that depend on the kind of operation, or null.
+    @Nullable String sourceProblem(CreationKind kind) {
+        if (kind == CreationKind.CREATE ? source != null : identityOf != null) {
+            return "%s: found a value, expected none for %s"
+                    .formatted(
+                            source != null && kind == CreationKind.CREATE
+                                    ? "source"
+                                    : "identity_of",
+                            kind.operation);
+        } else if (kind != CreationKind.CREATE && (source == null || source.isEmpty())) {
+            return "source: found nothing, expected the name of a cluster";
+        } else if (at != null && kind != CreationKind.FORK) {
+            return "at: found a value, expected none for " + kind.operation;
+        } else if (at != null && !RestoreTargetSyntax.installed().isAbsoluteTarget(at)) {
+            return "at: found %s, expected a time with an offset, an LSN, the label of a backup, or latest"
+                    .formatted(quoted(at));
+        }
+        return null;
+    }
+
+    /// Returns the name of the cluster from which the new one takes its data or its identity.
+    @Nullable String originName() {
+        return source == null ? identityOf : source;
     }
 
     @Nullable ResourcePlan planIn(DedicatedSettings settings) {

@@ -33,7 +33,7 @@ final class ClusterText {
                             Integer.toString(cluster.version()),
                             plan == null ? "(host)" : plan.name(),
                             Integer.toString(cluster.port()),
-                            names(cluster, ClusterMemberInfo::isPrimary),
+                            names(cluster, ClusterMemberInfo::isLeader),
                             names(cluster, _ -> true)));
         }
         var text =
@@ -46,11 +46,17 @@ final class ClusterText {
                                                 "Version",
                                                 "Plan",
                                                 "Port",
-                                                "Primary",
+                                                "Leader",
                                                 "Machines"),
                                         Set.of("Version", "Port"),
                                         rows)
                                 .text());
+        for (ClusterInfo cluster : listing.clusters()) {
+            ClusterInfo.ClusterSourceInfo source = cluster.source();
+            if (source != null) {
+                text.append("%s follows %s.\n".formatted(cluster.name(), source(source)));
+            }
+        }
         for (ClusterInfo.KeptBackups kept : listing.destroyed()) {
             text.append(
                     "The backups of the destroyed cluster %s are kept in %s until %s.\n"
@@ -64,6 +70,15 @@ final class ClusterText {
                 .filter(which)
                 .map(ClusterMemberInfo::name)
                 .collect(Collectors.joining(", "));
+    }
+
+    private static String source(ClusterInfo.ClusterSourceInfo source) {
+        Long lag = source.lagBytes();
+        return "%s (%s, lag %s)"
+                .formatted(
+                        source.name(),
+                        source.streaming() ? "streaming" : "not streaming",
+                        lag == null ? "unknown" : ReadableUnits.bytes(lag));
     }
 
     private static String time(Instant instant) {
@@ -80,10 +95,19 @@ final class ClusterText {
                 "Port",
                 cluster.port()
                         + (cluster.poolerPort() == null ? "" : ", pooled " + cluster.poolerPort()));
+        ClusterInfo.ClusterSourceInfo source = cluster.source();
+        if (source != null) {
+            lines.put("Follows", source(source));
+        }
+        if (!cluster.followers().isEmpty()) {
+            lines.put("Followers", String.join(", ", cluster.followers()));
+        }
         String mode = cluster.mode();
         if (mode != null) {
             lines.put("Replication", mode);
-            lines.put("Backups", backups(cluster.backups()));
+            lines.put(
+                    "Backups",
+                    source == null ? backups(cluster.backups()) : "none while it is a follower");
         }
         List<ClusterInfo.ClusterDatabaseInfo> databases = cluster.databases();
         if (databases != null) {

@@ -1,6 +1,7 @@
 package io.tamada.features.clusters;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.command.DedicatedFiles;
 import io.tamada.config.Secret;
 import io.tamada.core.member.Member;
@@ -9,6 +10,7 @@ import io.tamada.dcs.secret.SecretStore;
 import io.tamada.dcs.secret.SecretStoreException;
 import io.tamada.features.api.SecretStores;
 import io.tamada.node.NodeSecret;
+import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +19,7 @@ import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
@@ -59,6 +62,14 @@ final class ClusterUpkeep {
         List<ClusterInventory.DestroyedCluster> kept = inventory.withKeptBackups();
         if (leader != null && leader.name().value().equals(host.name())) {
             replaceDepartedMachines(inventory);
+            for (DedicatedCluster cluster : inventory.clusters()) {
+                if (cluster.created() && cluster.followed() != null) {
+                    attempt(
+                            "The replication from %s to %s"
+                                    .formatted(cluster.followed(), cluster.name()),
+                            () -> requireStreaming(cluster));
+                }
+            }
             for (ClusterInventory.DestroyedCluster destroyed : kept) {
                 if (Instant.now().isAfter(destroyed.backupsUntil())) {
                     attempt(
@@ -70,7 +81,15 @@ final class ClusterUpkeep {
         for (DedicatedCluster cluster : inventory.clusters()) {
             DedicatedFiles files = host.files(cluster.name());
             Path config = files.config();
-            if (config != null && cluster.created() && isRunningPrimary(files.data())) {
+            if (config == null || !cluster.created()) {
+                continue;
+            }
+            String source = cluster.followed();
+            if (source != null) {
+                attempt(
+                        "Updating the addresses of %s in %s".formatted(source, cluster.name()),
+                        () -> lookAfterFollower(cluster, config, inventory));
+            } else if (isRunningPrimary(files.data())) {
                 attempt(
                         "Storing the secret of " + cluster.name(),
                         () -> storeSecret(cluster, config));
@@ -84,6 +103,47 @@ final class ClusterUpkeep {
         }
         failures.keySet().retainAll(attempted);
         return !inventory.clusters().isEmpty() || !kept.isEmpty();
+    }
+
+    private void requireStreaming(DedicatedCluster follower) throws IOException {
+        ClusterInfo.ClusterMemberInfo leader =
+                new ClusterInspector(host).describe(follower, false, true).leader();
+        if (leader == null || !leader.isStreaming()) {
+            throw new IOException(
+                    "Run tamada why %s. If the source has removed WAL that the follower needs, destroy the follower and create it again."
+                            .formatted(follower.name()));
+        }
+    }
+
+    /// Only the machine of the follower's leader does anything.
+    private void lookAfterFollower(
+            DedicatedCluster follower, Path config, ClusterInventory inventory)
+            throws IOException, InterruptedException {
+        var inspector = new ClusterInspector(host);
+        ClusterInfo.ClusterMemberInfo leader = inspector.describe(follower, false, false).leader();
+        if (leader == null || !leader.name().equals(host.name())) {
+            return;
+        }
+        ClusterInfo source = inspector.find(inventory, Objects.requireNonNull(follower.followed()));
+        NodeAccess node = NodeAccess.of(config);
+        JsonNode section = node.get("/config").path("standby_cluster");
+        if (source != null && source.leader() != null && section.has("host")) {
+            String before = section.path("host").asText();
+            String hosts = CopiedConfig.hosts(source.members(), before);
+            // A new order alone is no reason to interrupt a working connection.
+            if (leader.isStreaming()
+                    ? !setOf(hosts).equals(setOf(before))
+                    : !hosts.equals(before)) {
+                ObjectNode patch = ApiJson.MAPPER.createObjectNode();
+                patch.putObject("standby_cluster").put("host", hosts);
+                node.patchConfig(patch);
+            }
+        }
+        removeDeparted(follower, config);
+    }
+
+    private static Set<String> setOf(String hosts) {
+        return Set.copyOf(List.of(hosts.split(",", -1)));
     }
 
     private static boolean isRunningPrimary(Path data) {

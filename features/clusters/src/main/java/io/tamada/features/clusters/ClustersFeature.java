@@ -86,7 +86,10 @@ final class ClustersFeature implements Feature {
         return now == null
                 ? List.of()
                 : List.of(
-                        new CreateClusterOperation(now.machine()),
+                        new CreateClusterOperation(CreationKind.CREATE, now.machine(), now.local()),
+                        new CreateClusterOperation(CreationKind.FOLLOW, now.machine(), now.local()),
+                        new CreateClusterOperation(CreationKind.FORK, now.machine(), now.local()),
+                        new UnfollowOperation(now.machine(), now.local()),
                         new DestroyClusterOperation(now.machine(), now.local()));
     }
 
@@ -102,7 +105,9 @@ final class ClustersFeature implements Feature {
             return INTERVAL;
         }
         Thread.sleep(MIN_INTERVAL);
-        return local.lastRead().clusters().isEmpty() && local.problems().isEmpty()
+        return local.lastRead().clusters().isEmpty()
+                        && local.lastRead().releasedSlots().isEmpty()
+                        && local.problems().isEmpty()
                 ? null
                 : INTERVAL;
     }

@@ -1,10 +1,13 @@
 package io.tamada.features.clusters;
 
 import io.tamada.config.NewCluster;
+import io.tamada.features.api.FollowerSlots;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The host cluster's record of one dedicated cluster.
 ///
@@ -17,6 +20,7 @@ import java.util.stream.Stream;
 /// @param nodes the names of its machines in the host cluster.
 /// @param departed former machines that have left the host cluster.
 /// @param backupLocation the repository that the host has assigned; empty if it has assigned none.
+/// @param origin null if the cluster has taken nothing from another one.
 record DedicatedCluster(
         String name,
         String id,
@@ -28,7 +32,8 @@ record DedicatedCluster(
         int nodeCount,
         List<String> nodes,
         List<String> departed,
-        String backupLocation) {
+        String backupLocation,
+        @Nullable ClusterOrigin origin) {
 
     /// Returns the name of the entry in the host's secret store that holds the cluster's secret.
     static String secretName(String id) {
@@ -51,7 +56,8 @@ record DedicatedCluster(
                 nodeCount,
                 nodes,
                 departed,
-                backupLocation);
+                backupLocation,
+                origin);
     }
 
     DedicatedCluster withBackupLocation(String location) {
@@ -66,7 +72,49 @@ record DedicatedCluster(
                 nodeCount,
                 nodes,
                 departed,
-                location);
+                location,
+                origin);
+    }
+
+    DedicatedCluster withOrigin(UnaryOperator<ClusterOrigin> change) {
+        return origin == null
+                ? this
+                : new DedicatedCluster(
+                        name,
+                        id,
+                        created,
+                        version,
+                        plan,
+                        port,
+                        synchronous,
+                        nodeCount,
+                        nodes,
+                        departed,
+                        backupLocation,
+                        change.apply(origin));
+    }
+
+    /// Returns the name of the cluster from which this one streams, or null if it is no follower.
+    @Nullable String followed() {
+        return origin != null && origin.kind() == ClusterOrigin.OriginKind.FOLLOWER
+                ? origin.source()
+                : null;
+    }
+
+    boolean awaitsData() {
+        return origin != null && origin.awaitsData();
+    }
+
+    /// Whether this cluster follows the source, or is still being copied from it.
+    boolean dependsOn(String source) {
+        return origin != null
+                && origin.source().equals(source)
+                && (origin.awaitsData() || followed() != null);
+    }
+
+    /// Returns the name of the slot that this cluster has on its source while it is a follower.
+    String slot() {
+        return FollowerSlots.nameOf(name, id);
     }
 
     /// Replaces the machines that have left the host cluster. A cluster that has lost all its
@@ -103,6 +151,7 @@ record DedicatedCluster(
                 nodeCount,
                 placed,
                 gone,
-                backupLocation);
+                backupLocation,
+                origin);
     }
 }

@@ -12,8 +12,8 @@ import io.tamada.rest.api.RequiresAccess;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/// Shows the dedicated clusters. The durable operations `create-cluster` and `destroy-cluster`
-/// change them, and `POST /v1/operations` starts those.
+/// Shows the dedicated clusters. Durable operations such as `create-cluster` change them, and
+/// `POST /v1/operations` starts those.
 @Controller("/v1")
 @RequiresAccess(AccessLevel.AUTHENTICATED)
 final class DedicatedClusterController {
@@ -51,10 +51,11 @@ final class DedicatedClusterController {
         var inspector = new ClusterInspector(host);
         boolean withDetails = !"false".equals(details);
         try {
-            if (name.equals(host.context().settings().scope())) {
-                return inspector.describeHost(withDetails);
+            ClusterInventory inventory = host.registry().read();
+            if (host.isHost(name)) {
+                return inspector.related(inspector.describeHost(withDetails), inventory);
             }
-            DedicatedCluster cluster = host.registry().read().find(name);
+            DedicatedCluster cluster = inventory.find(name);
             if (cluster == null) {
                 throw new ProblemException(
                         404,
@@ -65,7 +66,9 @@ final class DedicatedClusterController {
                                                 ? "named " + name
                                                 : "with this name"));
             }
-            return inspector.describe(cluster, withDetails, !"true".equals(local));
+            boolean isLocal = "true".equals(local);
+            ClusterInfo info = inspector.describe(cluster, withDetails, !isLocal);
+            return isLocal ? info : inspector.related(info, inventory);
         } catch (IOException failure) {
             throw ProblemException.unavailable(FileFailure.text(failure));
         }

@@ -13,7 +13,6 @@ import io.tamada.features.operations.model.PlanResult;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -95,34 +94,35 @@ final class DestroyClusterOperation implements OperationKind {
         /// Any agent can report that a cluster does not exist.
         @Override
         public boolean canRunHere(DurableOperation operation, OperationStep step) {
-            DedicatedCluster cluster = local.lastRead().find(nameOf(operation));
-            return cluster == null || cluster.nodes().contains(host.name());
-        }
-
-        private Path config(DurableOperation operation) throws IOException {
-            Path config = host.files(nameOf(operation)).config();
-            if (config == null) {
-                throw new IOException("%s has no node of the cluster.".formatted(host.name()));
-            }
-            return config;
+            return local.mayHaveNodeOf(nameOf(operation));
         }
 
         @Override
         StepCheck inspect(DurableOperation operation) throws IOException {
-            if (host.registry().read().find(nameOf(operation)) == null) {
+            ClusterInventory inventory = host.registry().read();
+            if (inventory.find(nameOf(operation)) == null) {
                 return StepCheck.fail(
                         "There is no dedicated cluster named %s.".formatted(nameOf(operation)));
+            }
+            String obstacle =
+                    RemovalStep.obstacle(
+                            nameOf(operation), inventory.dependentsOf(nameOf(operation)));
+            if (obstacle != null) {
+                return StepCheck.fail(obstacle);
             }
             NodeAccess node;
             ClusterConfig config;
             try {
-                node = NodeAccess.of(config(operation));
+                node = host.node(nameOf(operation));
                 config = node.config();
             } catch (IOException failure) {
                 return refusal(String.valueOf(failure.getMessage()).replaceFirst("\\.?$", "."));
             }
             String repository = host.backups().repositoryOf(config);
             if (repository == null) {
+                if (config.standbyCluster()) {
+                    return StepCheck.skip("A follower has no data of its own to back up.");
+                }
                 return refusal(
                         host.backups().repositoryOf(host.config()) != null
                                         && host.backups().isUnconfigured(config)
@@ -146,7 +146,7 @@ final class DestroyClusterOperation implements OperationKind {
         @Override
         void apply(DurableOperation operation) throws IOException, InterruptedException {
             host.run(
-                    config(operation),
+                    host.requireConfig(nameOf(operation)),
                     List.of("backup", "create", "--full", "--note=" + note(operation)),
                     Map.of());
         }

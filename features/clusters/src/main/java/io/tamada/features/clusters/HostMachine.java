@@ -26,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// This machine as a member of the host cluster.
 final class HostMachine {
@@ -67,6 +68,29 @@ final class HostMachine {
 
     DedicatedFiles files(String cluster) {
         return new DedicatedFiles(file, context.settings().postgresql().dataDirectory(), cluster);
+    }
+
+    boolean isHost(String cluster) {
+        return cluster.equals(context.settings().scope());
+    }
+
+    /// Returns the configuration file of this machine's node of the host cluster or of a dedicated
+    /// cluster, or null if it has none.
+    @Nullable Path configOf(String cluster) {
+        return isHost(cluster) ? file : files(cluster).config();
+    }
+
+    /// @throws IOException if this machine has no node of the cluster.
+    Path requireConfig(String cluster) throws IOException {
+        Path config = configOf(cluster);
+        if (config == null) {
+            throw new IOException("%s has no node of the cluster %s.".formatted(name(), cluster));
+        }
+        return config;
+    }
+
+    NodeAccess node(String cluster) throws IOException {
+        return NodeAccess.of(requireConfig(cluster));
     }
 
     ClusterView view() throws IOException {

@@ -64,6 +64,13 @@ final class LocalClusters {
         return lastRead;
     }
 
+    /// Whether this machine has a node of the cluster, as far as it knows. The result is also true
+    /// for the host cluster, and for an unknown name, about which any machine can report.
+    boolean mayHaveNodeOf(String name) {
+        DedicatedCluster cluster = lastRead.find(name);
+        return cluster == null || cluster.nodes().contains(host.name());
+    }
+
     Map<String, String> problems() {
         return Map.copyOf(problems);
     }
@@ -90,6 +97,14 @@ final class LocalClusters {
         lastRead = inventory;
         for (DedicatedCluster cluster : inventory.clusters()) {
             attempt(cluster, () -> follow(cluster));
+        }
+        for (ClusterInventory.ReleasedSlot released : inventory.releasedSlots()) {
+            try {
+                SourceSlot.remove(host, inventory, released);
+            } catch (IOException failure) {
+                // The source is down, which is reported for itself.
+                LOG.debug("The slot {} cannot be removed yet", released.slot(), failure);
+            }
         }
     }
 
@@ -157,7 +172,7 @@ final class LocalClusters {
         }
         Files.createDirectories(host.directory());
         var _ = DurableFiles.replace(files.recordCopy(), ApiJson.text(cluster) + "\n");
-        if (isPlacedHere && needsStart(cluster, files)) {
+        if (isPlacedHere && !cluster.awaitsData() && needsStart(cluster, files)) {
             start(cluster, files);
         }
     }
@@ -208,16 +223,17 @@ final class LocalClusters {
             return;
         }
         if (isNew) {
-            var privateMode =
-                    PosixFilePermissions.asFileAttribute(
-                            PosixFilePermissions.fromString("rwx------"));
-            // The state directory comes first, because its location depends on what exists.
-            Files.createDirectories(NodeDirectory.of(files.data()).path(), privateMode);
-            Files.createDirectories(files.data(), privateMode);
+            createDirectories(files.data());
+            SourceIdentity.install(
+                    SecretStores.ofAgent(host.context()),
+                    cluster.id(),
+                    new Secret(secret),
+                    files.data());
             if (isFirst) {
                 Files.writeString(NodeDirectory.of(files.data()).begin(), "");
             }
         }
+        ClusterOrigin origin = cluster.origin();
         ClusterConfig config = host.config();
         int ttl = Math.clamp(config.ttl().toSeconds(), NewCluster.MIN_TTL, NewCluster.MAX_TTL);
         host.send(
@@ -232,10 +248,20 @@ final class LocalClusters {
                                 cluster.plan().cpuWeight(),
                                 new NewCluster(
                                         ttl, cluster.synchronous(), config.pooling().enabled()),
+                                origin == null ? null : origin.identity(),
                                 new Secret(secret),
                                 hosts)));
         startedAt.put(cluster.id(), host.context().clock().now());
         LOG.info("Started the node of the dedicated cluster {}", cluster.name());
+    }
+
+    /// Creates the data directory and the state directory of a node.
+    static void createDirectories(Path data) throws IOException {
+        var privateMode =
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
+        // The state directory comes first, because its location depends on what exists.
+        Files.createDirectories(NodeDirectory.of(data).path(), privateMode);
+        Files.createDirectories(data, privateMode);
     }
 
     private List<String> otherHosts(DedicatedCluster cluster) throws IOException {
@@ -265,8 +291,8 @@ final class LocalClusters {
     }
 
     /// An agent that has crashed, or whose cluster is paused, leaves its server and its poolers.
-    private static void killProcessesOf(Path data, Path state)
-            throws IOException, InterruptedException {
+    /// The host's agent may leave a program that was copying the data.
+    static void killProcessesOf(Path data, Path state) throws IOException, InterruptedException {
         List<ProcessHandle> left =
                 ProcessHandle.allProcesses()
                         .filter(process -> isServerOf(process.info(), data, state))
@@ -285,9 +311,13 @@ final class LocalClusters {
     private static boolean isServerOf(ProcessHandle.Info process, Path data, Path state) {
         return process.command()
                         .orElse("")
-                        .matches(".*/(postgres|etcd|pgbouncer|tamada-guard)( \\(deleted\\))?")
+                        .matches(
+                                ".*/(postgres|etcd|pgbouncer|tamada-guard|pg_basebackup|pgbackrest)( \\(deleted\\))?")
                 && Stream.of(process.arguments().orElse(new String[0]))
                         .anyMatch(
-                                word -> word.equals(data.toString()) || word.contains(state + "/"));
+                                word ->
+                                        word.equals(data.toString())
+                                                || word.endsWith("=" + data)
+                                                || word.contains(state + "/"));
     }
 }

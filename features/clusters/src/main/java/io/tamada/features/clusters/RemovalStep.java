@@ -2,6 +2,7 @@ package io.tamada.features.clusters;
 
 import io.tamada.core.cluster.EventKind;
 import io.tamada.dcs.secret.SecretStoreException;
+import io.tamada.features.api.FollowerSlots;
 import io.tamada.features.api.SecretStores;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.StepCheck;
@@ -11,6 +12,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Marks a cluster as destroyed, and waits until the running machines have deleted it. A machine
@@ -37,7 +39,11 @@ final class RemovalStep extends ClusterStep {
     StepCheck inspect(DurableOperation operation) throws IOException {
         ClusterInventory inventory = host.registry().read();
         if (target(inventory, operation) != null) {
-            return StepCheck.execute("Stopping the nodes.");
+            String obstacle =
+                    obstacle(nameOf(operation), inventory.dependentsOf(nameOf(operation)));
+            return obstacle == null
+                    ? StepCheck.execute("Stopping the nodes.")
+                    : StepCheck.fail(obstacle);
         }
         List<ClusterInventory.DestroyedCluster> destroyed =
                 inventory.destroyed().stream()
@@ -56,8 +62,18 @@ final class RemovalStep extends ClusterStep {
                                         last.id(), "Waiting for %s.".formatted(machine.getKey())));
             }
         }
-        return StepCheck.done(
+        return SourceSlot.checkRemoval(
+                host,
+                FollowerSlots.nameOf(last.name(), last.id()),
                 ("The running machines have deleted the cluster. " + keptBackups(last)).strip());
+    }
+
+    /// Returns why a cluster that others depend on cannot be destroyed, or null if none does.
+    static @Nullable String obstacle(String name, List<String> dependents) {
+        return dependents.isEmpty()
+                ? null
+                : "The cluster %s is the source of %s. Unfollow or destroy its followers first, and let its forks finish."
+                        .formatted(name, String.join(", ", dependents));
     }
 
     private static String keptBackups(ClusterInventory.DestroyedCluster destroyed) {
@@ -78,7 +94,15 @@ final class RemovalStep extends ClusterStep {
         Duration retention = DedicatedSettings.of(host.config()).backupRetention();
         ClusterInventory after =
                 host.registry()
-                        .update(all -> all.destroying(cluster.id(), Instant.now(), retention));
+                        .update(
+                                all ->
+                                        all.dependentsOf(cluster.name()).isEmpty()
+                                                ? all.destroying(
+                                                        cluster.id(), Instant.now(), retention)
+                                                : all);
+        if (!after.isDestroyed(cluster.id())) {
+            return;
+        }
         if (!isUndo) {
             host.record(
                     EventKind.CLUSTER_DESTROYED,
@@ -88,6 +112,10 @@ final class RemovalStep extends ClusterStep {
                     operation.actor());
         }
         SecretStores.ofAgent(host.context())
-                .removeIf(DedicatedCluster.secretName(cluster.id())::equals);
+                .removeIf(
+                        Set.of(
+                                        DedicatedCluster.secretName(cluster.id()),
+                                        SourceIdentity.entryName(cluster.id()))
+                                ::contains);
     }
 }

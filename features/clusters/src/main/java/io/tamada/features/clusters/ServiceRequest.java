@@ -20,16 +20,28 @@ public record ServiceRequest(String name, @Nullable NodeParameters node) {
     public static final int MAX_BYTES = 4096;
     public static final String SUCCESS = "ok";
 
+    static final String SECRET = "[A-Za-z0-9+/=_.-]{16,256}";
+
     private static final String HOST = "[A-Za-z0-9:][A-Za-z0-9.:-]{0,252}";
     private static final Pattern REMOVE = Pattern.compile("remove (\\S+)\n");
     private static final Pattern START =
             Pattern.compile(
                     "start (?<name>\\S+) (?<version>\\d{1,3}) (?<port>\\d{1,5}) (?<memory>\\d{1,8}) (?<weight>\\d{1,5})"
                             + " (?<ttl>\\d{1,4}) (?<sync>OFF|ON|STRICT|QUORUM) (?<pooling>true|false)"
-                            + " (?<secret>[A-Za-z0-9+/=_.-]{16,256})(?<hosts>(?: "
+                            + "(?: ca=(?<ca>\\S*) taken_over=(?<taken>true|false))? (?<secret>"
+                            + SECRET
+                            + ")(?<hosts>(?: "
                             + HOST
                             + "){0,12})\n");
 
+    /// What a node needs, besides the secret, to have the CA and the roles of another cluster.
+    ///
+    /// @param caName the dedicated cluster from whose name the CA is derived; empty for the host.
+    /// @param takenOver whether that cluster was created from an existing server, which determines
+    ///     the name of its superuser.
+    public record SharedIdentity(String caName, boolean takenOver) {}
+
+    /// @param identity null if the cluster has its own CA.
     /// @param version the major version of PostgreSQL, or [#HOST_VERSION].
     /// @param hosts the machines on which the cluster runs already; empty for its first node.
     public record NodeParameters(
@@ -38,6 +50,7 @@ public record ServiceRequest(String name, @Nullable NodeParameters node) {
             int memoryMb,
             int cpuWeight,
             NewCluster cluster,
+            @Nullable SharedIdentity identity,
             Secret secret,
             List<String> hosts) {
 
@@ -59,6 +72,10 @@ public record ServiceRequest(String name, @Nullable NodeParameters node) {
         if (!start.matches() || !DedicatedFiles.isName(start.group("name"))) {
             return null;
         }
+        String caName = start.group("ca");
+        if (caName != null && !caName.isEmpty() && !DedicatedFiles.isName(caName)) {
+            return null;
+        }
         var node =
                 new NodeParameters(
                         Integer.parseInt(start.group("version")),
@@ -69,6 +86,10 @@ public record ServiceRequest(String name, @Nullable NodeParameters node) {
                                 Integer.parseInt(start.group("ttl")),
                                 NewCluster.SyncPreset.valueOf(start.group("sync")),
                                 Boolean.parseBoolean(start.group("pooling"))),
+                        caName == null
+                                ? null
+                                : new SharedIdentity(
+                                        caName, Boolean.parseBoolean(start.group("taken"))),
                         new Secret(start.group("secret")),
                         Stream.of(start.group("hosts").split(" ", -1)).skip(1).toList());
         return isWithin(node.ports().first(), PortBlock.LOWEST, PortBlock.HIGHEST)
@@ -102,8 +123,12 @@ public record ServiceRequest(String name, @Nullable NodeParameters node) {
                                 node.cpuWeight(),
                                 node.cluster().ttl(),
                                 node.cluster().synchronous(),
-                                node.cluster().pooling(),
-                                node.secret().reveal()));
+                                node.cluster().pooling()));
+        SharedIdentity identity = node.identity();
+        if (identity != null) {
+            words.add("ca=%s taken_over=%s".formatted(identity.caName(), identity.takenOver()));
+        }
+        words.add(node.secret().reveal());
         words.addAll(node.hosts());
         return words.stream().map(String::valueOf).collect(Collectors.joining(" ", "", "\n"));
     }

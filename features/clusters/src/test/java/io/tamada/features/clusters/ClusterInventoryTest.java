@@ -29,7 +29,8 @@ class ClusterInventoryTest {
                 names.size(),
                 names,
                 List.of(),
-                "");
+                "",
+                null);
     }
 
     static List<String> words(@Nullable String text) {

@@ -17,6 +17,8 @@ class ServiceRequestTest {
             strings = {
                 START,
                 "start shop 0 20000 1024 50 5 OFF true 0123456789abcdef\n",
+                "start shop 0 20000 1024 50 5 OFF true ca= taken_over=true 0123456789abcdef db1\n",
+                "start shop 0 20000 1024 50 5 OFF true ca=other taken_over=false 0123456789abcdef\n",
                 "remove my-shop_2\n"
             })
     void aValidLineIsReadBackUnchanged(String line) {
@@ -41,6 +43,7 @@ class ServiceRequestTest {
                 "1024|64",
                 "50|0",
                 "ON|on",
+                "false|false ca=../x taken_over=false",
                 "0123456789abcdef|short",
                 "0123456789abcdef|0123456789abcdef:{a}",
                 "db1.example.com|$(id)",
