@@ -12,6 +12,7 @@ import io.tamada.core.cluster.LeaderKey;
 import io.tamada.core.cluster.RestoreBarrier;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.cluster.SystemIdentifier;
+import io.tamada.core.cluster.VersionChange;
 import io.tamada.core.decision.DcsWriteState;
 import io.tamada.core.decision.Decider;
 import io.tamada.core.decision.Decision;
@@ -102,6 +103,7 @@ public final class Scene {
     private @Nullable LoginFailure loginFailure;
     private @Nullable MemberName rebuilding;
     private RestoreBarrier restore = RestoreBarrier.NONE;
+    private @Nullable VersionChange versionChange;
     private SyncTransition.UnresolvedWrite pendingSyncWrite = SyncTransition.UnresolvedWrite.NONE;
     private SynchronousMemory synchronous = SynchronousMemory.FRESH;
 
@@ -426,6 +428,11 @@ public final class Scene {
         return this;
     }
 
+    public Scene versionChange(VersionChange value) {
+        versionChange = value;
+        return this;
+    }
+
     public Scene rebuilding(@Nullable MemberName value) {
         rebuilding = value;
         return this;
@@ -450,6 +457,7 @@ public final class Scene {
                         .claimedTimeline(claimedTimeline)
                         .rebuilding(rebuilding)
                         .restore(restore)
+                        .versionChange(versionChange)
                         .build();
         return new Observation(
                 Facts.NOW,

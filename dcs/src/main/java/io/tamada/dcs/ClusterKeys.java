@@ -38,6 +38,7 @@ public final class ClusterKeys {
     final Bytes failover;
     final Bytes rebuild;
     final Bytes restore;
+    final Bytes versionChange;
     final Bytes leaders;
     final Bytes configHistory;
     final Bytes nodes;
@@ -79,6 +80,7 @@ public final class ClusterKeys {
         failover = key("failover");
         rebuild = key("tamada/rebuild");
         restore = key("tamada/restore");
+        versionChange = key("tamada/upgrade");
         leaders = key("tamada/leaders");
         configHistory = key("tamada/config_history");
         nodes = key(NODES);

@@ -6,6 +6,7 @@ import io.tamada.core.cluster.Initialization;
 import io.tamada.core.cluster.LeaderKey;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.cluster.SystemIdentifier;
+import io.tamada.core.cluster.VersionChange;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.port.ClusterStore.WriteResult;
 import io.tamada.core.wal.Lsn;
@@ -13,6 +14,7 @@ import io.tamada.core.wal.Timeline;
 import io.tamada.dcs.codec.RestoreBarrierCodec;
 import io.tamada.dcs.codec.StatusCodec;
 import io.tamada.dcs.codec.SyncCodec;
+import io.tamada.dcs.codec.VersionChangeCodec;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.dcs.kv.EtcdKv;
 import io.tamada.dcs.kv.EtcdKv.TxnResult;
@@ -26,8 +28,9 @@ import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Makes the changes in etcd that an in-place restore needs. Each change is one transaction, which
-/// is refused unless the keys that it depends on are still as the caller's view shows them.
+/// Makes the changes in etcd that an in-place restore or upgrade needs. Each change is one
+/// transaction, which is refused unless the keys that it depends on are still as the caller's view
+/// shows them.
 public final class RestoreBarrierStore {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
@@ -82,6 +85,38 @@ public final class RestoreBarrierStore {
             others.add(put(keys.sync, SyncCodec.encode(SyncState.leaderOnly(member))));
         }
         return change(seen, List.of(), timeline, null, others);
+    }
+
+    /// Makes the data of another major version the data of the cluster, and releases the barrier.
+    /// The keys that describe the former data are replaced at the same time.
+    ///
+    /// @param position the end of the WAL of the data that takes over.
+    public WriteResult switchVersion(ClusterView seen, VersionChange change, Lsn position) {
+        var status = new ClusterStatus(position, new TreeMap<>(), List.of());
+        List<Op> changes =
+                new ArrayList<>(
+                        List.of(
+                                put(keys.initialize, Bytes.utf8(change.system().value())),
+                                put(keys.versionChange, VersionChangeCodec.encode(change)),
+                                put(keys.status, StatusCodec.encode(status)),
+                                put(keys.timeline, text(Timeline.FIRST)),
+                                new Op.Delete(keys.history),
+                                new Op.Delete(keys.failover),
+                                new Op.Delete(keys.restore)));
+        if (seen.sync() != null) {
+            changes.add(put(keys.sync, SyncCodec.encode(SyncState.leaderOnly(change.source()))));
+        }
+        return send(GuardedWrites.and(noLeaderChange(seen), sameBarrier(seen)), changes);
+    }
+
+    /// Records that no member needs to keep the data of the former version.
+    public WriteResult confirmVersion(VersionChange change) {
+        return send(
+                List.of(new Compare.ValueIs(keys.initialize, Bytes.utf8(change.system().value()))),
+                List.of(
+                        put(
+                                keys.versionChange,
+                                VersionChangeCodec.encode(change.withKeeper(null)))));
     }
 
     private WriteResult change(

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// @param rebuilding the member that replaces its data at the moment, or null.
 /// @param departures the members that have left the cluster permanently.
 /// @param restore the restrictions of an in-place restore.
+/// @param versionChange the latest major upgrade or its rollback; null if there was none.
 @RecordBuilder
 public record ClusterView(
         long revision,
@@ -41,7 +42,8 @@ public record ClusterView(
         @Nullable Timeline claimedTimeline,
         @Nullable MemberName rebuilding,
         Departures departures,
-        RestoreBarrier restore)
+        RestoreBarrier restore,
+        @Nullable VersionChange versionChange)
         implements ClusterViewBuilder.With {
 
     public static final ClusterView EMPTY =
@@ -61,7 +63,8 @@ public record ClusterView(
                     null,
                     null,
                     Departures.NONE,
-                    RestoreBarrier.NONE);
+                    RestoreBarrier.NONE,
+                    null);
 
     public ClusterView {
         members = List.copyOf(members);

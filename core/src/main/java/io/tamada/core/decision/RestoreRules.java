@@ -2,6 +2,7 @@ package io.tamada.core.decision;
 
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.RestoreBarrier;
+import io.tamada.core.cluster.VersionChange;
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberState;
@@ -16,8 +17,8 @@ import io.tamada.core.wal.Timeline;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// The rules that keep a server stopped during an in-place restore. They take precedence over a
-/// pause, and none of their plans acquires the leader lock or starts a server.
+/// The rules that keep a server stopped during an in-place restore or a major upgrade. They take
+/// precedence over a pause, and none of their plans acquires the leader lock or starts a server.
 ///
 /// After the restored primary has started, the other rules apply again, and
 /// [RestoreBarrier#whyNotEligible] keeps members with earlier data out of the leader race.
@@ -33,10 +34,14 @@ final class RestoreRules {
         DataDirectory directory = seen.postgres().directory();
         if (directory.equals(DataDirectory.Interrupted.RESTORE)) {
             return "the restored data is being moved into the data directory";
+        } else if (directory.equals(DataDirectory.Interrupted.UPGRADE)) {
+            return "the data directory is being changed to another major version";
         } else if (directory instanceof DataDirectory.Unusable) {
             return null;
         } else if (barrier.stoppedBy() != null) {
             return "operation " + barrier.stoppedBy();
+        } else if (isSuperseded(seen, view)) {
+            return "this member still has the data from before the change of the major version";
         }
         // The restored primary writes the history key as soon as it runs, and reports its state
         // just afterward. A standby that started in between would serve the abandoned data.
@@ -76,12 +81,32 @@ final class RestoreRules {
             return Plans.stop(seen, RuleId.RESTORE_STOPS_SERVER, because);
         } else if (leads && postgres.directory() instanceof DataDirectory.Empty empty) {
             return BootstrapRules.withoutData(seen, view, empty);
+        } else if (leads && isAnotherMembersTurn(seen, view)) {
+            return new Decision(
+                    RuleId.RESTORE_WAITS,
+                    because,
+                    Plans.stepDown(seen, "another member has the data of the present version"),
+                    Plans.NO_DELAY);
         }
         return new Decision(
                 RuleId.RESTORE_WAITS,
                 because,
                 Plans.alive(seen),
                 Plans.shorter(Plans.loopWait(seen), POLL_INTERVAL));
+    }
+
+    private static boolean isSuperseded(Observation seen, ClusterView view) {
+        VersionChange change = view.versionChange();
+        ControlData control = seen.postgres().control();
+        return change != null && control != null && change.formerSystem().equals(control.system());
+    }
+
+    /// Whether this member's leader lock would keep the only member with valid data from starting.
+    private static boolean isAnotherMembersTurn(Observation seen, ClusterView view) {
+        VersionChange change = view.versionChange();
+        return change != null
+                && isSuperseded(seen, view)
+                && !change.source().equals(seen.self().name());
     }
 
     /// The standbys stop after the primary, so that they have all of its WAL. If the restore is

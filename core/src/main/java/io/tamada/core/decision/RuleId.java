@@ -229,8 +229,11 @@ public enum RuleId {
             "Y1350", "bootstrapping the standby cluster as a copy of the remote cluster"),
 
     // P14: The cluster is being restored in place.
-    RESTORE_STOPS_SERVER("P1410", "the cluster is being restored in place; stopping PostgreSQL"),
-    RESTORE_WAITS("P1420", "the cluster is being restored in place; waiting for the restore");
+    RESTORE_STOPS_SERVER(
+            "P1410", "the cluster is being restored or upgraded in place; stopping PostgreSQL"),
+    RESTORE_WAITS(
+            "P1420",
+            "the cluster is being restored or upgraded in place; waiting for the operation");
 
     private final String code;
     private final String message;

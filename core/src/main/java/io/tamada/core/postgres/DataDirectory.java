@@ -27,6 +27,9 @@ public sealed interface DataDirectory {
 
         /// An in-place restore is replacing the files, and only that restore may continue.
         public static final Interrupted RESTORE = new Interrupted("restore");
+
+        /// A major upgrade or its rollback is replacing the files.
+        public static final Interrupted UPGRADE = new Interrupted("upgrade");
     }
 
     /// The directory contains a PostgreSQL instance.

@@ -11,6 +11,7 @@ import io.tamada.core.cluster.LeaderKey;
 import io.tamada.core.cluster.RestoreBarrier;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.cluster.SystemIdentifier;
+import io.tamada.core.cluster.VersionChange;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.wal.Timeline;
@@ -45,6 +46,7 @@ public final class ClusterViewCodec {
     private final DecodeCache<SortedMap<String, String>> failsafe;
     private final DecodeCache<Timeline> claimed;
     private final DecodeCache<RestoreBarrier> restore;
+    private final DecodeCache<VersionChange> versionChange;
     private Map<String, Decoded> members = new HashMap<>();
 
     private record Decoded(Bytes value, @Nullable Member member) {}
@@ -59,6 +61,7 @@ public final class ClusterViewCodec {
         failsafe = new DecodeCache<>("failsafe", RequestCodec::failsafe, warnings);
         claimed = new DecodeCache<>("timeline", ClusterViewCodec::timeline, warnings);
         restore = new DecodeCache<>("tamada/restore", RestoreBarrierCodec::decode, warnings);
+        versionChange = new DecodeCache<>("tamada/upgrade", VersionChangeCodec::decode, warnings);
     }
 
     /// @param keys the keys without their common prefix, such as `members/node-a`.
@@ -88,11 +91,22 @@ public final class ClusterViewCodec {
                 .claimedTimeline(claimed.of(keys.get("timeline")))
                 .rebuilding(rebuilding(keys.get("tamada/rebuild")))
                 .restore(restore(keys))
+                .versionChange(versionChange(keys))
                 .departures(
                         new Departures(
                                 namesBelow("tamada/departed/", keys),
                                 namesBelow("tamada/removed/", keys)))
                 .build();
+    }
+
+    /// The record of another cluster with the same name is ignored.
+    private @Nullable VersionChange versionChange(Map<String, KeyValue> keys) {
+        VersionChange stored = versionChange.of(keys.get("tamada/upgrade"));
+        return stored != null
+                        && initialization(keys.get("initialize"))
+                                .equals(new Initialization.Done(stored.system()))
+                ? stored
+                : null;
     }
 
     /// The barrier of another cluster with the same name restricts nothing.

@@ -123,6 +123,8 @@ class EventsPageTest {
                     "`member` has restored a backup, recovered it to the present, and checked it.";
             case PROOF_FAILED -> "A test restore has failed. The text has the cause.";
             case RESTORE_STARTED -> "An in-place restore is about to stop the servers.";
+            case VERSION_CHANGED ->
+                    "The cluster has been upgraded to another major version, or rolled back.";
             case RESTORE_COMPLETED -> "An in-place restore has rolled the cluster back.";
             case RESTORE_FAILED ->
                     "An in-place restore has failed or was cancelled, and the cluster has its previous state.";
