@@ -3,7 +3,6 @@ package io.tamada.agent;
 import io.tamada.agent.run.NameCheck;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.mapping.SettingsMapping;
-import io.tamada.postgres.settings.PostgresBinDirectory;
 import io.tamada.rest.peer.AddressProbe;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,7 +23,7 @@ final class StartupCheck {
     /// Returns PostgreSQL's binary directory. If there is none, logs an error and returns null.
     static @Nullable Path binaries(AgentSettings settings) {
         Path configured = settings.postgresql().binaryDirectory();
-        Path binDirectory = PostgresBinDirectory.directory(configured, System.getenv("PATH"));
+        Path binDirectory = SettingsMapping.binDirectory(settings);
         if (binDirectory == null) {
             LOG.error(
                     "postgresql.bin_dir: found no PostgreSQL binaries {}; expected the"

@@ -388,6 +388,13 @@ public final class LinuxPostgresControl implements PostgresControl, AutoCloseabl
         wake.run();
     }
 
+    /// Inspects the data directory now, and wakes the HA loop. Blocks while the disk responds
+    // slowly.
+    public void inspectDirectory() {
+        taskEnding();
+        taskEnded();
+    }
+
     /// The standbys that a fast shutdown waits for.
     public WalRecipients walRecipients() {
         return walRecipients;

@@ -73,7 +73,8 @@ final class HostFixture implements TimeSource, AutoCloseable {
                                 new LocalInstance(
                                         server.settings(),
                                         server.sessions(),
-                                        new InstanceProcesses(server.settings().dataDirectory())),
+                                        new InstanceProcesses(server.settings().dataDirectory()),
+                                        () -> {}),
                                 new WebRequests(),
                                 new FeatureHealthChecks(),
                                 new MonitoringState(),

@@ -8,7 +8,6 @@ import io.tamada.config.mapping.SettingsMapping;
 import io.tamada.core.cluster.ClusterConfig.PostgresSection;
 import io.tamada.postgres.LocalParameters;
 import io.tamada.postgres.settings.InstanceSettings;
-import io.tamada.postgres.settings.PostgresBinDirectory;
 import io.tamada.rest.control.ConfigCheck;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -44,9 +43,7 @@ final class ConfigTrial {
                     "PostgreSQL parameters were not checked: the configuration file is not that of an agent");
             return json -> SettingsAsWritten.of(json).errors();
         }
-        Path binDirectory =
-                PostgresBinDirectory.directory(
-                        agent.postgresql().binaryDirectory(), System.getenv("PATH"));
+        Path binDirectory = SettingsMapping.binDirectory(agent);
         InstanceSettings server =
                 binDirectory == null ? null : SettingsMapping.postgres(() -> agent, binDirectory);
         boolean here = server != null && LocalParameters.isAvailable(server);

@@ -7,6 +7,7 @@ import io.tamada.command.Systemctl;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.NodeDirectory;
 import io.tamada.config.TamadaSettings;
+import io.tamada.config.mapping.SettingsMapping;
 import io.tamada.features.clusters.ResourcePlan;
 import io.tamada.features.clusters.ServiceRequest;
 import io.tamada.features.clusters.ServiceRequest.NodeParameters;
@@ -194,9 +195,7 @@ public record ClusterService(AgentSettings host, DedicatedFiles files, @Nullable
     }
 
     private Path binDirectory(int version) throws IOException {
-        Path own =
-                PostgresBinDirectory.directory(
-                        host.postgresql().binaryDirectory(), System.getenv("PATH"));
+        Path own = SettingsMapping.binDirectory(host);
         Path directory =
                 version == NodeParameters.HOST_VERSION
                         ? own

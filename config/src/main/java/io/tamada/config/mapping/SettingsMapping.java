@@ -13,6 +13,7 @@ import io.tamada.dcs.EtcdClientSettings;
 import io.tamada.platform.http.PeerTls;
 import io.tamada.postgres.hooks.Scripts;
 import io.tamada.postgres.settings.InstanceSettings;
+import io.tamada.postgres.settings.PostgresBinDirectory;
 import io.tamada.rest.RestServerSettings;
 import io.tamada.rest.RestTls;
 import io.tamada.rest.tls.CipherList;
@@ -142,6 +143,14 @@ public final class SettingsMapping {
                 PATRONI_VERSION);
     }
 
+    /// Returns the directory of the binaries for this member's data, or null if there is none.
+    public static @Nullable Path binDirectory(AgentSettings settings) {
+        return PostgresBinDirectory.forData(
+                settings.postgresql().binaryDirectory(),
+                System.getenv("PATH"),
+                settings.postgresql().dataDirectory());
+    }
+
     /// @param live supplies the current settings.
     /// @param binaryDirectory the directory in which the PostgreSQL binaries were found.
     public static InstanceSettings postgres(Supplier<AgentSettings> live, Path binaryDirectory) {
@@ -170,7 +179,9 @@ public final class SettingsMapping {
                                         postgresql.connectAddress().port()),
                                 data,
                                 new InstanceSettings.PostgresBinaries(
-                                        binaryDirectory, postgresql.binaryNames()),
+                                        binaryDirectory,
+                                        () -> binDirectory(settings),
+                                        postgresql.binaryNames()),
                                 () -> reloaded(live.get()))
                         // Users who connect through a Unix socket also replicate through it, and
                         // often have no pg_hba line for local replication over TCP.

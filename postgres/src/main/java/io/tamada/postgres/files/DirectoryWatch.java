@@ -230,7 +230,13 @@ public final class DirectoryWatch {
             state.unmark(Mark.REWIND);
             mark = null;
         }
+        if (!serverRuns.getAsBoolean() && settings.binaries().reselect()) {
+            LOG.info("Using the PostgreSQL binaries in {}", settings.binaries().directory());
+            serverMajor = null;
+            control = null;
+        }
         if (mark != null) {
+            control = null;
             return new DataDirectory.Interrupted(mark.operation());
         }
         Path directory = settings.dataDirectory();

@@ -25,7 +25,8 @@ public final class StateDirectory {
         INITDB,
         CLONE,
         REWIND,
-        RESTORE;
+        RESTORE,
+        UPGRADE;
 
         String operation() {
             return name().toLowerCase(java.util.Locale.ROOT);
@@ -326,6 +327,17 @@ public final class StateDirectory {
 
     private Path owedFile() {
         return directory.resolve("owed-wal");
+    }
+
+    /// The major version to which an upgrade or a rollback has changed the cluster; null if none
+    /// has.
+    public @Nullable String clusterMajor() throws IOException {
+        String text = DurableFiles.readOrNull(directory.resolve("postgres-version"));
+        return text == null ? null : text.strip();
+    }
+
+    public void clusterMajor(int major) throws IOException {
+        DurableFiles.replace(directory.resolve("postgres-version"), major + "\n");
     }
 
     /// What the server prints before its own logging begins.

@@ -69,10 +69,12 @@ public final class PoolerRole {
                 known = role;
             }
             SQLException firstFailure = null;
+            // The agent's own database comes last. Poolers resume when they find the function
+            // there.
             for (List<String> database :
                     PooledServer.rows(
                             session,
-                            "SELECT oid, datname, has_database_privilege('tamada_pooler', oid, 'CONNECT') FROM pg_database WHERE datallowconn AND datconnlimit > -2")) {
+                            "SELECT oid, datname, has_database_privilege('tamada_pooler', oid, 'CONNECT') FROM pg_database WHERE datallowconn AND datconnlimit > -2 ORDER BY datname = current_database()")) {
                 String name = database.get(1);
                 boolean isOwn = name.equals(session.getCatalog());
                 if ((everywhere || isOwn)

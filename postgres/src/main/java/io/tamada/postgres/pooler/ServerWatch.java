@@ -24,6 +24,13 @@ public final class ServerWatch implements TargetWatch {
     private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(1);
     private static final String TOO_MANY_CONNECTIONS = "53300";
 
+    /// The function is missing after a major upgrade, until the leader has created it again.
+    private static final String OBSTACLE =
+            """
+            SELECT CASE WHEN pg_is_in_recovery() THEN 'the server is not a primary yet'
+                WHEN to_regproc('pg_catalog.tamada_pooler_login') IS NULL THEN 'the server is not set up for the poolers yet' END
+            """;
+
     private final Sessions sessions;
     private final Upstream server;
     private final Supplier<InstanceSettings.DatabaseRole> role;
@@ -79,10 +86,12 @@ public final class ServerWatch implements TargetWatch {
                 session = open;
                 ServerProbe probe = new SessionProbe(open, hba);
                 inspect(() -> inspector.connected(probe));
-                while (!closed
-                        && needsPrimary
-                        && "t".equals(Sessions.one(open, "SELECT pg_is_in_recovery()"))) {
-                    report("the server is not a primary yet");
+                while (!closed && needsPrimary) {
+                    String obstacle = Sessions.one(open, OBSTACLE);
+                    if (obstacle == null) {
+                        break;
+                    }
+                    report(obstacle);
                     pause(5);
                 }
                 // This fails if the inspection has lost the session.

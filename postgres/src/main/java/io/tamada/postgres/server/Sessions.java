@@ -61,6 +61,7 @@ public final class Sessions {
 
     private static final String WRONG_PASSWORD = "28P01";
 
+    private static final String UNKNOWN_PARAMETER = "42704";
     private static final String NO_SUCH_DATABASE = "3D000";
 
     /// The SQLSTATE after `ALTER DATABASE ... ALLOW_CONNECTIONS false`.
@@ -311,6 +312,10 @@ public final class Sessions {
             connection =
                     open(server.host(), port, database == null ? database() : database, properties);
         } catch (SQLException failure) {
+            if (state(failure).equals(UNKNOWN_PARAMETER)) {
+                // After the rollback of an upgrade, the next attempt omits the newer parameters.
+                major = 0;
+            }
             if (database != null || !isWithoutDatabase(failure)) {
                 throw failure;
             }

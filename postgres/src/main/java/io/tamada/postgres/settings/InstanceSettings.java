@@ -97,18 +97,42 @@ public record InstanceSettings(
         public static final LocalAccess UNIX_SOCKET = new LocalAccess(true, true, DEFAULT_DATABASE);
     }
 
-    /// The PostgreSQL programs.
-    ///
-    /// @param names those that are called otherwise than usual, by their usual name.
-    public record PostgresBinaries(Path directory, Map<String, String> names) {
+    /// The PostgreSQL programs. Their directory changes with a major upgrade.
+    public static final class PostgresBinaries {
 
-        public PostgresBinaries {
-            directory = directory.toAbsolutePath().normalize();
-            names = Map.copyOf(names);
+        private final Supplier<@Nullable Path> selector;
+        private final Map<String, String> names;
+        private volatile Path directory;
+
+        /// @param selector returns the directory that suits the data, or null if there is none.
+        /// @param names those that are called otherwise than usual, by their usual name.
+        public PostgresBinaries(
+                Path initial, Supplier<@Nullable Path> selector, Map<String, String> names) {
+            this.directory = initial.toAbsolutePath().normalize();
+            this.selector = selector;
+            this.names = Map.copyOf(names);
+        }
+
+        public PostgresBinaries(Path directory, Map<String, String> names) {
+            this(directory, () -> directory, names);
         }
 
         public static PostgresBinaries in(Path directory) {
             return new PostgresBinaries(directory, Map.of());
+        }
+
+        public Path directory() {
+            return directory;
+        }
+
+        /// Selects the directory again, and returns whether it has changed.
+        public boolean reselect() {
+            Path before = directory;
+            Path selected = selector.get();
+            if (selected != null) {
+                directory = selected.toAbsolutePath().normalize();
+            }
+            return !directory.equals(before);
         }
 
         Path binary(String name) {

@@ -1,5 +1,7 @@
 package io.tamada.postgres.settings;
 
+import io.tamada.platform.files.DurableFiles;
+import io.tamada.postgres.files.StateDirectory;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -33,6 +35,30 @@ public final class PostgresBinDirectory {
             }
         }
         return newestPackaged();
+    }
+
+    /// Works like [#directory], but prefers the installed version that the data needs. A configured
+    /// directory is overridden only after Tamada itself has changed the version of the cluster.
+    public static @Nullable Path forData(
+            @Nullable Path configured, @Nullable String path, Path data) {
+        Path usual = directory(configured, path);
+        try {
+            String ofCluster = new StateDirectory(StateLocation.of(data)).clusterMajor();
+            if (ofCluster == null && configured != null) {
+                return usual;
+            }
+            String ofData = DurableFiles.readOrNull(data.resolve("PG_VERSION"));
+            String needed = ofData == null ? ofCluster : ofData.strip();
+            if (needed == null || !needed.matches("\\d{1,3}")) {
+                return usual;
+            }
+            SortedMap<Integer, Path> installed = installed(configured == null ? usual : configured);
+            // Nothing tells the version of a directory in PATH that has no number in its name.
+            boolean isDeliberate = ofCluster == null && !installed.containsValue(usual);
+            return isDeliberate ? usual : installed.getOrDefault(Integer.valueOf(needed), usual);
+        } catch (IOException _) {
+            return usual;
+        }
     }
 
     private static boolean hasPostgres(Path directory) {

@@ -9,10 +9,18 @@ import io.tamada.postgres.settings.InstanceSettings;
 /// and promotes the server; a feature requests these actions through the REST API.
 ///
 /// @param sessions opens SQL connections.
+/// @param inspectDirectory makes the HA loop see a change of the data directory at once.
 public record LocalInstance(
-        InstanceSettings settings, Sessions sessions, InstanceProcesses processes) {
+        InstanceSettings settings,
+        Sessions sessions,
+        InstanceProcesses processes,
+        Runnable inspectDirectory) {
 
     public static LocalInstance of(LinuxPostgresControl postgres) {
-        return new LocalInstance(postgres.settings(), postgres.sessions(), postgres.processes());
+        return new LocalInstance(
+                postgres.settings(),
+                postgres.sessions(),
+                postgres.processes(),
+                postgres::inspectDirectory);
     }
 }

@@ -8,6 +8,7 @@ import io.tamada.features.api.Feature;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.api.FeatureThreads;
 import io.tamada.features.api.SharedRepository;
+import io.tamada.features.api.UpgradeBackups;
 import io.tamada.features.backup.archive.ArchiveKeeper;
 import io.tamada.features.backup.catalog.RestoreTargets;
 import io.tamada.features.backup.create.BackupScheduler;
@@ -35,7 +36,7 @@ import org.slf4j.LoggerFactory;
 
 /// Runs the background work of backups in an agent. An agent of a cluster without a repository
 /// starts no thread for this feature.
-final class BackupFeature implements Feature, SharedRepository {
+final class BackupFeature implements Feature, SharedRepository, UpgradeBackups {
 
     private static final Logger LOG = LoggerFactory.getLogger(BackupFeature.class);
     private static final Duration CONFIGURE_INTERVAL = Duration.ofSeconds(2);
@@ -137,6 +138,21 @@ final class BackupFeature implements Feature, SharedRepository {
     public @Nullable String repositoryOf(ClusterConfig config) {
         Repository repository = BackupSettings.of(config).repository();
         return repository == null ? null : repository.location();
+    }
+
+    @Override
+    public void checkUpgrade(int major, Diagnosis diagnosis) {
+        new RepositoryUpgrade(services).check(major, diagnosis);
+    }
+
+    @Override
+    public @Nullable String whyUnsupported(int major) {
+        return new RepositoryUpgrade(services).whyUnsupported(major);
+    }
+
+    @Override
+    public boolean adoptVersion() throws IOException, InterruptedException {
+        return new RepositoryUpgrade(services).adoptVersion();
     }
 
     @Override

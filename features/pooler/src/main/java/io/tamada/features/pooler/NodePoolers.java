@@ -2,6 +2,7 @@ package io.tamada.features.pooler;
 
 import io.tamada.config.AgentSettings;
 import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.port.TimeSource;
@@ -76,6 +77,11 @@ final class NodePoolers {
         boolean isNew = snapshot == null || !snapshot.config().equals(now.config());
         boolean mayRun =
                 now.config().pooling().enabled() || (snapshot == null && Files.exists(directory));
+        // pg_upgrade does not carry over the functions that the poolers need.
+        isNew |=
+                Objects.requireNonNull(now.view()).versionChange() != null
+                        && isLeading(now)
+                        && !(snapshot != null && isLeading(snapshot));
         snapshot = now;
         isNew |= setup.hasNewPassword();
         if (threads.isEmpty() && mayRun) {
@@ -86,6 +92,10 @@ final class NodePoolers {
         if (isNew || setup.config() == null) {
             setupWaker.wake();
         }
+    }
+
+    private static boolean isLeading(Snapshot snapshot) {
+        return snapshot.postgres().isPrimary() && snapshot.lease() instanceof LeaderLease.Held;
     }
 
     private void refreshSetup() throws InterruptedException {

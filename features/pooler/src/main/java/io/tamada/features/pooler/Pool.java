@@ -98,7 +98,7 @@ final class Pool {
     synchronized void follow(ClusterView view, Duration ttl, PoolerConfig config)
             throws IOException {
         boolean ended = watch != null && watch.hasEnded();
-        if (ended) {
+        if (ended || isHeldLonger(view)) {
             pause(ttl.plus(OUTAGE), false);
         }
         PoolTarget next =
@@ -126,6 +126,14 @@ final class Pool {
             bouncer.dropFormerServer();
             dropDue = false;
         }
+    }
+
+    /// The servers of an upgrade or a restore may stay stopped for longer than a failover takes.
+    private boolean isHeldLonger(ClusterView view) {
+        return view.restore().stoppedBy() != null
+                && pausedAt != null
+                && !planned
+                && clock.now().plus(OUTAGE).isAtOrAfter(expiry);
     }
 
     private void configure(ClusterView view, PoolerConfig config) throws IOException {

@@ -15,7 +15,6 @@ import io.tamada.platform.os.FileFailure;
 import io.tamada.platform.os.Privileges;
 import io.tamada.platform.process.CleanEnvironment;
 import io.tamada.postgres.settings.InstanceSettings;
-import io.tamada.postgres.settings.PostgresBinDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -81,9 +80,7 @@ final class DirectoryRestore {
             throws CommandException, IOException, BackupException {
         var restore = new TemporaryRestore(command, target.target(), target.timeline(), scratch);
         AgentSettings agent = store.requireAgent();
-        Path binaries =
-                PostgresBinDirectory.directory(
-                        agent.postgresql().binaryDirectory(), System.getenv("PATH"));
+        Path binaries = SettingsMapping.binDirectory(agent);
         if (binaries == null) {
             throw new CommandException(
                     ExitCodes.BAD_CONFIGURATION,

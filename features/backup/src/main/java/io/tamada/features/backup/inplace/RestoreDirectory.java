@@ -3,8 +3,8 @@ package io.tamada.features.backup.inplace;
 import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
 import io.tamada.platform.files.DurableFiles;
+import io.tamada.postgres.files.DataEntries;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,7 +12,6 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The directory in which one operation prepares its copy, and from which it installs the copy.
@@ -26,25 +25,6 @@ import org.jspecify.annotations.Nullable;
 record RestoreDirectory(Path data, String operation) {
 
     private static final String PREFIX = "pgsql_tmp.restore-";
-    private static final String WAL = "pg_wal";
-
-    private static final List<String> REPLACED =
-            List.of(
-                    "base",
-                    "global",
-                    "pg_commit_ts",
-                    "pg_dynshmem",
-                    "pg_logical",
-                    "pg_multixact",
-                    "pg_notify",
-                    "pg_replslot",
-                    "pg_serial",
-                    "pg_snapshots",
-                    "pg_stat",
-                    "pg_subtrans",
-                    "pg_tblspc",
-                    "pg_twophase",
-                    "pg_xact");
 
     /// Files that would make the server recover instead of starting as a primary.
     private static final List<String> REMOVED =
@@ -72,20 +52,11 @@ record RestoreDirectory(Path data, String operation) {
             // The replay of CREATE TABLESPACE in the copy would write to the files of the cluster.
             return "A cluster with tablespaces cannot be restored in place. Use tamada setup --restore-from.";
         }
-        for (String name : REPLACED) {
-            if (isElsewhere(data, name)) {
-                return "%s is a symbolic link or a mount point, so an in-place restore cannot replace it."
-                        .formatted(data.resolve(name));
-            }
-        }
-        return null;
-    }
-
-    private static boolean isElsewhere(Path data, String name) throws IOException {
-        Path entry = data.resolve(name);
-        return Files.isSymbolicLink(entry)
-                || (Files.exists(entry)
-                        && !Files.getFileStore(entry).equals(Files.getFileStore(data)));
+        Path elsewhere = DataEntries.findElsewhere(data);
+        return elsewhere == null
+                ? null
+                : "%s is a symbolic link or a mount point, so an in-place restore cannot replace it."
+                        .formatted(elsewhere);
     }
 
     Path root() {
@@ -150,13 +121,14 @@ record RestoreDirectory(Path data, String operation) {
     /// completes the work. No server may run on either directory.
     void install() throws IOException {
         beginInstall();
-        for (String name : REPLACED) {
+        for (String name : DataEntries.DIRECTORIES) {
             replace(name);
         }
-        if (isElsewhere(data, WAL)) {
-            copyWal();
+        if (DataEntries.isElsewhere(data, DataEntries.WAL)) {
+            DataEntries.copyContents(
+                    copy().resolve(DataEntries.WAL), data.resolve(DataEntries.WAL));
         } else {
-            replace(WAL);
+            replace(DataEntries.WAL);
         }
         for (String name : REMOVED) {
             DurableFiles.remove(data.resolve(name));
@@ -168,39 +140,10 @@ record RestoreDirectory(Path data, String operation) {
     private void replace(String name) throws IOException {
         if (Files.exists(copy().resolve(name))) {
             if (Files.exists(data.resolve(name))) {
-                move(name, data, former());
+                DataEntries.move(name, data, former());
             }
-            move(name, copy(), data);
+            DataEntries.move(name, copy(), data);
         }
-    }
-
-    private static void move(String name, Path from, Path to) throws IOException {
-        Files.move(from.resolve(name), to.resolve(name), StandardCopyOption.ATOMIC_MOVE);
-        DurableFiles.syncDirectory(to);
-        DurableFiles.syncDirectory(from);
-    }
-
-    /// Fills a `pg_wal` that is on a disk of its own.
-    private void copyWal() throws IOException {
-        Path source = copy().resolve(WAL);
-        Path target = data.resolve(WAL).toRealPath();
-        DurableFiles.deleteContents(target);
-        List<Path> entries;
-        try (Stream<Path> walk = Files.walk(source)) {
-            entries = walk.skip(1).map(source::relativize).toList();
-        }
-        for (Path entry : entries) {
-            Files.copy(
-                    source.resolve(entry),
-                    target.resolve(entry),
-                    StandardCopyOption.COPY_ATTRIBUTES);
-        }
-        for (Path entry : entries) {
-            try (FileChannel file = FileChannel.open(target.resolve(entry))) {
-                file.force(true);
-            }
-        }
-        DurableFiles.syncDirectory(target);
     }
 
     /// Removes the copy, or the data that it has replaced.

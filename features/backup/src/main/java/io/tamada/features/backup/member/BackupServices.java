@@ -18,6 +18,7 @@ import io.tamada.dcs.grpc.EtcdConnection;
 import io.tamada.features.api.ClusterEventRecorder;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.api.LocalInstance;
+import io.tamada.features.api.UpgradeBackups;
 import io.tamada.features.backup.catalog.Catalog;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.PgBackRest;
@@ -43,7 +44,7 @@ import org.slf4j.LoggerFactory;
 public final class BackupServices {
 
     /// The lock of every operation that adds backups to the repository or removes them.
-    public static final String BACKUP_LOCK = "backup";
+    public static final String BACKUP_LOCK = UpgradeBackups.LOCK;
 
     private static final Logger LOG = LoggerFactory.getLogger(BackupServices.class);
     private static final Duration MEMBER_TIMEOUT = Duration.ofSeconds(3);

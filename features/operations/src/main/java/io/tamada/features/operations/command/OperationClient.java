@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -90,17 +91,7 @@ public final class OperationClient implements AutoCloseable {
     /// @throws CommandException if the operation is refused, or does not succeed.
     public void run(String kind, JsonNode parameters, PlanResult.Planned plan, NoWaitOption noWait)
             throws CommandException {
-        String id = OperationStore.newId();
-        DurableOperation operation =
-                DurableOperation.planned(
-                        id, kind, OperatorIdentity.name(), parameters, plan.steps(), Instant.now());
-        switch (start(operation, plan)) {
-            case OperationStore.StartResult.Created() -> awaitRunner(operation);
-            case OperationStore.StartResult.Conflict(String message) ->
-                    throw new CommandException(1, message + " See tamada operation list.");
-            case OperationStore.StartResult.TooLarge(String message) ->
-                    throw new CommandException(ExitCodes.BAD_CONFIGURATION, message);
-        }
+        String id = begin(kind, parameters, plan);
         out.accept("Started operation %s (%s).\n".formatted(id, kind));
         if (noWait.waits()) {
             out.accept(
@@ -108,6 +99,19 @@ public final class OperationClient implements AutoCloseable {
                             .formatted(id));
             requireState(follow(id, null), OperationState.SUCCEEDED);
         }
+    }
+
+    /// Runs an operation without showing its progress, and returns the notes that it has made.
+    ///
+    /// @throws CommandException if the operation is refused, or does not succeed.
+    public Map<String, String> runQuietly(String kind, JsonNode parameters, PlanResult.Planned plan)
+            throws CommandException {
+        StoredOperation finished =
+                poll(begin(kind, parameters, plan), null, stored -> !stored.isActive());
+        if (finished.operation().state() != OperationState.SUCCEEDED) {
+            requireState(finished, OperationState.SUCCEEDED);
+        }
+        return finished.operation().notes();
     }
 
     /// Waits until the active operations of these kinds have finished, whatever their result.
@@ -130,6 +134,22 @@ public final class OperationClient implements AutoCloseable {
         if (plan != null) {
             run(RollingRestartPlanner.KIND, parameters, plan, new NoWaitOption());
         }
+    }
+
+    private String begin(String kind, JsonNode parameters, PlanResult.Planned plan)
+            throws CommandException {
+        String id = OperationStore.newId();
+        DurableOperation operation =
+                DurableOperation.planned(
+                        id, kind, OperatorIdentity.name(), parameters, plan.steps(), Instant.now());
+        switch (start(operation, plan)) {
+            case OperationStore.StartResult.Created() -> awaitRunner(operation);
+            case OperationStore.StartResult.Conflict(String message) ->
+                    throw new CommandException(1, message + " See tamada operation list.");
+            case OperationStore.StartResult.TooLarge(String message) ->
+                    throw new CommandException(ExitCodes.BAD_CONFIGURATION, message);
+        }
+        return id;
     }
 
     private OperationStore.StartResult start(DurableOperation operation, PlanResult.Planned plan)

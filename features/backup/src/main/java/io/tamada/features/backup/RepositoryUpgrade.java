@@ -1,0 +1,86 @@
+package io.tamada.features.backup;
+
+import io.tamada.features.api.Diagnosis;
+import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.backup.report.ProofResult;
+import io.tamada.features.backup.repository.BackupException;
+import io.tamada.features.backup.repository.PgBackRest;
+import io.tamada.features.backup.repository.PgBackRestProgram;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Carries the repository across a change of PostgreSQL's major version.
+record RepositoryUpgrade(BackupServices services) {
+
+    private static final String SUBJECT = "backups";
+    private static final Duration RECENT = Duration.ofDays(1);
+
+    private boolean hasRepository() {
+        return services.settings().repository() != null;
+    }
+
+    void check(int major, Diagnosis diagnosis) {
+        if (!hasRepository()) {
+            diagnosis.warn(
+                    SUBJECT,
+                    "Tamada takes no backups of this cluster",
+                    "take one before the upgrade, and check that your backup tool supports PostgreSQL "
+                            + major);
+            return;
+        }
+        try {
+            ProofResult proof = services.records().read(ProofResult.RECORD, ProofResult.class);
+            Instant proven = proof == null ? null : proof.lastSuccessAt();
+            String text =
+                    proven == null
+                            ? "no backup has passed a test restore"
+                            : "a backup last passed a test restore at "
+                                    + proven.truncatedTo(ChronoUnit.SECONDS);
+            if (proven != null && proven.plus(RECENT).isAfter(Instant.now())) {
+                diagnosis.ok(SUBJECT, text);
+            } else {
+                diagnosis.warn(SUBJECT, text, "run tamada backup verify");
+            }
+        } catch (BackupException failure) {
+            diagnosis.warn(
+                    SUBJECT,
+                    "the result of the last test restore cannot be read",
+                    failure.reason());
+        }
+    }
+
+    @Nullable String whyUnsupported(int major) {
+        try {
+            if (hasRepository()) {
+                PgBackRestProgram.find().requireSupportFor(major);
+            }
+            return null;
+        } catch (BackupException failure) {
+            return failure.reason();
+        }
+    }
+
+    /// The scheduler then finds no backup of the present version, and takes a full one.
+    boolean adoptVersion() throws IOException, InterruptedException {
+        if (!hasRepository()) {
+            return false;
+        }
+        try {
+            var _ =
+                    services.runConnected(
+                            services.pgBackRest(),
+                            PgBackRest.SHORT_TIMEOUT,
+                            List.of("stanza-upgrade"));
+            // The test restore has proven a backup of the other version.
+            services.records().remove(ProofResult.RECORD);
+            var _ = services.catalogs().require(Duration.ZERO);
+            return true;
+        } catch (BackupException failure) {
+            throw new IOException(failure.reason(), failure);
+        }
+    }
+}
