@@ -21,17 +21,19 @@ RUN if [ "$PROGRAM" = source ] || [ ! -d /source/target/layout/tamada ]; then \
 FROM debian:${DEBIAN}
 # 13 to 18. Those that Debian does not have come from the PostgreSQL project's own repository.
 ARG PG_MAJOR=17
+# An earlier version that is installed too, so that `tamada upgrade` can upgrade its data.
+ARG PG_PREVIOUS=
 # Packages start nothing here, and create no cluster of their own.
 RUN printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d && chmod 755 /usr/sbin/policy-rc.d \
     && mkdir -p /etc/postgresql-common/createcluster.d \
     && echo 'create_main_cluster = false' >/etc/postgresql-common/createcluster.d/none.conf \
     && apt-get update \
-    && if ! apt-cache show "postgresql-$PG_MAJOR" >/dev/null 2>&1; then \
+    && if ! apt-cache show "postgresql-$PG_MAJOR" >/dev/null 2>&1 || [ -n "$PG_PREVIOUS" ]; then \
         apt-get install -y --no-install-recommends postgresql-common ca-certificates \
         && /usr/share/postgresql-common/pgdg/apt.postgresql.org.sh -y; \
     fi \
     && apt-get install -y --no-install-recommends \
-        "postgresql-$PG_MAJOR" etcd-server etcd-client haproxy pgbouncer pgbackrest \
+        "postgresql-$PG_MAJOR" ${PG_PREVIOUS:+"postgresql-$PG_PREVIOUS"} etcd-server etcd-client haproxy pgbouncer pgbackrest \
         openssl curl ca-certificates libnss-extrausers \
     && apt-get clean \
     && rm -rf /var/lib/apt/lists/* /var/log/*.log /var/log/apt /var/lib/etcd /usr/share/locale/* /usr/share/man/* \

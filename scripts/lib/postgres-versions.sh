@@ -3,11 +3,12 @@
 
 own_versions=$root/.build/postgresql
 
+# Usage: provide_postgres_versions MAJOR...
 # Exports a directory that contains VERSION/bin for each version. The agent finds the other versions next to its own.
 # Installed packages are linked, and the rest comes from conda-forge. A test skips itself if a version is missing.
 provide_postgres_versions() {
     mkdir -p "$own_versions"
-    for major in 15 17 18; do
+    for major; do
         [ ! -x "$own_versions/$major/bin/pg_upgrade" ] || continue
         rm -rf "${own_versions:?}/$major"
         if [ -x "/usr/lib/postgresql/$major/bin/pg_upgrade" ]; then

@@ -11,6 +11,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -135,11 +136,18 @@ public final class SetupNodes implements AutoCloseable {
     }
 
     public long agentPid(int node) {
+        return findAgent(node).orElseThrow();
+    }
+
+    boolean hasAgent(int node) {
+        return findAgent(node).isPresent();
+    }
+
+    private Optional<Long> findAgent(int node) {
         return Processes.withArgument(file(node).toString()).stream()
                 .filter(pid -> Processes.title(pid).contains("io.tamada.cli.Main"))
                 .filter(pid -> !Processes.title(pid).contains("tamada-init"))
-                .findFirst()
-                .orElseThrow();
+                .findFirst();
     }
 
     /// Stops a node cleanly, as `systemctl stop` does.

@@ -1,0 +1,240 @@
+package io.tamada.features.upgrade;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.cluster.Initialization;
+import io.tamada.core.cluster.SystemIdentifier;
+import io.tamada.core.cluster.VersionChange;
+import io.tamada.core.member.Member;
+import io.tamada.core.member.MemberName;
+import io.tamada.core.wal.Lsn;
+import io.tamada.features.api.UpgradeBackups;
+import io.tamada.features.operations.model.DurableOperation;
+import io.tamada.features.operations.model.OperationKind;
+import io.tamada.features.operations.model.OperationParameters;
+import io.tamada.features.operations.model.OperationStep;
+import io.tamada.features.operations.model.PlanResult;
+import io.tamada.features.operations.model.StepAction;
+import io.tamada.features.operations.model.StepCheck;
+import io.tamada.postgres.sql.SqlFailure;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.function.UnaryOperator;
+
+/// The operation `upgrade`, which runs `pg_upgrade` on the primary while all servers are stopped.
+///
+/// No member runs the new version before one transaction in etcd has switched the cluster to it.
+/// Until then, every step can be undone. Decision record 22 has the reasons.
+final class InPlaceUpgradeOperation implements OperationKind {
+
+    static final String KIND = "upgrade";
+    static final Set<String> LOCKS =
+            Set.of(
+                    UpgradeCheckOperation.LOCK,
+                    PlanResult.Planned.SERVERS_LOCK,
+                    UpgradeBackups.LOCK);
+
+    private static final String PG_UPGRADE = "pg-upgrade";
+    private static final String SWITCH = "switch-version";
+
+    /// The keys of the operation's notes.
+    private static final String SYSTEM = "system";
+
+    private static final String CHECKPOINT = "checkpoint";
+    private static final String KEEPER = "keeper";
+
+    /// Limits the wait for the standbys to stop, during which the cluster has no primary.
+    private static final Duration SWITCH_TIMEOUT = Duration.ofSeconds(30);
+
+    private final UpgradeSite site;
+    private final DataReconciler reconciler;
+    private final Map<String, StepAction> actions;
+
+    InPlaceUpgradeOperation(UpgradeSite site, DataReconciler reconciler) {
+        this.site = site;
+        this.reconciler = reconciler;
+        var assessment = new AssessmentStep(site, reconciler);
+        actions = new HashMap<>(new FollowUpSteps(site).actions());
+        actions.put(AssessmentStep.ACTION, assessment.action(/* mustBePossible= */ true));
+        actions.put(StopServersStep.ACTION, new StopServersStep(site).action());
+        actions.put(
+                PG_UPGRADE,
+                UpgradeStep.onTarget(site, this::checkUpgraded, this::upgrade)
+                        .undoneBy(assessment.removal()));
+        actions.put(
+                SWITCH,
+                UpgradeStep.onTarget(
+                        site, this::checkSwitched, this::switchVersion, this::checkSwitched));
+    }
+
+    static PlanResult plan(UpgradeRequest request, ClusterView view) {
+        VersionChange earlier = view.versionChange();
+        if (earlier != null && earlier.keeper() != null) {
+            return new PlanResult.NotPossible(
+                    "%s still keeps the data of PostgreSQL %d. Run tamada upgrade confirm first."
+                            .formatted(earlier.keeper(), earlier.formerMajor()));
+        }
+        return request.plan(
+                view,
+                primary -> {
+                    List<OperationStep> steps = new ArrayList<>();
+                    steps.add(AssessmentStep.planned(primary));
+                    steps.add(StopServersStep.planned(primary));
+                    steps.add(
+                            OperationStep.of(
+                                    PG_UPGRADE,
+                                    primary,
+                                    "Run pg_upgrade on " + primary,
+                                    UpgradeStep.LONG_TIMEOUT));
+                    steps.add(
+                            OperationStep.of(
+                                            SWITCH,
+                                            primary,
+                                            "Switch the cluster to PostgreSQL " + request.to(),
+                                            SWITCH_TIMEOUT)
+                                    .withIrreversible(true));
+                    steps.addAll(FollowUpSteps.planned(primary, /* isUpgrade= */ true));
+                    return new PlanResult.Planned(steps, LOCKS, List.of());
+                });
+    }
+
+    @Override
+    public String name() {
+        return KIND;
+    }
+
+    @Override
+    public PlanResult plan(JsonNode parameters, ClusterView cluster) {
+        return OperationParameters.plan(
+                parameters, UpgradeRequest.class, request -> plan(request, cluster));
+    }
+
+    @Override
+    public Map<String, StepAction> actions() {
+        return actions;
+    }
+
+    @Override
+    public String summary(DurableOperation operation) {
+        UpgradeAssessment assessment = UpgradeAssessment.of(operation.notes());
+        return "The cluster runs PostgreSQL %d. %s keeps the data of PostgreSQL %d for tamada upgrade rollback, until you run tamada upgrade confirm.%s"
+                .formatted(
+                        assessment.to(),
+                        operation.notes().get(KEEPER),
+                        assessment.from(),
+                        FollowUpSteps.leftOver(operation));
+    }
+
+    private StepCheck checkUpgraded(DurableOperation operation, OperationStep step)
+            throws IOException {
+        UpgradeDirectory.UpgradedData ready =
+                reconciler.isOwnedBy(operation.id()) ? site.directory().ready() : null;
+        if (ready != null) {
+            return StepCheck.done("The data is upgraded, and the old version is still usable.")
+                    .noting(
+                            Map.of(
+                                    SYSTEM,
+                                    ready.system().value(),
+                                    CHECKPOINT,
+                                    ready.checkpoint().toString()));
+        } else if (step.executed()) {
+            // Clients are waiting, and another attempt would probably fail in the same way.
+            return StepCheck.fail(
+                    step.error().isEmpty() ? "pg_upgrade was interrupted." : step.error());
+        }
+        String disturbed = StopServersStep.whyDisturbed(operation, site.view());
+        return disturbed == null
+                ? StepCheck.execute("Clients are waiting.")
+                : StepCheck.fail(disturbed);
+    }
+
+    private void upgrade(DurableOperation operation)
+            throws IOException, SqlFailure, InterruptedException {
+        UpgradeAssessment assessment = UpgradeAssessment.of(operation.notes());
+        reconciler.runFor(
+                operation.id(),
+                () -> {
+                    var run = new PgUpgradeRun(site, assessment.to());
+                    // The agent would stop a server that pg_upgrade starts in the data directory.
+                    reconciler.markAndAwaitStop();
+                    site.directory().moveOut();
+                    site.directory().recordReady(run.upgrade(assessment.keepers().isEmpty()));
+                });
+    }
+
+    private StepCheck checkSwitched(DurableOperation operation, OperationStep step)
+            throws IOException {
+        ClusterView view = site.view();
+        VersionChange change = view.versionChange();
+        if (change != null && change.system().value().equals(operation.notes().get(SYSTEM))) {
+            return StepCheck.done("Only the upgraded data can become the primary.");
+        }
+        String disturbed = StopServersStep.whyDisturbed(operation, view);
+        StepCheck execute = StepCheck.execute("Passing the point of no return.");
+        if (disturbed != null) {
+            return StepCheck.fail(disturbed);
+        } else if (step.executed()) {
+            return execute;
+        } else if (!site.name().value().equals(step.target())) {
+            return StepCheck.fail(step.target() + " is down.");
+        }
+        List<String> candidates = UpgradeAssessment.of(operation.notes()).keepers();
+        return candidates.isEmpty()
+                ? execute.noting(Map.of(KEEPER, step.target()))
+                : chooseKeeper(operation, view, candidates, execute);
+    }
+
+    /// A standby has every commit of the old version if it has stopped at the primary's shutdown
+    /// checkpoint.
+    private StepCheck chooseKeeper(
+            DurableOperation operation,
+            ClusterView view,
+            List<String> candidates,
+            StepCheck execute) {
+        List<Member> present =
+                candidates.stream().map(view::member).filter(Objects::nonNull).toList();
+        SortedMap<String, MemberUpgradeReport> reports = site.reports(present, 0);
+        for (Map.Entry<String, MemberUpgradeReport> standby : reports.entrySet()) {
+            if (Objects.equals(
+                    standby.getValue().stoppedAt(), operation.notes().get(StopServersStep.END))) {
+                return execute.noting(Map.of(KEEPER, standby.getKey()));
+            }
+        }
+        return reports.values().stream().filter(report -> report.stoppedAt() != null).count()
+                        < present.size()
+                ? StepCheck.waiting("Waiting for the standbys to stop.")
+                : StepCheck.fail(
+                        "No standby has replayed all WAL, so none could serve for a rollback. Try again when they do not lag.");
+    }
+
+    private void switchVersion(DurableOperation operation) throws IOException {
+        ClusterView view = site.view();
+        if (StopServersStep.whyDisturbed(operation, view) != null
+                || !(view.initialization()
+                        instanceof Initialization.Done(SystemIdentifier former))) {
+            return;
+        }
+        UpgradeAssessment assessment = UpgradeAssessment.of(operation.notes());
+        UnaryOperator<String> note = key -> Objects.requireNonNull(operation.notes().get(key));
+        var change =
+                new VersionChange(
+                        new SystemIdentifier(note.apply(SYSTEM)),
+                        assessment.to(),
+                        new MemberName(operation.steps().getFirst().target()),
+                        former,
+                        assessment.from(),
+                        Lsn.parse(note.apply(StopServersStep.END)),
+                        new MemberName(note.apply(KEEPER)),
+                        Instant.now().toEpochMilli());
+        UpgradeSite.require(
+                site.barrier().switchVersion(view, change, Lsn.parse(note.apply(CHECKPOINT))));
+    }
+}

@@ -1,0 +1,328 @@
+package io.tamada.features.upgrade;
+
+import io.tamada.core.postgres.Upstream;
+import io.tamada.platform.files.DurableFiles;
+import io.tamada.platform.os.PosixKill;
+import io.tamada.platform.process.CleanEnvironment;
+import io.tamada.platform.process.ShortCommand;
+import io.tamada.platform.process.Tool;
+import io.tamada.postgres.files.ControlFile;
+import io.tamada.postgres.files.DataEntries;
+import io.tamada.postgres.files.StateDirectory;
+import io.tamada.postgres.server.InstanceProcesses;
+import io.tamada.postgres.settings.InstanceSettings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Runs `initdb` and `pg_upgrade` of the new version on this member.
+final class PgUpgradeRun {
+
+    private static final int FIRST_WITH_DEFAULT_CHECKSUMS = 18;
+
+    /// The index of the line of `postmaster.pid` that names the socket directory.
+    private static final int SOCKET_LINE = 4;
+
+    private static final String TEMPORARY_PREFIX = "tamada-upgrade";
+    private static final String OUTPUT = "pg_upgrade_output.d";
+    private static final String PARAMETERS = "tamada-parameters.conf";
+    private static final String OWNER = "tamada-owner";
+
+    /// Both servers listen only on a Unix socket in a private directory.
+    private static final String PRIVATE_CONFIGURATION =
+            """
+            archive_command = ''
+            max_logical_replication_workers = 0
+            """;
+
+    private final UpgradeSite site;
+    private final UpgradeDirectory directory;
+    private final int major;
+    private final Path binaries;
+
+    PgUpgradeRun(UpgradeSite site, int major) throws IOException {
+        Path installed = site.installedVersions().get(major);
+        if (installed == null) {
+            throw new IOException(
+                    "PostgreSQL %d is not installed on %s.".formatted(major, site.name()));
+        }
+        this.site = site;
+        this.directory = site.directory();
+        this.major = major;
+        this.binaries = installed;
+    }
+
+    /// Lists the extensions that are installed for a version. `pg_config` is not used, because it
+    // is
+    /// often missing on servers.
+    static List<String> extensions(Path binaries, int major) throws IOException {
+        for (Path place :
+                List.of(
+                        binaries.resolveSibling("share/extension"),
+                        binaries.resolveSibling("share/postgresql/extension"),
+                        Path.of("/usr/share/postgresql/%d/extension".formatted(major)))) {
+            if (Files.exists(place.resolve("plpgsql.control"))) {
+                try (Stream<Path> files = Files.list(place)) {
+                    return files.map(file -> String.valueOf(file.getFileName()))
+                            .filter(name -> name.endsWith(".control") && !name.contains("--"))
+                            .map(name -> name.substring(0, name.lastIndexOf('.')))
+                            .sorted()
+                            .toList();
+                }
+            }
+        }
+        return List.of();
+    }
+
+    /// Creates the empty cluster of the new version.
+    void initialize(SourceFacts source) throws IOException, InterruptedException {
+        killLeftovers(directory);
+        Path fresh = directory.fresh();
+        directory.discard(fresh);
+        List<String> arguments =
+                new ArrayList<>(
+                        List.of(
+                                "--pgdata=" + fresh,
+                                "--username=" + source.owner(),
+                                "--auth=trust"));
+        arguments.addAll(source.initdbOptions());
+        if (source.checksums()) {
+            arguments.add("--data-checksums");
+        } else if (major >= FIRST_WITH_DEFAULT_CHECKSUMS) {
+            arguments.add("--no-data-checksums");
+        }
+        require("initdb", run("initdb", arguments, Map.of()));
+        StringBuilder parameters = new StringBuilder(PRIVATE_CONFIGURATION);
+        source.parameters()
+                .forEach(
+                        (name, value) ->
+                                parameters.append(
+                                        "%s = '%s'\n"
+                                                .formatted(
+                                                        name,
+                                                        value.replace("\\", "\\\\")
+                                                                .replace("'", "''"))));
+        DurableFiles.replace(fresh.resolve(PARAMETERS), parameters.toString());
+        DurableFiles.replace(fresh.resolve(OWNER), source.owner());
+        Files.writeString(
+                fresh.resolve("postgresql.conf"),
+                parameters + "archive_mode = off\n",
+                StandardOpenOption.APPEND);
+    }
+
+    /// Returns why the new version rejects the member's configuration files, or null.
+    @Nullable String configurationProblem() throws IOException, InterruptedException {
+        Path automatic = directory.fresh().resolve("postgresql.auto.conf");
+        Path own = directory.data().resolve("postgresql.auto.conf");
+        if (Files.exists(own)) {
+            Files.copy(own, automatic, StandardCopyOption.REPLACE_EXISTING);
+        }
+        Path main = site.settings().configFiles().resolve("postgresql.conf");
+        Tool.ToolResult result =
+                run(
+                        "postgres",
+                        List.of(
+                                "-C",
+                                "max_connections",
+                                "-D",
+                                directory.fresh().toString(),
+                                "--config-file=" + main),
+                        Map.of());
+        DurableFiles.replace(automatic, "");
+        return result.succeeded() ? null : result.lastLines();
+    }
+
+    /// Runs `pg_upgrade --check` against the running server, and returns its objection, or null.
+    @Nullable String check() throws IOException, InterruptedException {
+        Upstream server = site.context().server().sessions().localPlace();
+        String password = site.settings().roles().superuser().password();
+        Path standIn = Files.createTempDirectory(TEMPORARY_PREFIX);
+        Path socketLink = standIn.resolve("sockets");
+        try {
+            // libpq would split the path of a socket directory at a comma.
+            String host = server.host().startsWith("/") ? Files.createSymbolicLink(socketLink, Path.of(server.host())).toString() : server.host();
+            describeRunningServer(standIn, host);
+            return pgUpgrade(
+                    standIn,
+                    List.of("--check", "--old-port=" + server.port(), "--new-port=" + (server.port() ^ 1)),
+                    password == null ? Map.of() : Map.of("PGPASSWORD", password));
+        } finally {
+            Files.deleteIfExists(socketLink);
+            DurableFiles.deleteTree(standIn);
+        }
+    }
+
+    /// Fills a directory with what `pg_upgrade --check` reads of a running server. Given the real data
+    /// directory, it would try to start a server there, and would connect only to its first socket.
+    private void describeRunningServer(Path standIn, String host) throws IOException {
+        for (String name : DataEntries.DIRECTORIES) {
+            Files.createDirectory(standIn.resolve(name));
+        }
+        Files.createDirectory(standIn.resolve(DataEntries.WAL));
+        for (String name : List.of("PG_VERSION", "global/pg_control")) {
+            Files.copy(directory.data().resolve(name), standIn.resolve(name));
+        }
+        List<String> lock = new ArrayList<>(Files.readAllLines(directory.data().resolve("postmaster.pid")));
+        if (lock.size() <= SOCKET_LINE) {
+            throw new IOException("The primary is not running.");
+        }
+        lock.set(SOCKET_LINE, host);
+        Files.write(standIn.resolve("postmaster.pid"), lock);
+    }
+
+    /// Upgrades the data in `old`.
+    ///
+    /// @param keepsFormer whether `old` must stay usable after the new server has started.
+    UpgradeDirectory.UpgradedData upgrade(boolean keepsFormer)
+            throws IOException, InterruptedException {
+        Path former = directory.former();
+        DurableFiles.replace(
+                former.resolve("postgresql.conf"),
+                Files.readString(directory.fresh().resolve(PARAMETERS)));
+        DurableFiles.replace(former.resolve("pg_hba.conf"), "local all all trust\n");
+        DurableFiles.replace(former.resolve("pg_ident.conf"), "");
+        String mode = !keepsFormer ? "--link" : canClone() ? "--clone" : null;
+        List<String> options =
+                new ArrayList<>(List.of("--jobs=" + Runtime.getRuntime().availableProcessors()));
+        if (mode != null) {
+            options.add(mode);
+        }
+        String failure = pgUpgrade(former, options, Map.of());
+        if (failure != null) {
+            throw new IOException("pg_upgrade has failed: " + failure);
+        }
+        directory.removePrivateFiles();
+        InstanceSettings upgraded =
+                site.settings()
+                        .withDataDirectory(directory.fresh())
+                        .withBinaries(InstanceSettings.PostgresBinaries.in(binaries));
+        if (!(new ControlFile(upgraded).read() instanceof ControlFile.Parsed parsed)) {
+            throw new IOException("The control file of the upgraded data cannot be read.");
+        }
+        return new UpgradeDirectory.UpgradedData(
+                parsed.data().system(), parsed.data().checkpoint());
+    }
+
+    /// Whether the file system can copy a file by sharing its blocks.
+    private boolean canClone() {
+        Path file = directory.fresh().resolve("PG_VERSION");
+        try {
+            var _ =
+                    ShortCommand.run(
+                            List.of("cp", "--reflink=always", file.toString(), file + ".clone"),
+                            "");
+            return true;
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    private @Nullable String pgUpgrade(
+            Path source, List<String> options, Map<String, String> variables)
+            throws IOException, InterruptedException {
+        // The path of a socket is limited to about 100 characters.
+        Path sockets = Files.createTempDirectory(TEMPORARY_PREFIX);
+        try {
+            List<String> arguments =
+                    new ArrayList<>(
+                            List.of(
+                                    "--old-bindir=" + site.settings().binaries().directory(),
+                                            "--new-bindir=" + binaries,
+                                    "--old-datadir=" + source, "--new-datadir=" + directory.fresh(),
+                                    "--username="
+                                                    + Files.readString(
+                                                            directory.fresh().resolve(OWNER)),
+                                            "--socketdir=" + sockets));
+            arguments.addAll(options);
+            return run("pg_upgrade", arguments, variables).succeeded() ? null : explainFailure();
+        } finally {
+            killLeftovers(directory);
+            DurableFiles.deleteTree(sockets);
+        }
+    }
+
+    /// Returns what `pg_upgrade` has printed about the failure, and saves the files that it names.
+    private String explainFailure() throws IOException {
+        Path output = directory.fresh().resolve(OUTPUT);
+        Path saved = directory.state().resolve(OUTPUT);
+        if (Files.exists(output)) {
+            if (Files.exists(saved)) {
+                DurableFiles.deleteTree(saved);
+            }
+            Files.move(output, saved);
+        }
+        return objection(Tool.lines(log("pg_upgrade"), 0))
+                .replace(output.toString(), saved.toString());
+    }
+
+    /// Returns the lines that follow the last successful check, as one line.
+    static String objection(List<String> lines) {
+        int first = 0;
+        for (int i = 0; i < lines.size(); i++) {
+            if (lines.get(i).matches(".*\\sok\\s*|-+")) {
+                first = i + 1;
+            }
+        }
+        return String.join(" ", lines.subList(first, lines.size()))
+                .replace("Failure, exiting", "")
+                .replaceAll("\\s+", " ")
+                .strip();
+    }
+
+    private Path log(String program) {
+        return new StateDirectory(directory.state())
+                .toolLog(program.equals("pg_upgrade") ? program : "upgrade-" + program);
+    }
+
+    private Tool.ToolResult run(
+            String program, List<String> arguments, Map<String, String> variables)
+            throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of(binaries.resolve(program).toString()));
+        command.addAll(arguments);
+        Map<String, String> environment = CleanEnvironment.forServer();
+        environment.putAll(variables);
+        // pg_upgrade writes scripts to its working directory.
+        Path place = Files.exists(directory.fresh()) ? directory.fresh() : directory.root();
+        Tool tool = Tool.start(command, environment, place, log(program));
+        try {
+            if (!tool.await(UpgradeStep.LONG_TIMEOUT)) {
+                throw new IOException(program + " has not finished in time.");
+            }
+            return tool.result();
+        } finally {
+            tool.kill();
+        }
+    }
+
+    private static void require(String program, Tool.ToolResult result) throws IOException {
+        if (!result.succeeded()) {
+            throw new IOException("%s has failed: %s".formatted(program, result.lastLines()));
+        }
+    }
+
+    /// Kills the programs and the servers of a run that was interrupted, or whose agent has died.
+    static void killLeftovers(UpgradeDirectory directory) throws IOException {
+        List<String> marks =
+                List.of("--new-datadir=" + directory.fresh(), "--pgdata=" + directory.fresh());
+        ProcessHandle.allProcesses()
+                .filter(
+                        process ->
+                                Stream.of(process.info().arguments().orElse(new String[0]))
+                                        .anyMatch(marks::contains))
+                .forEach(process -> PosixKill.signalGroup(process.pid(), PosixKill.SIGKILL));
+        for (Path data : List.of(directory.former(), directory.fresh())) {
+            if (Files.exists(data) && !new InstanceProcesses(data).killAll()) {
+                throw new IOException(
+                        "Processes in %s survive SIGKILL. Check whether a disk is hung."
+                                .formatted(data));
+            }
+        }
+    }
+}

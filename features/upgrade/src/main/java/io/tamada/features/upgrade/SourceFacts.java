@@ -1,0 +1,123 @@
+package io.tamada.features.upgrade;
+
+import io.tamada.core.slot.ArchiveSlot;
+import io.tamada.postgres.sql.SqlFailure;
+import io.tamada.postgres.sql.SqlRow;
+import io.tamada.postgres.sql.SqlSession;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// What the primary reports about the data that is to be upgraded.
+///
+/// @param owner the bootstrap superuser, which `pg_upgrade` requires in the new cluster too.
+/// @param initdbOptions the options that give a new cluster the same encoding and locale.
+/// @param parameters the values of [#INHERITED].
+/// @param staleCollations the databases whose collation has changed since they were created.
+/// @param icuDatabases the databases that use an ICU collation.
+/// @param slots the replication slots, without those that Tamada keeps for the archive.
+record SourceFacts(
+        int major,
+        String owner,
+        boolean checksums,
+        List<String> initdbOptions,
+        SortedMap<String, String> parameters,
+        long bytes,
+        SortedSet<String> extensions,
+        List<String> staleCollations,
+        List<String> icuDatabases,
+        List<SourceSlot> slots,
+        long subscriptions) {
+
+    /// The parameters that the data or the standbys depend on. The servers that `pg_upgrade` starts
+    /// get the same values, so that the old cluster can continue if the upgrade is undone.
+    private static final String INHERITED =
+            """
+            SELECT name, pg_catalog.current_setting(name) FROM pg_catalog.pg_settings WHERE name IN (
+                'archive_mode', 'dynamic_library_path', 'max_connections', 'max_locks_per_transaction',
+                'max_prepared_transactions', 'max_replication_slots', 'max_wal_senders', 'max_worker_processes',
+                'shared_preload_libraries', 'track_commit_timestamp', 'wal_keep_size', 'wal_level', 'wal_log_hints')
+            """;
+
+    private static final String CLUSTER =
+            """
+            SELECT pg_catalog.current_setting('server_version_num')::int / 10000,
+                   (SELECT rolname FROM pg_catalog.pg_roles WHERE oid = 10),
+                   pg_catalog.current_setting('data_checksums') = 'on',
+                   pg_catalog.pg_encoding_to_char(encoding), datcollate, datctype,
+                   pg_catalog.pg_size_bytes(pg_catalog.current_setting('wal_segment_size')) / 1048576,
+                   (SELECT sum(pg_catalog.pg_database_size(oid))::bigint FROM pg_catalog.pg_database),
+                   (SELECT count(*) FROM pg_catalog.pg_subscription)
+            FROM pg_catalog.pg_database WHERE datname = 'template0'
+            """;
+
+    private static final String USES_ICU =
+            """
+            SELECT EXISTS (SELECT FROM pg_catalog.pg_index, pg_catalog.pg_collation c
+                           WHERE c.collprovider = 'i' AND c.oid = ANY (indcollation))
+                OR EXISTS (SELECT FROM pg_catalog.pg_database d WHERE datname = pg_catalog.current_database()
+                           AND pg_catalog.to_jsonb(d) ->> 'datlocprovider' = 'i')
+            """;
+
+    private static final int FIRST_WITH_COLLATION_VERSION = 15;
+
+    record SourceSlot(String name, boolean isLogical, boolean isActive) {}
+
+    static SourceFacts read(UpgradeSite site) throws SqlFailure {
+        SortedSet<String> extensions = new TreeSet<>();
+        List<String> icu = new ArrayList<>();
+        for (String database : site.databases()) {
+            try (SqlSession session = site.connect(database)) {
+                session.rows("SELECT extname FROM pg_catalog.pg_extension")
+                        .forEach(row -> extensions.add(row.text(1)));
+                if (session.row(USES_ICU).isTrue(1)) {
+                    icu.add(database);
+                }
+            }
+        }
+        try (SqlSession session = site.connect()) {
+            SqlRow row = session.row(CLUSTER);
+            int major = (int) row.number(1);
+            SortedMap<String, String> parameters = new TreeMap<>();
+            session.rows(INHERITED).forEach(it -> parameters.put(it.text(1), it.text(2)));
+            return new SourceFacts(
+                    major,
+                    row.text(2),
+                    row.isTrue(3),
+                    List.of(
+                            "--encoding=" + row.text(4),
+                            "--lc-collate=" + row.text(5),
+                            "--lc-ctype=" + row.text(6),
+                            "--wal-segsize=" + row.text(7)),
+                    parameters,
+                    row.number(8),
+                    extensions,
+                    major < FIRST_WITH_COLLATION_VERSION ? List.of() : staleCollations(session),
+                    icu,
+                    slots(session),
+                    row.number(9));
+        }
+    }
+
+    private static List<String> staleCollations(SqlSession session) throws SqlFailure {
+        return session
+                .rows(
+                        "SELECT datname FROM pg_catalog.pg_database WHERE datcollversion <> pg_catalog.pg_database_collation_actual_version(oid) ORDER BY 1")
+                .stream()
+                .map(row -> row.text(1))
+                .toList();
+    }
+
+    private static List<SourceSlot> slots(SqlSession session) throws SqlFailure {
+        return session
+                .rows(
+                        "SELECT slot_name, slot_type = 'logical', active FROM pg_catalog.pg_replication_slots WHERE NOT temporary ORDER BY 1")
+                .stream()
+                .map(row -> new SourceSlot(row.text(1), row.isTrue(2), row.isTrue(3)))
+                .filter(slot -> !slot.name().equals(ArchiveSlot.NAME))
+                .toList();
+    }
+}

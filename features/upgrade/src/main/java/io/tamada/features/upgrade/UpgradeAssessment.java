@@ -1,0 +1,37 @@
+package io.tamada.features.upgrade;
+
+import io.tamada.features.api.Diagnosis;
+import io.tamada.rest.api.ApiJson;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+
+/// The result of the checks before an upgrade in place.
+///
+/// @param keepers the standbys that can keep the old version. If there is none, the primary does.
+record UpgradeAssessment(
+        int from,
+        int to,
+        boolean inPlacePossible,
+        List<String> keepers,
+        List<Diagnosis.DoctorFinding> findings) {
+
+    /// The key in the notes of an operation.
+    static final String NOTE = "assessment";
+
+    static UpgradeAssessment of(Map<String, String> notes) {
+        return parse(Objects.requireNonNull(notes.get(NOTE)));
+    }
+
+    static UpgradeAssessment parse(String json) {
+        return ApiJson.MAPPER.convertValue(ApiJson.parse(json), UpgradeAssessment.class);
+    }
+
+    String text(Diagnosis.Grade least) {
+        return findings.stream()
+                .filter(finding -> finding.grade().compareTo(least) >= 0)
+                .map(Diagnosis.DoctorFinding::line)
+                .collect(Collectors.joining());
+    }
+}

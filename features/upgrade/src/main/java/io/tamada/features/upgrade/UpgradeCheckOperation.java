@@ -1,0 +1,80 @@
+package io.tamada.features.upgrade;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tamada.core.cluster.ClusterView;
+import io.tamada.features.api.Diagnosis;
+import io.tamada.features.operations.model.DurableOperation;
+import io.tamada.features.operations.model.OperationKind;
+import io.tamada.features.operations.model.OperationParameters;
+import io.tamada.features.operations.model.OperationStep;
+import io.tamada.features.operations.model.PlanResult;
+import io.tamada.features.operations.model.StepAction;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// The operation `upgrade-check`, which changes nothing. Its result is in the note `assessment`.
+final class UpgradeCheckOperation implements OperationKind {
+
+    static final String KIND = "upgrade-check";
+
+    /// The lock of every operation that uses the files of an upgrade.
+    static final String LOCK = "upgrade";
+
+    private static final String CLEAN_UP = "clean-up";
+
+    private final Map<String, StepAction> actions;
+
+    UpgradeCheckOperation(UpgradeSite site, DataReconciler reconciler) {
+        var assessment = new AssessmentStep(site, reconciler);
+        actions =
+                Map.of(
+                        AssessmentStep.ACTION,
+                        assessment.action(/* mustBePossible= */ false),
+                        CLEAN_UP,
+                        assessment.removal());
+    }
+
+    static PlanResult plan(UpgradeRequest request, ClusterView view) {
+        return request.plan(
+                view,
+                primary ->
+                        new PlanResult.Planned(
+                                List.of(
+                                        AssessmentStep.planned(primary),
+                                        OperationStep.of(
+                                                CLEAN_UP,
+                                                primary,
+                                                "Remove the trial cluster",
+                                                UpgradeStep.SHORT_TIMEOUT)),
+                                Set.of(LOCK),
+                                List.of()));
+    }
+
+    @Override
+    public String name() {
+        return KIND;
+    }
+
+    @Override
+    public PlanResult plan(JsonNode parameters, ClusterView cluster) {
+        return OperationParameters.plan(
+                parameters, UpgradeRequest.class, request -> plan(request, cluster));
+    }
+
+    @Override
+    public Map<String, StepAction> actions() {
+        return actions;
+    }
+
+    @Override
+    public String summary(DurableOperation operation) {
+        UpgradeAssessment assessment = UpgradeAssessment.of(operation.notes());
+        return "The cluster %s be upgraded in place to PostgreSQL %d.\n%s"
+                .formatted(
+                        assessment.inPlacePossible() ? "can" : "cannot",
+                        assessment.to(),
+                        assessment.text(Diagnosis.Grade.WARN))
+                .strip();
+    }
+}

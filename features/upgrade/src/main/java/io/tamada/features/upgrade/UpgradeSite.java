@@ -1,0 +1,232 @@
+package io.tamada.features.upgrade;
+
+import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.decision.RuleId;
+import io.tamada.core.lease.LeaderLease;
+import io.tamada.core.loop.Snapshot;
+import io.tamada.core.member.Member;
+import io.tamada.core.member.MemberName;
+import io.tamada.core.port.ClusterStore.WriteResult;
+import io.tamada.core.port.ControlStore;
+import io.tamada.core.postgres.ControlData;
+import io.tamada.core.postgres.ServerTask;
+import io.tamada.dcs.ClusterKeys;
+import io.tamada.dcs.PatroniControlStore;
+import io.tamada.dcs.RestoreBarrierStore;
+import io.tamada.dcs.grpc.EtcdConnection;
+import io.tamada.dcs.kv.EtcdKv;
+import io.tamada.features.api.FeatureContext;
+import io.tamada.features.api.UpgradeBackups;
+import io.tamada.features.operations.OperationsFeature;
+import io.tamada.features.operations.model.DurableOperation;
+import io.tamada.platform.http.PeerRequest;
+import io.tamada.platform.http.WebRequests;
+import io.tamada.postgres.settings.InstanceSettings;
+import io.tamada.postgres.settings.PostgresBinDirectory;
+import io.tamada.postgres.sql.SqlFailure;
+import io.tamada.postgres.sql.SqlSession;
+import io.tamada.rest.api.ApiJson;
+import io.tamada.rest.api.ProblemException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Gives the steps of an upgrade access to this agent's etcd, server and files, and to the other
+/// members.
+final class UpgradeSite {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+    private final FeatureContext context;
+
+    UpgradeSite(FeatureContext context) {
+        this.context = context;
+    }
+
+    FeatureContext context() {
+        return context;
+    }
+
+    MemberName name() {
+        return context.settings().name();
+    }
+
+    InstanceSettings settings() {
+        return context.server().settings();
+    }
+
+    UpgradeDirectory directory() {
+        return new UpgradeDirectory(settings().dataDirectory(), context.stateDirectory());
+    }
+
+    SortedMap<Integer, Path> installedVersions() {
+        return PostgresBinDirectory.installed(settings().binaries().directory());
+    }
+
+    /// Reads the cluster from etcd.
+    ClusterView view() throws IOException {
+        var store =
+                new PatroniControlStore(
+                        etcd(), context.settings().namespace(), context.settings().scope());
+        return switch (store.read(TIMEOUT)) {
+            case ControlStore.ClusterReadResult.Seen seen -> seen.view();
+            case ControlStore.ClusterReadResult.Unreachable(String reason) ->
+                    throw new IOException("etcd is unreachable: " + reason);
+        };
+    }
+
+    /// Whether the HA loop has last seen the member, or has not read etcd yet.
+    boolean wasPresent(String member) {
+        Snapshot snapshot = context.snapshot();
+        ClusterView view = snapshot == null ? null : snapshot.view();
+        return view == null || view.member(member) != null;
+    }
+
+    RestoreBarrierStore barrier() throws IOException {
+        return new RestoreBarrierStore(
+                etcd(),
+                new ClusterKeys(context.settings().namespace(), context.settings().scope()));
+    }
+
+    private EtcdKv etcd() throws IOException {
+        EtcdConnection etcd = context.etcd();
+        if (etcd == null) {
+            throw new IOException("The agent is not connected to etcd yet.");
+        }
+        return etcd.kv();
+    }
+
+    static void require(WriteResult result) throws IOException {
+        switch (result) {
+            case WriteResult.Done() -> {}
+            case WriteResult.Refused(String reason) ->
+                    throw new IOException("A change in etcd was refused: " + reason);
+            case WriteResult.Unknown(String reason) ->
+                    throw new IOException("A request to etcd has failed: " + reason);
+        }
+    }
+
+    boolean isActive(String operation) throws IOException {
+        try {
+            DurableOperation found =
+                    context.features().get(OperationsFeature.class).find(operation);
+            return found != null && !found.state().isFinished();
+        } catch (ProblemException unavailable) {
+            throw new IOException(unavailable.problem().detail(), unavailable);
+        }
+    }
+
+    boolean isPrimaryLeader() {
+        Snapshot snapshot = context.snapshot();
+        return snapshot != null
+                && snapshot.postgres().isPrimary()
+                && snapshot.lease() instanceof LeaderLease.Held;
+    }
+
+    /// Returns the control file as the HA loop has last seen it; null if there is no usable data.
+    @Nullable ControlData control() {
+        Snapshot snapshot = context.snapshot();
+        return snapshot == null ? null : snapshot.postgres().control();
+    }
+
+    /// Whether the HA loop keeps the server stopped, and none of its processes is left.
+    boolean isStopped(@Nullable Snapshot snapshot) {
+        return snapshot != null
+                && snapshot.decision().rule() == RuleId.RESTORE_WAITS
+                && snapshot.postgres().isDown()
+                && !(snapshot.postgres().task() instanceof ServerTask.Running)
+                && context.server().processes().find().isEmpty();
+    }
+
+    /// Returns the control file if the server [is stopped][#isStopped]; otherwise null.
+    @Nullable ControlData stoppedControl() {
+        Snapshot snapshot = context.snapshot();
+        return snapshot != null && isStopped(snapshot) ? snapshot.postgres().control() : null;
+    }
+
+    /// Connects to the local server as the superuser, without a limit for statements.
+    SqlSession connect(String database) throws SqlFailure {
+        SqlSession session =
+                SqlSession.local(
+                        context.server().sessions(),
+                        settings().roles().superuser(),
+                        UpgradeStep.LONG_TIMEOUT,
+                        database);
+        try {
+            session.execute("SET statement_timeout = 0");
+            return session;
+        } catch (SqlFailure failure) {
+            session.close();
+            throw failure;
+        }
+    }
+
+    SqlSession connect() throws SqlFailure {
+        return connect(context.server().sessions().database());
+    }
+
+    List<String> databases() throws SqlFailure {
+        try (SqlSession session = connect()) {
+            return session
+                    .rows(
+                            "SELECT datname FROM pg_catalog.pg_database WHERE datallowconn ORDER BY 1")
+                    .stream()
+                    .map(row -> row.text(1))
+                    .toList();
+        }
+    }
+
+    UpgradeBackups backups() throws IOException {
+        UpgradeBackups backups = context.features().find(UpgradeBackups.class);
+        if (backups == null) {
+            throw new IOException("The backup feature of %s is not running.".formatted(name()));
+        }
+        return backups;
+    }
+
+    /// @param major the version to report on; zero for none.
+    MemberUpgradeReport ownReport(int major) throws IOException {
+        SortedMap<Integer, Path> installed = installedVersions();
+        Path binaries = installed.get(major);
+        ControlData control = control();
+        ControlData stopped = stoppedControl();
+        return new MemberUpgradeReport(
+                List.copyOf(installed.keySet()),
+                binaries == null ? List.of() : PgUpgradeRun.extensions(binaries, major),
+                binaries == null ? null : backups().whyUnsupported(major),
+                major == 0 ? null : directory().layoutProblem(),
+                Files.getFileStore(context.stateDirectory()).getUsableSpace(),
+                control == null ? null : control.system().value(),
+                stopped == null ? null : stopped.checkpoint().toString(),
+                directory().keptSystems());
+    }
+
+    /// Returns the reports of the members that have responded with one, by name.
+    SortedMap<String, MemberUpgradeReport> reports(List<Member> members, int major) {
+        var request = new PeerRequest("GET", MemberUpgradeReport.PATH + "?to=" + major, null, null);
+        List<WebRequests.WebResult> results = context.http().send(members, request, TIMEOUT);
+        SortedMap<String, MemberUpgradeReport> reports = new TreeMap<>();
+        for (int i = 0; i < members.size(); i++) {
+            if (results.get(i) instanceof WebRequests.WebResult.Responded(int status, String text)
+                    && status == 200
+                    && ApiJson.parse(text).has("installed")) {
+                reports.put(
+                        members.get(i).name().value(),
+                        ApiJson.MAPPER.convertValue(
+                                ApiJson.parse(text), MemberUpgradeReport.class));
+            }
+        }
+        return reports;
+    }
+
+    /// Returns null if the member is down, or has not responded.
+    @Nullable MemberUpgradeReport reportOf(ClusterView view, MemberName name) {
+        Member member = view.member(name);
+        return member == null ? null : reports(List.of(member), 0).get(name.value());
+    }
+}

@@ -1,0 +1,148 @@
+package io.tamada.features.upgrade;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.params.provider.Arguments.argumentSet;
+
+import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.cluster.LeaderKey;
+import io.tamada.core.member.Member;
+import io.tamada.core.member.MemberName;
+import io.tamada.core.member.MemberRole;
+import io.tamada.core.member.MemberState;
+import io.tamada.features.api.Diagnosis;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+class UpgradeFindingsTest {
+
+    private static final long SIZE = 1_000_000;
+    private static final MemberUpgradeReport READY = report(17, "ltree", 2 * SIZE);
+
+    private static MemberUpgradeReport report(int installed, String extension, long freeBytes) {
+        return new MemberUpgradeReport(
+                List.of(15, installed),
+                List.of(extension),
+                null,
+                null,
+                freeBytes,
+                "1",
+                null,
+                List.of());
+    }
+
+    private static Member member(String name, MemberRole role, MemberState state) {
+        return Member.at(new MemberName(name), "https://" + name).withRole(role).withState(state);
+    }
+
+    /// @param standby null if it does not respond.
+    private static UpgradeFindings of(
+            MemberUpgradeReport primary,
+            MemberUpgradeReport standby,
+            SourceFacts.SourceSlot... slots) {
+        ClusterView view =
+                ClusterView.EMPTY
+                        .withLeader(new LeaderKey(new MemberName("db1"), 1, 1, 1))
+                        .withMembers(
+                                List.of(
+                                        member("db1", MemberRole.PRIMARY, MemberState.RUNNING),
+                                        member("db2", MemberRole.REPLICA, MemberState.RUNNING)
+                                                .withReplicationState("streaming")));
+        SortedMap<String, MemberUpgradeReport> reports = new TreeMap<>(Map.of("db1", primary));
+        if (standby != null) {
+            reports.put("db2", standby);
+        }
+        var source =
+                new SourceFacts(
+                        15,
+                        "postgres",
+                        true,
+                        List.of(),
+                        new TreeMap<>(),
+                        SIZE,
+                        new TreeSet<>(Set.of("ltree")),
+                        List.of(),
+                        List.of(),
+                        List.of(slots),
+                        0);
+        return new UpgradeFindings(view, source, reports, 17);
+    }
+
+    private static SourceFacts.SourceSlot slot(String name, String kind) {
+        return new SourceFacts.SourceSlot(name, kind.equals("logical"), !kind.equals("idle"));
+    }
+
+    static Stream<Arguments> clusters() {
+        MemberUpgradeReport full = report(17, "ltree", SIZE);
+        return Stream.of(
+                argumentSet(
+                        "ready",
+                        of(READY, READY, slot("db2", "active")),
+                        0,
+                        "db2 can keep the old version"),
+                argumentSet(
+                        "no response",
+                        of(READY, null),
+                        1,
+                        "FAIL  db2: the agent is not responding"),
+                argumentSet(
+                        "no binaries",
+                        of(READY, report(16, "ltree", 2 * SIZE)),
+                        1,
+                        "FAIL  db2: PostgreSQL 17 is not installed"),
+                argumentSet(
+                        "no extension",
+                        of(READY, report(17, "other", 2 * SIZE)),
+                        1,
+                        "missing for PostgreSQL 17: ltree"),
+                argumentSet("a full standby", of(READY, full), 0, "the primary copies"),
+                argumentSet("full disks", of(full, full), 1, "FAIL  disk space"),
+                argumentSet(
+                        "a logical slot",
+                        of(READY, READY, slot("cdc", "logical")),
+                        1,
+                        "FAIL  slot cdc"),
+                argumentSet(
+                        "a follower", of(READY, READY, slot("far", "active")), 1, "FAIL  slot far"),
+                argumentSet(
+                        "a member that is down",
+                        of(READY, READY, slot("db3", "idle")),
+                        0,
+                        "WARN  slot db3"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("clusters")
+    void onlyWhatWouldBreakIsAFailure(UpgradeFindings findings, int failures, String text) {
+        var diagnosis = new Diagnosis();
+        findings.addTo(diagnosis);
+
+        assertThat(diagnosis.text()).contains(text);
+        assertThat(diagnosis.count(Diagnosis.Grade.FAIL)).isEqualTo(failures);
+    }
+
+    @Test
+    void theObjectionOfPgUpgradeOmitsTheChecksThatHavePassed() {
+        List<String> output =
+                List.of(
+                        "Performing Consistency Checks",
+                        "-----",
+                        "Checking cluster versions     ok",
+                        "Checking for reg* data types    fatal",
+                        "Your installation contains",
+                        "    one of them.",
+                        "Failure, exiting");
+
+        assertThat(PgUpgradeRun.objection(output))
+                .isEqualTo(
+                        "Checking for reg* data types fatal Your installation contains one of them.");
+    }
+}
