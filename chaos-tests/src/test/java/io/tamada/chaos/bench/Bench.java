@@ -24,6 +24,7 @@ public final class Bench {
                     + "       bench --pooling tamada|patroni SWITCHOVERS RESTARTS_AND_DEATHS\n"
                     + "       bench --backups GIGABYTES ROUNDS\n"
                     + "       bench --databases COUNT\n"
+                    + "       bench --upgrade GIGABYTES TABLES\n"
                     + "       bench --whole-nodes TTL MINUTES ROUNDS";
 
     private record Options(
@@ -91,6 +92,10 @@ public final class Bench {
         }
         if (arguments.length == 2 && arguments[0].equals("--databases")) {
             DatabaseSpeed.run(Integer.parseInt(arguments[1]));
+            return;
+        }
+        if (arguments.length == 3 && arguments[0].equals("--upgrade")) {
+            UpgradeSpeed.run(Double.parseDouble(arguments[1]), Integer.parseInt(arguments[2]));
             return;
         }
         if (arguments.length == 3 && arguments[0].equals("--backups")) {

@@ -23,8 +23,12 @@ class InPlaceUpgradeTest {
             AgentProgram.launcher().resolveSibling("compose/app/writer.sh");
     private static final Duration OPERATION_TIMEOUT = Duration.ofMinutes(4);
 
+    @SuppressWarnings("NullAway.Init")
     private SetupNodes nodes;
+
+    @SuppressWarnings("NullAway.Init")
     private Launched writer;
+
     private int nodeCount;
 
     @AfterEach
@@ -48,7 +52,9 @@ class InPlaceUpgradeTest {
         nodes.tamada(1, "pooling on");
         nodes.tamada(1, "db create shop");
         // The application opens a connection for each order, which has to wait in the pooler too.
-        nodes.tamada(1, "db attach shop --app web | sed 's/connect_timeout=[0-9]*/connect_timeout=100/' >web.env");
+        nodes.tamada(
+                1,
+                "db attach shop --app web | sed 's/connect_timeout=[0-9]*/connect_timeout=100/' >web.env");
         writer = nodes.start("exec sh %s ./web.env".formatted(WRITER));
         awaitWrites();
     }

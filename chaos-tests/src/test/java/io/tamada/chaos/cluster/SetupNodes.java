@@ -31,7 +31,7 @@ public final class SetupNodes implements AutoCloseable {
 
     public record Result(int code, String output) {
 
-        String lastLine() {
+        public String lastLine() {
             return output.lines().toList().getLast().strip();
         }
     }

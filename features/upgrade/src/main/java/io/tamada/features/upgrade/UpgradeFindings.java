@@ -4,6 +4,7 @@ import io.tamada.command.ReadableUnits;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;
+import io.tamada.core.member.MemberState;
 import io.tamada.core.slot.SlotName;
 import io.tamada.features.api.Diagnosis;
 import java.util.List;
@@ -45,7 +46,13 @@ record UpgradeFindings(
         for (Member member : view.members()) {
             String name = member.name().value();
             MemberUpgradeReport report = reports.get(name);
-            if (report == null) {
+            if (report == null && member.state() == MemberState.STOPPED) {
+                diagnosis.warn(
+                        name,
+                        "the member is stopped",
+                        "it is re-cloned when it returns, and needs PostgreSQL %d then"
+                                .formatted(major));
+            } else if (report == null) {
                 diagnosis.fail(
                         name,
                         "the agent is not responding, or its release cannot upgrade",

@@ -17,6 +17,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -46,7 +47,7 @@ class UpgradeFindingsTest {
     /// @param standby null if it does not respond.
     private static UpgradeFindings of(
             MemberUpgradeReport primary,
-            MemberUpgradeReport standby,
+            @Nullable MemberUpgradeReport standby,
             SourceFacts.SourceSlot... slots) {
         ClusterView view =
                 ClusterView.EMPTY
