@@ -113,6 +113,9 @@ final class ClusterCommand extends DcsCommand {
                     new OperationClient(settings, DcsOptions.scope(null, settings), progress)) {
                 if (plan instanceof PlanResult.Planned planned) {
                     client.run(kind, ApiJson.MAPPER.valueToTree(request), planned, noWait);
+                    if (!noWait.waits()) {
+                        print(output.write(client.started(), ""));
+                    }
                 } else {
                     var _ = client.present(plan);
                 }
@@ -324,7 +327,7 @@ final class ClusterCommand extends DcsCommand {
                     request,
                     DestroyClusterOperation.plan(request),
                     noWait);
-            if (!output.isForPeople()) {
+            if (noWait.waits() && !output.isForPeople()) {
                 print(
                         output.write(
                                 get(options, ClusterInfo.PATH, ClusterInfo.ClusterListing.class),

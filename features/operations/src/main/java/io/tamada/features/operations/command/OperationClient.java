@@ -23,6 +23,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -51,6 +52,7 @@ public final class OperationClient implements AutoCloseable {
     private final EtcdConnection etcd;
     private final OperationStore store;
     private final Consumer<String> out;
+    private @Nullable String startedId;
 
     /// @param out receives the progress, in whole lines.
     public OperationClient(DcsSettings settings, String scope, Consumer<String> out)
@@ -92,6 +94,7 @@ public final class OperationClient implements AutoCloseable {
     public void run(String kind, JsonNode parameters, PlanResult.Planned plan, NoWaitOption noWait)
             throws CommandException {
         String id = begin(kind, parameters, plan);
+        startedId = id;
         out.accept("Started operation %s (%s).\n".formatted(id, kind));
         if (noWait.waits()) {
             out.accept(
@@ -112,6 +115,12 @@ public final class OperationClient implements AutoCloseable {
             requireState(finished, OperationState.SUCCEEDED);
         }
         return finished.operation().notes();
+    }
+
+    /// Returns the present state of the operation that [#run] has started last.
+    public OperationDocument started() throws CommandException {
+        String id = Objects.requireNonNull(startedId);
+        return OperationDocument.of(existing(id, request(operations -> operations.find(id))));
     }
 
     /// Waits until the active operations of these kinds have finished, whatever their result.
