@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The findings of `tamada doctor` about durable operations.
@@ -24,6 +25,9 @@ final class OperationChecks {
 
     /// A failure is reported for this long, unless a later operation of its kind has started.
     private static final Duration FAILURE_RETENTION = Duration.ofDays(1);
+
+    /// A creation that has failed has been undone, and leaves nothing that needs attention.
+    private static final Pattern CREATION = Pattern.compile("(create|follow|fork)-.*");
 
     private OperationChecks() {}
 
@@ -63,6 +67,7 @@ final class OperationChecks {
                 }
             } else if (operation.state().equals(OperationState.FAILED.label())
                     && isLatestOfKind
+                    && !CREATION.matcher(operation.kind()).matches()
                     && age.compareTo(FAILURE_RETENTION) < 0) {
                 diagnosis.warn(subject, "it has failed: " + clause(operation.result()), hint);
             }

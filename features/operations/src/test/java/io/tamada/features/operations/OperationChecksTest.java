@@ -56,6 +56,7 @@ class OperationChecksTest {
                 .startsWith("WARN")
                 .contains("disk is full; run tamada operation show 1");
         assertThat(findings(Duration.ofDays(2), null, FAILED)).isEmpty();
+        assertThat(findings(Duration.ZERO, null, FAILED.withKind("create-cluster"))).isEmpty();
         assertThat(
                         findings(
                                 Duration.ofHours(1),
