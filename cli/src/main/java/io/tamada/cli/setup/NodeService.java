@@ -1,6 +1,7 @@
 package io.tamada.cli.setup;
 
 import io.tamada.command.DcsOptions;
+import io.tamada.command.LauncherScript;
 import io.tamada.command.ShellWord;
 import io.tamada.command.Systemctl;
 import io.tamada.platform.os.UnixUser;
@@ -68,11 +69,7 @@ record NodeService(Path file, @Nullable String unit) {
     /// Returns the name by which the program was called, quoted for a shell: `tamada`, or the
     /// launcher of a checkout.
     static String program() {
-        return ShellWord.of(calledAs());
-    }
-
-    private static String calledAs() {
-        return System.getProperty("tamada.launcher", "tamada");
+        return ShellWord.of(LauncherScript.calledAs());
     }
 
     /// Installs the systemd unit, unless a package has installed it.
@@ -98,7 +95,7 @@ record NodeService(Path file, @Nullable String unit) {
 
     /// The script that has started this process.
     static Path launcher() {
-        return Path.of(System.getProperty("tamada.script", calledAs()));
+        return Path.of(LauncherScript.path());
     }
 
     /// Adds settings to the unit.

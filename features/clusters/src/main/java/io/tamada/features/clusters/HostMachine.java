@@ -2,6 +2,7 @@ package io.tamada.features.clusters;
 
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DedicatedFiles;
+import io.tamada.command.LauncherScript;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.EventKind;
@@ -145,7 +146,7 @@ final class HostMachine {
                 usesUnit
                         ? exchange(request.line())
                         : ShortCommand.run(
-                                List.of(launcher(), "cluster-service", file.toString()),
+                                List.of(LauncherScript.path(), "cluster-service", file.toString()),
                                 request.line());
         String response = output.strip().lines().reduce("no response", (_, later) -> later);
         if (!response.equals(ServiceRequest.SUCCESS)) {
@@ -169,16 +170,13 @@ final class HostMachine {
         }
     }
 
-    private static String launcher() {
-        return System.getProperty("tamada.script", System.getProperty("tamada.launcher", "tamada"));
-    }
-
     /// Runs a `tamada` command for a dedicated cluster, as an operator would.
     ///
     /// @param variables are added to the environment, and may contain secrets.
     void run(Path config, List<String> arguments, Map<String, String> variables)
             throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of(launcher(), "-c", config.toString()));
+        List<String> command =
+                new ArrayList<>(List.of(LauncherScript.path(), "-c", config.toString()));
         command.addAll(arguments);
         Map<String, String> environment = new HashMap<>(System.getenv());
         environment.keySet().removeIf(name -> name.matches("PATRONI_.*|TAMADA_BACKUP_.*|DCS_URL"));
