@@ -107,6 +107,13 @@ record ClusterInventory(
         return new ClusterInventory(format, remaining, all, releasing(id));
     }
 
+    /// Adds the destroyed clusters that this inventory does not know.
+    ClusterInventory remembering(List<DestroyedCluster> known) {
+        Stream<DestroyedCluster> lost = known.stream().filter(it -> !isDestroyed(it.id()));
+        return new ClusterInventory(
+                format, clusters, Stream.concat(lost, destroyed.stream()).toList(), releasedSlots);
+    }
+
     ClusterInventory withoutBackupsOf(String id) {
         return new ClusterInventory(
                 format,

@@ -56,7 +56,7 @@ final class ClusterUpkeep {
 
     /// Returns whether there is anything to look after.
     boolean run() throws IOException, InterruptedException {
-        ClusterInventory inventory = host.registry().read();
+        ClusterInventory inventory = backups.withKeptBackupsRestored(host.registry().read());
         attempted.clear();
         Member leader = host.view().leaderMember();
         List<ClusterInventory.DestroyedCluster> kept = inventory.withKeptBackups();

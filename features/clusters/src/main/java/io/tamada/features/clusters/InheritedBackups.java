@@ -1,8 +1,13 @@
 package io.tamada.features.clusters;
 
 import io.tamada.features.api.SharedRepository;
+import io.tamada.platform.files.DurableFiles;
+import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,6 +41,30 @@ final class InheritedBackups {
         SharedRepository.SetupInvocation setup = host.backups().prepareSetup(location);
         host.run(config, setup.arguments(), setup.variables());
         LOG.info("The dedicated cluster {} is backed up to {}", cluster.name(), location);
+    }
+
+    /// Keeps a copy of the list of backups that are to expire on this machine, and restores the
+    // list
+    /// if etcd has lost it, as it does with `tamada remove`.
+    ClusterInventory withKeptBackupsRestored(ClusterInventory stored) throws IOException {
+        Path file = host.context().stateDirectory().resolve("clusters/kept-backups.json");
+        List<ClusterInventory.DestroyedCluster> copy =
+                ApiJson.parse(Objects.requireNonNullElse(DurableFiles.readOrNull(file), "[]"))
+                        .valueStream()
+                        .map(
+                                it ->
+                                        ApiJson.MAPPER.convertValue(
+                                                it, ClusterInventory.DestroyedCluster.class))
+                        .toList();
+        ClusterInventory inventory =
+                stored.remembering(copy).equals(stored)
+                        ? stored
+                        : host.registry().update(all -> all.remembering(copy));
+        if (!inventory.withKeptBackups().equals(copy)) {
+            Files.createDirectories(Objects.requireNonNull(file.getParent()));
+            var _ = DurableFiles.replace(file, ApiJson.text(inventory.withKeptBackups()) + "\n");
+        }
+        return inventory;
     }
 
     void expire(ClusterInventory.DestroyedCluster destroyed)

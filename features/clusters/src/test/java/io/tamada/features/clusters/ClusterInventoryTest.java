@@ -73,6 +73,18 @@ class ClusterInventoryTest {
     }
 
     @Test
+    void keptBackupsAreRestoredAfterTheLossOfEtcdUnlessTheyHaveExpired() {
+        ClusterInventory before =
+                ClusterInventory.EMPTY
+                        .with(cluster("shop", "1", 20_000, "a").withBackupLocation("/mnt/x"))
+                        .destroying("1", NOW, Duration.ofDays(30));
+        ClusterInventory expired = before.withoutBackupsOf("1");
+
+        assertThat(ClusterInventory.EMPTY.remembering(before.withKeptBackups())).isEqualTo(before);
+        assertThat(expired.remembering(before.withKeptBackups())).isEqualTo(expired);
+    }
+
+    @Test
     void primariesAreSpreadOverTheMachines() {
         ClusterInventory inventory =
                 ClusterInventory.EMPTY.with(cluster("shop", "1", 20_000, "a b c"));
