@@ -6,6 +6,7 @@ import io.tamada.chaos.Thorough;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -29,6 +30,8 @@ class ForksAndFollowersTest {
 
     @AfterEach
     void close() throws IOException {
+        nodes.attempt(
+                "D=/tmp/cp/logs/$(date +%H%M%S); mkdir -p $D; find . -name '*.log' -exec cp -p --parents {} $D \\;"); // DEBUG
         nodes.close();
     }
 
@@ -246,5 +249,248 @@ class ForksAndFollowersTest {
         assertThat(nodes.tamada(1, "cluster info " + name))
                 .contains("orders")
                 .doesNotContain("web");
+    }
+
+    @Test
+    void aFollowerSurvivesInterruptionsAndFollowsASwitchoverAndAFailover() throws IOException {
+        String join = nodes.first("").lastLine();
+        nodes.run(join + nodes.own(2));
+        nodes.run(join + nodes.own(3));
+        prepare(1, 2, 3);
+        String password = nodes.tamada(1, "rotate show superuser");
+        query(1, nodes.postgres, password, "CREATE TABLE notes AS SELECT 1 AS n");
+
+        String canceled = startOperation(2, "cluster follow main reports --nodes 1");
+        awaitValue(1, nodes.postgres, password, FOLLOWER_SLOTS, "1");
+        operate(2, "operation cancel " + canceled);
+        assertThat(nodes.clusters(1)).isEmptyDirectory();
+        assertThat(nodes.tamada(1, "show-config")).doesNotContain("tamada_follower");
+
+        // The agent of db1 leads the source, and is the only one that can copy to its machine.
+        String resumed = startOperation(2, "cluster follow main reports --nodes 1");
+        nodes.await(
+                "ls -d '%s'/reports.tamada/copy || ls '%1$s'/reports.yml"
+                        .formatted(nodes.clusters(1)),
+                TIMEOUT);
+        TestSignal.KILL.to(nodes.agentPid(1));
+        operate(2, "operation wait " + resumed);
+        for (int node = 1; node <= 3; node++) {
+            awaitValue(node, nodes.postgres, password, FOLLOWER_SLOTS, "1");
+        }
+
+        int target = leader() == 2 ? 3 : 2;
+        nodes.await("tamada -c db1.yml switchover --force --candidate db" + target, TIMEOUT);
+        query(target, nodes.postgres, password, "INSERT INTO notes VALUES (2)");
+        awaitValue(1, firstPort(), password, "SELECT count(*) FROM notes", "2");
+
+        nodes.destroy(target);
+        int survivor = 5 - target;
+        for (int node : List.of(1, survivor)) {
+            awaitValue(node, nodes.postgres, password, "SELECT count(*) FROM notes", "2");
+        }
+        nodes.await(
+                psql(1, nodes.postgres, password, "INSERT INTO notes VALUES (3)")
+                        + " || "
+                        + psql(survivor, nodes.postgres, password, "INSERT INTO notes VALUES (3)"),
+                TIMEOUT);
+        awaitValue(1, firstPort(), password, "SELECT count(*) FROM notes", "3");
+
+        operate(1, "cluster destroy reports --confirm reports");
+        for (int node : List.of(1, survivor)) {
+            awaitValue(node, nodes.postgres, password, FOLLOWER_SLOTS, "0");
+        }
+    }
+
+    @Test
+    void aDedicatedSourceDropsTheSlotOfAStoppedFollowerAndCannotBeDestroyedBeforeIt()
+            throws IOException {
+        nodes.first("");
+        prepare(1);
+        operate(1, "cluster create shop");
+        operate(1, "cluster follow shop reports");
+        nodes.assertRefused(
+                1,
+                "cluster destroy shop --confirm shop --no-backup",
+                1,
+                "is the source of reports");
+        String password = password(1, "shop");
+        String ca = "CA='%s/shop-ca.pem'; ".formatted(nodes.clusters(1));
+        int followerPort = firstPort() + 10;
+
+        // The follower's server is stopped while the source writes more WAL than its budget.
+        nodes.tamada(
+                1,
+                "edit-config shop --force -s tamada.slot_wal_budget=32MB -p wal_keep_size=16MB -p max_wal_size=32MB -p min_wal_size=32MB");
+        nodes.tamada(1, "pause reports --wait");
+        String receiver =
+                nodes.run(
+                                ca
+                                        + psql(
+                                                1,
+                                                followerPort,
+                                                password,
+                                                "SELECT pid FROM pg_stat_wal_receiver"))
+                        .lastLine();
+        TestSignal.STOP.to(Long.parseLong(receiver));
+        nodes.run(
+                ca
+                        + psql(
+                                1,
+                                firstPort(),
+                                password,
+                                "SELECT pg_terminate_backend(pid) FROM pg_stat_replication"));
+        String recycle =
+                ca
+                        + psql(
+                                1,
+                                firstPort(),
+                                password,
+                                "SELECT pg_logical_emit_message(true, 'x', 'x'); SELECT pg_switch_wal(); CHECKPOINT");
+        String first =
+                nodes.run(
+                                ca
+                                        + psql(
+                                                1,
+                                                firstPort(),
+                                                password,
+                                                "SELECT pg_walfile_name(pg_current_wal_insert_lsn())"))
+                        .lastLine();
+        nodes.await(
+                "%s && ! test -e '%s/shop/pg_wal/%s'".formatted(recycle, nodes.clusters(1), first),
+                TIMEOUT);
+        TestSignal.CONT.to(Long.parseLong(receiver));
+        nodes.tamada(1, "resume reports --wait");
+        nodes.await(
+                "tamada -c db1.yml cluster list | grep 'reports follows shop (not streaming'",
+                TIMEOUT);
+        nodes.await(
+                "tamada -c db1.yml doctor | grep 'The replication from shop to reports has failed'",
+                TIMEOUT);
+
+        // The agent is killed after the point of no return.
+        String unfollow = startOperation(1, "cluster unfollow reports");
+        nodes.await("! test -e '%s/reports/standby.signal'".formatted(nodes.clusters(1)), TIMEOUT);
+        nodes.assertRefused(1, "operation cancel " + unfollow, 1, "cannot be cancelled");
+        TestSignal.KILL.to(nodes.agentPid(1));
+        nodes.await("tamada -c db1.yml operation wait " + unfollow, TIMEOUT);
+        assertThat(password(1, "reports")).isNotEqualTo(password);
+        assertThat(nodes.tamada(1, "show-config shop")).doesNotContain("tamada_follower");
+        operate(1, "cluster destroy shop --confirm shop --no-backup");
+
+        String fork = startOperation(1, "cluster fork reports staging");
+        nodes.await(
+                "ls -d '%s'/staging.tamada/copy || ls '%1$s'/staging.yml"
+                        .formatted(nodes.clusters(1)),
+                TIMEOUT);
+        operate(1, "operation cancel " + fork);
+        assertThat(nodes.clusters(1).resolve("staging")).doesNotExist();
+        assertThat(Processes.withArgument(nodes.clusters(1) + "/staging")).isEmpty();
+    }
+
+    @Test
+    void aFollowerStopsInsteadOfWritingToATablespaceOfItsSource() throws IOException {
+        nodes.first("");
+        prepare(1);
+        String password = nodes.tamada(1, "rotate show superuser");
+        operate(1, "cluster follow main reports");
+        Path tablespace = Files.createDirectory(nodes.place.resolve("tablespace"));
+        Launched.giveToPostgres(tablespace);
+
+        query(
+                1,
+                nodes.postgres,
+                password,
+                "CREATE TABLESPACE more LOCATION '%s'".formatted(tablespace));
+
+        nodes.await(
+                "grep -rs --include='*.log' 'could not create symbolic link' '%s'"
+                        .formatted(nodes.clusters(1)));
+        assertThat(nodes.clusters(1).resolve("reports/pg_tblspc")).isEmptyDirectory();
+        nodes.assertRefused(1, "cluster fork main staging", 1, "main has tablespaces");
+        operate(1, "cluster destroy reports --confirm reports");
+        assertThat(nodes.clusters(1)).isEmptyDirectory();
+    }
+
+    @Test
+    void aFollowerAndAForkWithTwoNodesHaveASynchronousStandbyOnceTheyAreWritable()
+            throws IOException {
+        nodes.run(nodes.first("").lastLine() + nodes.own(2));
+        prepare(1, 2);
+        operate(1, "rotate superuser");
+        String password = nodes.tamada(1, "rotate show superuser");
+        query(1, nodes.postgres, password, "CREATE TABLE notes AS SELECT 1 AS n");
+
+        operate(2, "cluster follow main reports");
+        assertThat(Files.getPosixFilePermissions(nodes.clusters(2).resolve("reports/pg_tblspc")))
+                .doesNotContain(PosixFilePermission.OWNER_WRITE);
+        operate(1, "switchover reports --force");
+        query(1, nodes.postgres, password, "INSERT INTO notes VALUES (2)");
+        awaitValue(1, firstPort(), password, "SELECT count(*) FROM notes", "2");
+        operate(1, "cluster unfollow reports");
+        nodes.await("tamada -c db1.yml cluster info reports | grep 'Sync Standby.*streaming'");
+        nodes.await("stat -c %%a '%s/reports/pg_tblspc' | grep 700".formatted(nodes.clusters(1)));
+        operate(1, "cluster destroy reports --confirm reports --no-backup");
+
+        assertThat(operate(2, "cluster fork main staging")).contains("Sync Standby");
+    }
+
+    /// A base backup and a restart both wait for a checkpoint, so a stopped checkpointer holds an
+    /// operation in the middle of a step.
+    @Test
+    void aCopyInProgressIsCanceledOrResumedAndAnUnfollowIsUndone() throws IOException {
+        nodes.first("");
+        prepare(1);
+        String password = nodes.tamada(1, "rotate show superuser");
+        subscribe(password);
+
+        long checkpointer = stopCheckpointer(nodes.postgres, password);
+        String canceled = startOperation(1, "cluster follow main reports");
+        awaitBaseBackup("reports");
+        operate(1, "operation cancel " + canceled);
+        assertThat(Processes.withArgument(nodes.clusters(1) + "/reports")).isEmpty();
+        assertThat(nodes.clusters(1)).isEmptyDirectory();
+        awaitValue(1, nodes.postgres, password, FOLLOWER_SLOTS, "0");
+
+        String resumed = startOperation(1, "cluster follow main reports");
+        long orphan = awaitBaseBackup("reports");
+        TestSignal.KILL.to(nodes.agentPid(1));
+        Await.until("the next agent to end the first base backup", TIMEOUT,
+                () -> !Processes.withArgument("--pgdata=" + nodes.clusters(1)).contains(orphan), () -> Processes.title(orphan));
+        TestSignal.CONT.to(checkpointer);
+        nodes.await("tamada -c db1.yml operation wait " + resumed, TIMEOUT);
+
+        checkpointer = stopCheckpointer(firstPort(), password);
+        String unfollow = startOperation(1, "cluster unfollow reports");
+        nodes.await("tamada -c db1.yml operation list --cluster reports | grep rolling-restart");
+        nodes.tamada(1, "operation cancel --no-wait " + unfollow);
+        TestSignal.CONT.to(checkpointer);
+        nodes.await("tamada -c db1.yml operation show %s -f json | grep '^  .state. : .cancelled'".formatted(unfollow), TIMEOUT);
+        awaitValue(1, firstPort(), password, "SELECT pg_is_in_recovery(), current_setting('max_logical_replication_workers')", "t|4");
+        nodes.await("tamada -c db1.yml cluster list | grep 'reports follows main (streaming'");
+    }
+
+    private long stopCheckpointer(int port, String password) {
+        long pid = Long.parseLong(query(1, port, password, "SELECT pid FROM pg_stat_activity WHERE backend_type = 'checkpointer'"));
+        TestSignal.STOP.to(pid);
+        return pid;
+    }
+
+    /// Returns the process ID of `pg_basebackup`.
+    private long awaitBaseBackup(String cluster) {
+        String argument = "--pgdata=" + nodes.clusters(1).resolve(cluster);
+        Await.until("pg_basebackup to run", TIMEOUT, () -> !Processes.withArgument(argument).isEmpty(), () -> argument);
+        return Processes.withArgument(argument).getFirst();
+    }
+
+    /// Returns the ID of the operation.
+    private String startOperation(int node, String arguments) {
+        return nodes.tamada(node, arguments + " --no-wait -f json")
+                .replaceFirst("(?s).*?\"id\" : \"(\\w+)\".*", "$1");
+    }
+
+    private int leader() {
+        return Integer.parseInt(
+                nodes.tamada(1, "list -f tsv")
+                        .replaceFirst("(?s).*\tdb(\\d)\t[^\n]*Leader.*", "$1"));
     }
 }

@@ -9,6 +9,7 @@ import io.tamada.core.time.Monotonic;
 import io.tamada.dcs.secret.SecretStore;
 import io.tamada.dcs.secret.SecretStoreException;
 import io.tamada.features.api.SecretStores;
+import io.tamada.features.operations.OperationsFeature;
 import io.tamada.node.NodeSecret;
 import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
@@ -63,7 +64,7 @@ final class ClusterUpkeep {
         if (leader != null && leader.name().value().equals(host.name())) {
             replaceDepartedMachines(inventory);
             for (DedicatedCluster cluster : inventory.clusters()) {
-                if (cluster.created() && cluster.followed() != null) {
+                if (cluster.created() && cluster.followed() != null && !isBeingChanged(cluster)) {
                     attempt(
                             "The replication from %s to %s"
                                     .formatted(cluster.followed(), cluster.name()),
@@ -105,10 +106,22 @@ final class ClusterUpkeep {
         return !inventory.clusters().isEmpty() || !kept.isEmpty();
     }
 
+    private boolean isBeingChanged(DedicatedCluster cluster) {
+        return host.context()
+                        .features()
+                        .get(OperationsFeature.class)
+                        .lockHolder(ClusterStep.lockOf(cluster.name()))
+                != null;
+    }
+
     private void requireStreaming(DedicatedCluster follower) throws IOException {
         ClusterInfo.ClusterMemberInfo leader =
                 new ClusterInspector(host).describe(follower, false, true).leader();
-        if (leader == null || !leader.isStreaming()) {
+        if (leader != null && leader.isPrimary()) {
+            throw new IOException(
+                    "The follower has been promoted. To remove its slot, run tamada cluster unfollow %s."
+                            .formatted(follower.name()));
+        } else if (leader == null || !leader.isStreaming()) {
             throw new IOException(
                     "Run tamada why %s. If the source has removed WAL that the follower needs, destroy the follower and create it again."
                             .formatted(follower.name()));

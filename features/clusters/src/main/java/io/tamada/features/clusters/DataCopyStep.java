@@ -25,6 +25,7 @@ import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -66,6 +67,18 @@ final class DataCopyStep extends ClusterStep {
     /// A copy would use the same directories as its source, on the same machine.
     static boolean hasTablespaces(Path data) throws IOException {
         return !DurableFiles.isEmptyOrAbsent(data.resolve("pg_tblspc"));
+    }
+
+    /// Makes `pg_tblspc` read-only while the cluster is a follower. The replay of `CREATE
+    /// TABLESPACE` then fails, instead of writing to the files of the source. A base backup passes
+    /// the mode on to the other nodes.
+    static void restrictTablespaces(DedicatedCluster cluster, Path data) throws IOException {
+        Path links = data.resolve("pg_tblspc");
+        boolean isAllowed = cluster.followed() == null;
+        if (Files.isDirectory(links) && Files.isWritable(links) != isAllowed) {
+            Files.setPosixFilePermissions(
+                    links, PosixFilePermissions.fromString(isAllowed ? "rwx------" : "r-x------"));
+        }
     }
 
     @Override

@@ -172,6 +172,9 @@ final class LocalClusters {
         }
         Files.createDirectories(host.directory());
         var _ = DurableFiles.replace(files.recordCopy(), ApiJson.text(cluster) + "\n");
+        if (isPlacedHere && cluster.origin() != null && !cluster.awaitsData()) {
+            DataCopyStep.restrictTablespaces(cluster, files.data());
+        }
         if (isPlacedHere && !cluster.awaitsData() && needsStart(cluster, files)) {
             start(cluster, files);
         }
