@@ -66,6 +66,7 @@ public final class MemberApi {
     private final @Nullable String authorization;
     private final Duration timeout;
     private final Duration resultTimeout;
+    private final @Nullable String operator;
 
     public MemberApi(DcsSettings settings) throws DcsOptions.CommandException {
         this(settings, AT_ONCE);
@@ -75,6 +76,7 @@ public final class MemberApi {
     public MemberApi(DcsSettings settings, Duration timeout) throws DcsOptions.CommandException {
         this.timeout = timeout;
         this.resultTimeout = RESULT;
+        this.operator = null;
         client = WebClient.DEFAULT.withTls(tls(settings.tls())).withConnectTimeout(CONNECT);
         var login = settings.authentication();
         authorization =
@@ -86,16 +88,28 @@ public final class MemberApi {
                                         .encoded();
     }
 
-    private MemberApi(MemberApi other, Duration resultTimeout) {
+    private MemberApi(
+            MemberApi other, Duration timeout, Duration resultTimeout, @Nullable String operator) {
+        this.operator = operator;
         this.client = other.client;
         this.authorization = other.authorization;
-        this.timeout = other.timeout;
+        this.timeout = timeout;
         this.resultTimeout = resultTimeout;
     }
 
     /// Returns a client for requests that the member may postpone by up to `time`.
     public MemberApi waitingLonger(Duration time) {
-        return new MemberApi(this, resultTimeout.plus(time));
+        return new MemberApi(this, timeout, resultTimeout.plus(time), operator);
+    }
+
+    /// Returns a client whose requests are recorded under this name.
+    public MemberApi onBehalfOf(String actor) {
+        return new MemberApi(this, timeout, resultTimeout, actor);
+    }
+
+    /// Returns a client with another timeout for requests that a member answers immediately.
+    public MemberApi withTimeout(Duration other) {
+        return new MemberApi(this, other, resultTimeout, operator);
     }
 
     private static SSLContext tls(DcsSettings.CtlTlsFiles tls) throws DcsOptions.CommandException {
@@ -185,7 +199,9 @@ public final class MemberApi {
         WebRequest request =
                 WebRequest.of(method, url, method.equals("GET") ? null : body)
                         .withHeader("Content-Type", "application/json")
-                        .withHeader(Caller.OPERATOR_HEADER, OperatorIdentity.name())
+                        .withHeader(
+                                Caller.OPERATOR_HEADER,
+                                operator == null ? OperatorIdentity.name() : operator)
                         .withHeader("Authorization", authorization);
         try {
             WebResponse response = client.send(request, timeout);

@@ -5,6 +5,7 @@ import io.tamada.dcs.ClusterKeys;
 import io.tamada.features.api.Diagnosis;
 import io.tamada.features.api.Feature;
 import io.tamada.features.api.FeatureContext;
+import io.tamada.features.api.HostedClusters;
 import io.tamada.features.api.OnDemandWorker;
 import io.tamada.features.operations.model.OperationKind;
 import io.tamada.node.NodeSecret;
@@ -19,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Runs this machine's part of the dedicated clusters. It has no thread while there are none.
-final class ClustersFeature implements Feature {
+final class ClustersFeature implements Feature, HostedClusters.ClusterHost {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClustersFeature.class);
 
@@ -124,6 +125,12 @@ final class ClustersFeature implements Feature {
             LOG.debug("The dedicated clusters cannot be read", failure);
             return INTERVAL;
         }
+    }
+
+    @Override
+    public @Nullable HostedClusters hostedClusters() {
+        HostParts now = parts;
+        return now == null ? null : new ClusterRelay(now.machine());
     }
 
     @Override

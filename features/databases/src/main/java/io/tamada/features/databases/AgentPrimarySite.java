@@ -1,20 +1,25 @@
 package io.tamada.features.databases;
 
+import io.tamada.command.DedicatedFiles;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.EventKind;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.Member;
 import io.tamada.core.postgres.Upstream;
+import io.tamada.features.api.ChangeoverSettings;
 import io.tamada.features.api.ClusterEventRecorder;
 import io.tamada.features.api.FeatureContext;
+import io.tamada.features.api.HostedClusters;
 import io.tamada.features.databases.catalog.KeyVault;
 import io.tamada.features.databases.catalog.SqlRunner;
 import io.tamada.features.databases.change.PrimarySite;
+import io.tamada.features.databases.model.CatalogSite;
 import io.tamada.features.databases.model.DatabaseSettings;
 import io.tamada.features.operations.OperationsFeature;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationState;
+import io.tamada.node.NodeSecret;
 import io.tamada.postgres.pooler.PoolerRole;
 import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.postgres.sql.SqlFailure;
@@ -22,6 +27,7 @@ import io.tamada.postgres.sql.SqlRow;
 import io.tamada.postgres.sql.SqlSession;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.ProblemException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -126,6 +132,30 @@ final class AgentPrimarySite implements PrimarySite {
     }
 
     @Override
+    public CatalogSite identity() {
+        Path file = configFile();
+        return new CatalogSite(
+                context.settings().scope(), file != null && DedicatedFiles.isMarked(file));
+    }
+
+    @Nullable Path configFile() {
+        NodeSecret secret = context.clusterSecret();
+        Path file = secret == null ? null : secret.configFile();
+        return file == null ? null : file.toAbsolutePath();
+    }
+
+    /// Returns null if this node cannot be a host.
+    @Nullable HostedClusters hostedClusters() {
+        var host = context.features().find(HostedClusters.ClusterHost.class);
+        return host == null ? null : host.hostedClusters();
+    }
+
+    @Override
+    public ChangeoverSettings changeover() {
+        return ChangeoverSettings.of(config());
+    }
+
+    @Override
     public boolean hasBackups() {
         return !ApiJson.parse(config().json()).at("/tamada/backup/repository").asText("").isEmpty();
     }
@@ -159,7 +189,7 @@ final class AgentPrimarySite implements PrimarySite {
                 : new BackupProgress.Running();
     }
 
-    private OperationsFeature operations() {
+    OperationsFeature operations() {
         return context.features().get(OperationsFeature.class);
     }
 

@@ -78,7 +78,7 @@ final class BackgroundReconciler {
             Thread.sleep(START_DELAY);
         }
         DatabaseReconciliation current = term;
-        if (current == null || site.config().pause()) {
+        if (current == null || site.config().pause() || site.changeover().target() != null) {
             return null;
         }
         DatabaseReconciliation.ChangeRunner runner =

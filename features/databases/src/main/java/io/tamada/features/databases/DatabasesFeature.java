@@ -1,6 +1,5 @@
 package io.tamada.features.databases;
 
-import io.micronaut.http.HttpRequest;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.EventKind;
 import io.tamada.core.loop.Snapshot;
@@ -12,7 +11,6 @@ import io.tamada.features.api.FeatureContext;
 import io.tamada.features.api.PrimaryTerm;
 import io.tamada.features.databases.connection.ClientRoutes;
 import io.tamada.features.databases.connection.KnownAddresses;
-import io.tamada.rest.api.Caller;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
@@ -29,6 +27,8 @@ final class DatabasesFeature implements Feature {
     private final LeaderForwarder forwarder;
     private final BackgroundReconciler reconciler;
     private final PrimaryTerm term = new PrimaryTerm();
+    private final ClusterRouter router;
+    private final DedicatedDrops drops;
     private @Nullable ClusterConfig config;
     private List<@Nullable Object> routeInputs = List.of();
     private List<List<HostPort>> hostLists = List.of();
@@ -39,6 +39,21 @@ final class DatabasesFeature implements Feature {
         this.service = new LeaderService(context, site, nodes);
         this.forwarder = new LeaderForwarder(context, site);
         this.reconciler = new BackgroundReconciler(context.threads(), site, service);
+        this.router = new ClusterRouter(site);
+        this.drops = new DedicatedDrops(context, site, router, term::isActive);
+    }
+
+    ClusterRouter router() {
+        return router;
+    }
+
+    DedicatedDrops drops() {
+        return drops;
+    }
+
+    /// Whether this cluster follows another one. Its members then answer reads themselves.
+    boolean isStandbyCluster() {
+        return site.config().standbyCluster();
     }
 
     LeaderService service() {
@@ -54,14 +69,9 @@ final class DatabasesFeature implements Feature {
     }
 
     /// Does the work if this member is the primary, and otherwise lets the leader do it.
-    <T> T onLeader(
-            Caller caller,
-            HttpRequest<?> request,
-            @Nullable Object body,
-            Class<T> type,
-            Supplier<T> work) {
+    <T> T onLeader(DatabaseCall call, Class<T> type, Supplier<T> work) {
         return reconciler.term() == null
-                ? forwarder.forward(caller, request, body, type)
+                ? forwarder.forward(call.caller(), call.http(), call.body(), type)
                 : work.get();
     }
 
@@ -73,6 +83,7 @@ final class DatabasesFeature implements Feature {
         context.onKeyChange(
                 keys.activeOperations,
                 () -> {
+                    drops.wake();
                     if (reconciler.isUsed()) {
                         reconciler.wake();
                     }
@@ -87,6 +98,7 @@ final class DatabasesFeature implements Feature {
         if (term.observe(snapshot)) {
             if (term.isActive()) {
                 reconciler.beginTerm();
+                drops.wake();
             } else {
                 reconciler.endTerm();
             }

@@ -1,5 +1,6 @@
 package io.tamada.features.databases;
 
+import io.tamada.features.api.ChangeoverSettings;
 import io.tamada.features.api.Feature;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.api.FeatureProvider;
@@ -26,7 +27,9 @@ public final class DatabasesProvider implements FeatureProvider {
         return List.of(
                 DatabaseSettings.DATABASES,
                 DatabaseSettings.CLIENT_ADDRESS,
-                DatabaseSettings.READ_ADDRESS);
+                DatabaseSettings.READ_ADDRESS,
+                ChangeoverSettings.TARGET,
+                ChangeoverSettings.SERVERS);
     }
 
     @Override

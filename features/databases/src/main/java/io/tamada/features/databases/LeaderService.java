@@ -1,6 +1,7 @@
 package io.tamada.features.databases;
 
 import io.tamada.command.AbsentMembers;
+import io.tamada.command.DcsOptions;
 import io.tamada.config.NodeDirectory;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.net.HostPort;
@@ -14,7 +15,6 @@ import io.tamada.features.databases.connection.ClientRoutes;
 import io.tamada.features.databases.connection.ClientTls;
 import io.tamada.features.databases.connection.ConnectionStrings;
 import io.tamada.features.databases.connection.KnownAddresses;
-import io.tamada.node.NodeSecret;
 import io.tamada.platform.os.FileFailure;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlRow;
@@ -72,6 +72,23 @@ final class LeaderService {
     }
 
     <T> T change(String actor, SessionWork<T> work) {
+        return exclusively(
+                actor,
+                session -> {
+                    String target = site.changeover().target();
+                    if (target != null) {
+                        throw new ProblemException(
+                                409,
+                                "changeover_in_progress",
+                                "The databases of the cluster %s cannot be changed during its changeover to %s, which ends with tamada upgrade confirm."
+                                        .formatted(site.identity().cluster(), target));
+                    }
+                    return work.run(session);
+                });
+    }
+
+    /// Runs a change even during a changeover.
+    <T> T exclusively(String actor, SessionWork<T> work) {
         try {
             if (!changeLock.tryLock(LOCK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
                 throw ProblemException.unavailable(
@@ -115,10 +132,15 @@ final class LeaderService {
                         .rows(
                                 "SELECT current_setting('ssl')::bool, current_setting('ssl_cert_file')")
                         .getFirst();
+        Path config = site.configFile();
+        String ca = ownCa(server.text(2));
+        // Each dedicated cluster has a file of its own for its CA certificate.
+        String file =
+                caFile == null && ca != null && config != null && site.identity().isDedicated()
+                        ? DcsOptions.caCertificateOf(config).toString()
+                        : caFile;
         return new ConnectionStrings(
-                routes,
-                ClientTls.of(server.isTrue(1), ownCa(server.text(2)), caFile)
-                        .forNodeFile(configFile()));
+                routes, ClientTls.of(server.isTrue(1), ca, file).forNodeFile(config));
     }
 
     /// Returns what keeps the URLs from working, now or after a failover.
@@ -150,12 +172,6 @@ final class LeaderService {
                                                     .formatted(host)));
         }
         return warnings;
-    }
-
-    private @Nullable Path configFile() {
-        NodeSecret secret = context.clusterSecret();
-        Path file = secret == null ? null : secret.configFile();
-        return file == null ? null : file.toAbsolutePath();
     }
 
     private @Nullable String ownCa(String serverCertificate) {

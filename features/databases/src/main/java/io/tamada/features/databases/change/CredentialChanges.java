@@ -2,8 +2,10 @@ package io.tamada.features.databases.change;
 
 import io.tamada.core.cluster.EventKind;
 import io.tamada.dcs.secret.SecretStoreException;
+import io.tamada.features.databases.model.Attachment;
 import io.tamada.features.databases.model.AttachmentRequest;
 import io.tamada.features.databases.model.AttachmentRules;
+import io.tamada.features.databases.model.CatalogSite;
 import io.tamada.features.databases.model.Credential;
 import io.tamada.features.databases.model.ManagedDatabase;
 import io.tamada.features.databases.model.NameRule;
@@ -14,6 +16,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Attaches and detaches applications, and rotates credentials. Each change is one transaction.
@@ -28,19 +31,28 @@ public final class CredentialChanges {
     }
 
     /// Returns the credential of the attachment, which may have existed already.
-    public Credential attach(String name, AttachmentRequest request)
+    ///
+    /// @param follower the follower whose addresses the variables have; null for this cluster.
+    public Credential attach(String name, AttachmentRequest request, @Nullable String follower)
             throws SqlFailure, SecretStoreException {
         String application = NameRule.check("application", request.application());
         ManagedDatabase database = session.catalog().get(name).requireUsable();
-        String prefix = AttachmentRules.prefix(session.catalog().all(), name, request);
+        CatalogSite site =
+                follower == null ? session.site().identity() : new CatalogSite(follower, true);
+        List<Attachment> all =
+                session.catalog().all().stream()
+                        .flatMap(it -> site.attachments(it).stream())
+                        .toList();
+        String prefix = AttachmentRules.prefix(all, site.cluster(), name, request);
         for (Credential existing : database.attachmentsOf(application)) {
-            if (existing.prefix().equals(prefix)) {
+            if (site.owns(existing) && existing.prefix().equals(prefix)) {
                 return existing;
             }
         }
         var roles = new RoleChanges(session);
         Credential created =
-                roles.createCredential(database, application, prefix, request.wantsWriter());
+                roles.createCredential(
+                        database, application, prefix, request.wantsWriter(), site.mark());
         List<Credential> credentials = new ArrayList<>(database.credentials());
         credentials.add(created);
         session.catalog().save(database.withCredentials(credentials), roles.statements());
@@ -51,9 +63,17 @@ public final class CredentialChanges {
     /// Revokes the logins of an application, and ends its sessions.
     ///
     /// @param prefix null for all attachments of the application to this database.
-    public void detach(String name, String application, @Nullable String prefix) throws SqlFailure {
+    /// @param follower if not null, only the attachments to this follower are removed.
+    public void detach(
+            String name, String application, @Nullable String prefix, @Nullable String follower)
+            throws SqlFailure {
         ManagedDatabase database = session.catalog().get(name);
-        List<Credential> leaving = attachments(database, application, prefix);
+        List<Credential> leaving =
+                attachments(
+                        database,
+                        application,
+                        prefix,
+                        it -> follower == null || follower.equals(it.cluster()));
         List<String> logins = leaving.stream().flatMap(it -> it.roles().stream()).toList();
         // A session of a dropped role has no user name, so the sessions are found by its OID.
         List<String> oids =
@@ -134,16 +154,20 @@ public final class CredentialChanges {
     private static List<Credential> chosen(ManagedDatabase database, @Nullable String application) {
         return application == null
                 ? database.credentials()
-                : attachments(database, application, null);
+                : attachments(database, application, null, _ -> true);
     }
 
     /// @param prefix null for all attachments of the application to this database.
     /// @throws ProblemException if there is none.
     public static List<Credential> attachments(
-            ManagedDatabase database, String application, @Nullable String prefix) {
+            ManagedDatabase database,
+            String application,
+            @Nullable String prefix,
+            Predicate<Credential> which) {
         String wanted = prefix == null ? null : NameRule.prefix(prefix);
         List<Credential> found =
                 database.attachmentsOf(NameRule.check("application", application)).stream()
+                        .filter(which)
                         .filter(it -> wanted == null || it.prefix().equals(wanted))
                         .toList();
         if (found.isEmpty()) {

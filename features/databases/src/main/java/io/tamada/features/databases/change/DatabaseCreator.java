@@ -4,6 +4,7 @@ import static io.tamada.postgres.sql.SqlSession.identifier;
 
 import io.tamada.core.cluster.EventKind;
 import io.tamada.dcs.secret.SecretStoreException;
+import io.tamada.features.api.HostedClusters;
 import io.tamada.features.databases.catalog.SqlRunner;
 import io.tamada.features.databases.model.Credential;
 import io.tamada.features.databases.model.DatabaseRequest;
@@ -66,6 +67,16 @@ public final class DatabaseCreator {
         return database;
     }
 
+    /// Records that the cluster was created for this database, so that a drop removes the cluster.
+    public void dedicate(ManagedDatabase database) throws SqlFailure {
+        if (!session.site().identity().isDedicated()) {
+            throw ProblemException.invalidRequest(
+                    "dedicated: found a cluster that is not dedicated, expected the operation "
+                            + HostedClusters.CREATE_DATABASE);
+        }
+        session.catalog().save(database.withDedicated(true), List.of());
+    }
+
     private static void requireOwner(
             String name, @Nullable String wanted, @Nullable String actual) {
         if (wanted != null && actual != null && !wanted.equals(actual)) {
@@ -111,8 +122,15 @@ public final class DatabaseCreator {
                         /* ready= */ false,
                         session.site().now().truncatedTo(ChronoUnit.SECONDS),
                         List.of(),
-                        null);
-        Credential own = roles.createCredential(database, null, Credential.DEFAULT_PREFIX, true);
+                        null,
+                        /* dedicated= */ false);
+        Credential own =
+                roles.createCredential(
+                        database,
+                        null,
+                        Credential.DEFAULT_PREFIX,
+                        true,
+                        session.site().identity().mark());
         database = database.withCredentials(List.of(own));
         session.catalog().save(database, roles.statements());
         return database;

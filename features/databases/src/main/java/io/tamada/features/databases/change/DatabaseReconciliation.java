@@ -135,7 +135,7 @@ public final class DatabaseReconciliation {
             List<Duration> waits) {
         if (drop.problem() != null) {
             problems.put(name, "The backup that precedes its drop has failed. " + drop.problem());
-        } else {
+        } else if (!drop.removesCluster()) {
             Duration untilDue = Duration.between(now, drop.at());
             waits.add(
                     drop.needsBackup() || untilDue.isNegative() ? BACKUP_POLL_INTERVAL : untilDue);

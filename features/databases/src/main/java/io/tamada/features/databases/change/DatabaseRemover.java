@@ -4,6 +4,7 @@ import static io.tamada.postgres.sql.SqlSession.identifier;
 import static io.tamada.postgres.sql.SqlSession.literal;
 
 import io.tamada.core.cluster.EventKind;
+import io.tamada.features.databases.model.CatalogSite;
 import io.tamada.features.databases.model.ManagedDatabase;
 import io.tamada.features.databases.model.PendingDrop;
 import io.tamada.postgres.sql.SqlFailure;
@@ -47,6 +48,14 @@ public final class DatabaseRemover {
                     "The database %s is listed in tamada.databases, so the leader would create it again. Remove it from that list first, with tamada edit-config."
                             .formatted(name));
         }
+        boolean removesCluster = removesCluster(database);
+        if (removesCluster && wantsBackup && !session.site().hasBackups()) {
+            throw new ProblemException(
+                    409,
+                    "no_backup_repository",
+                    "Dropping the database %s destroys its cluster, which has no backup repository. To drop it without a final backup, use --no-backup."
+                            .formatted(name));
+        }
         Integer limit = connectionLimit(name);
         Instant at = session.site().now().truncatedTo(ChronoUnit.SECONDS).plus(delay);
         PendingDrop before = database.drop();
@@ -57,6 +66,8 @@ public final class DatabaseRemover {
                                 limit == null ? -1 : limit,
                                 wantsBackup && limit != null && session.site().hasBackups(),
                                 null,
+                                null,
+                                removesCluster,
                                 null)
                         : before.withAt(at.isBefore(before.at()) ? at : before.at())
                                 .withNeedsBackup(wantsBackup && before.needsBackup())
@@ -72,11 +83,52 @@ public final class DatabaseRemover {
         return database;
     }
 
+    /// Whether the cluster was created for this database, and has no other.
+    public boolean removesCluster(ManagedDatabase database) throws SqlFailure {
+        CatalogSite site = session.site().identity();
+        return database.dedicated()
+                && site.isDedicated()
+                && site.owns(database.ownCredential())
+                && !session.sql()
+                        .finds(
+                                "SELECT FROM pg_database WHERE datname NOT IN ('postgres', 'template0', 'template1', ?)",
+                                database.name());
+    }
+
+    /// Lets an operation of the host destroy the cluster, provided that the drop is due.
+    ///
+    /// @param operation null to withdraw the permission.
+    public void permitRemoval(String name, @Nullable String operation) throws SqlFailure {
+        ManagedDatabase database = session.catalog().get(name);
+        PendingDrop drop = database.drop();
+        if (operation != null
+                && (drop == null
+                        || !drop.removesCluster()
+                        || !drop.isDue(session.site().now())
+                        || !removesCluster(database)
+                        || !Objects.equals(connectionLimit(name), 0))) {
+            throw new ProblemException(
+                    409,
+                    "drop_not_due",
+                    "The drop of the database %s has been canceled or postponed, or the cluster has another database."
+                            .formatted(name));
+        } else if (drop != null) {
+            session.catalog()
+                    .save(database.withDrop(drop.withRemovalOperation(operation)), List.of());
+        }
+    }
+
     /// Cancels the drop. Nothing happens if the database is not disabled.
     public void enable(String name) throws SqlFailure {
         ManagedDatabase database = session.catalog().get(name);
         PendingDrop drop = database.drop();
-        if (drop != null) {
+        if (drop != null && drop.removalOperation() != null && removesCluster(database)) {
+            throw new ProblemException(
+                    409,
+                    "removal_in_progress",
+                    "Operation %s of the host is destroying the cluster of the database %s."
+                            .formatted(drop.removalOperation(), name));
+        } else if (drop != null) {
             Integer limit = connectionLimit(name);
             session.catalog()
                     .save(
@@ -115,6 +167,14 @@ public final class DatabaseRemover {
             enable(database.name());
             return null;
         }
+        if (drop.removesCluster()) {
+            if (limit != null && removesCluster(database)) {
+                return drop;
+            }
+            // The cluster has gained another database, or is a copy, so it must stay.
+            drop = drop.withRemovesCluster(false);
+            session.catalog().save(database.withDrop(drop), List.of());
+        }
         if (drop.needsBackup() && limit != null) {
             PendingDrop next = withBackupProgress(database.name(), drop);
             if (!next.equals(drop)) {
@@ -151,7 +211,7 @@ public final class DatabaseRemover {
         };
     }
 
-    private void dropNow(ManagedDatabase database) throws SqlFailure {
+    void dropNow(ManagedDatabase database) throws SqlFailure {
         session.sql()
                 .execute(
                         "DROP DATABASE IF EXISTS %s WITH (FORCE)"

@@ -1,8 +1,10 @@
 package io.tamada.features.databases.change;
 
 import io.tamada.core.cluster.EventKind;
+import io.tamada.features.api.ChangeoverSettings;
 import io.tamada.features.databases.catalog.KeyVault;
 import io.tamada.features.databases.catalog.SqlRunner;
+import io.tamada.features.databases.model.CatalogSite;
 import io.tamada.features.databases.model.DatabaseSettings;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlRow;
@@ -35,6 +37,10 @@ public interface PrimarySite {
     Set<String> agentRoles();
 
     DatabaseSettings settings();
+
+    CatalogSite identity();
+
+    ChangeoverSettings changeover();
 
     boolean hasBackups();
 

@@ -54,8 +54,13 @@ final class RoleChanges {
     }
 
     /// @param application null for the database's own credentials.
+    /// @param cluster see [Credential#cluster].
     Credential createCredential(
-            ManagedDatabase database, @Nullable String application, String prefix, boolean writes)
+            ManagedDatabase database,
+            @Nullable String application,
+            String prefix,
+            boolean writes,
+            @Nullable String cluster)
             throws SqlFailure, SecretStoreException {
         String stem = stem(database, application);
         return new Credential(
@@ -63,7 +68,8 @@ final class RoleChanges {
                 prefix,
                 writes ? activate(database, freeName(stem, "_a"), true, null) : null,
                 activate(database, freeName(stem, "_ro_a"), false, null),
-                null);
+                null,
+                cluster);
     }
 
     /// Gives the spare logins new passwords, and lets the current logins expire.
@@ -84,7 +90,8 @@ final class RoleChanges {
                                         true,
                                         writer.current()),
                         activate(database, spare(reader, stem, "_ro_b"), false, reader.current()),
-                        null);
+                        null,
+                        credential.cluster());
         return expirePrevious(rotated, validUntil);
     }
 
@@ -97,12 +104,7 @@ final class RoleChanges {
                                 .formatted(identifier(role), literal(validUntil.toString())));
             }
         }
-        return new Credential(
-                credential.application(),
-                credential.prefix(),
-                credential.writer(),
-                credential.reader(),
-                validUntil);
+        return credential.withPreviousValidUntil(validUntil);
     }
 
     /// Drops a role. A role that owns objects or has privileges somewhere cannot be dropped. If

@@ -5,6 +5,7 @@ import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.DocumentFormatOption;
 import io.tamada.features.databases.connection.ConnectionDocument;
 import io.tamada.features.databases.model.AttachmentRequest;
+import io.tamada.features.databases.model.QueryString;
 import io.tamada.features.databases.report.DatabaseDetails;
 import io.tamada.features.databases.report.RotationRequest;
 import org.jspecify.annotations.Nullable;
@@ -105,9 +106,7 @@ final class CredentialCommands {
         @Override
         void run(DatabaseClient client, DcsOptions options) throws CommandException {
             String below = "/attachments/" + DatabaseClient.checked("application", application);
-            String path =
-                    DatabaseClient.withParameter(
-                            DatabaseClient.path(name, below), "prefix", prefix);
+            String path = QueryString.with(DatabaseClient.path(name, below), "prefix", prefix);
             print(
                     output.write(
                             client.send("DELETE", path, null, DatabaseDetails.class),

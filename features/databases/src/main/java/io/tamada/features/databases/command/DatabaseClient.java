@@ -4,20 +4,24 @@ import io.tamada.command.ApiClient;
 import io.tamada.command.ApiResult;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
+import io.tamada.command.DedicatedFiles;
 import io.tamada.command.ExitCodes;
 import io.tamada.command.MemberApi;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.DcsSettings;
 import io.tamada.core.member.Member;
 import io.tamada.features.databases.model.NameRule;
+import io.tamada.features.databases.model.QueryString;
 import io.tamada.features.databases.report.DatabaseSummary;
+import io.tamada.features.operations.command.OperationClient;
 import io.tamada.rest.api.Problem;
 import io.tamada.rest.api.ProblemException;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Sends the requests of a command. It asks the local agent first, which knows the leader and is
@@ -35,19 +39,51 @@ final class DatabaseClient {
     private final String scope;
     private final ApiClient api;
     private final @Nullable Member local;
+    private final @Nullable String routedTo;
 
     /// @param cluster null for the cluster in the configuration file.
     DatabaseClient(DcsOptions options, @Nullable String cluster) throws CommandException {
-        this.settings = options.settings();
-        this.scope = DcsOptions.scope(cluster, settings);
-        this.api = new ApiClient(new MemberApi(settings, REQUEST_TIMEOUT));
         AgentSettings agent = options.agent();
+        this.routedTo =
+                agent != null && cluster != null && isOfHost(options, agent, cluster)
+                        ? cluster
+                        : null;
+        this.settings = options.settings();
+        this.scope = DcsOptions.scope(routedTo == null ? cluster : null, settings);
+        this.api = new ApiClient(new MemberApi(settings, REQUEST_TIMEOUT));
         this.local =
                 agent != null
                                 && agent.scope().equals(scope)
                                 && agent.etcd3().hosts().equals(settings.etcd3().hosts())
                         ? MemberApi.of(agent)
                         : null;
+    }
+
+    /// Whether the name is that of the agent's cluster, or of one of its dedicated clusters. Any
+    /// other name is that of a cluster that shares etcd with it.
+    private static boolean isOfHost(DcsOptions options, AgentSettings agent, String cluster) {
+        Path file = options.place();
+        return cluster.equals(agent.scope())
+                || (file != null
+                        && DedicatedFiles.isName(cluster)
+                        && Files.exists(
+                                new DedicatedFiles(
+                                                file, agent.postgresql().dataDirectory(), cluster)
+                                        .recordCopy()));
+    }
+
+    /// Lists the databases of the named cluster, or else those of all clusters of the host.
+    DatabaseSummary.DatabaseList list() throws CommandException {
+        return get(
+                QueryString.with(DatabaseSummary.PATH, "cluster", routedTo == null ? "*" : null),
+                DatabaseSummary.DatabaseList.class);
+    }
+
+    /// Waits for an operation of the cluster that receives the requests.
+    void await(String operation, Consumer<String> progress) throws CommandException {
+        try (var client = new OperationClient(settings, scope, progress)) {
+            client.await(operation);
+        }
     }
 
     /// Returns the path of a database, or of something below it.
@@ -64,17 +100,6 @@ final class DatabaseClient {
         }
     }
 
-    /// @param value null to leave the path as it is.
-    static String withParameter(String path, String name, @Nullable String value) {
-        return value == null
-                ? path
-                : path
-                        + (path.contains("?") ? "&" : "?")
-                        + name
-                        + "="
-                        + URLEncoder.encode(value, StandardCharsets.UTF_8);
-    }
-
     <T> T get(String path, Class<T> type) throws CommandException {
         return send("GET", path, null, type);
     }
@@ -84,8 +109,9 @@ final class DatabaseClient {
         return value(attempt(method, path, body, type));
     }
 
-    <T> ApiResult<T> attempt(String method, String path, @Nullable Object body, Class<T> type)
+    <T> ApiResult<T> attempt(String method, String target, @Nullable Object body, Class<T> type)
             throws CommandException {
+        String path = QueryString.with(target, "cluster", routedTo);
         long startNanos = System.nanoTime();
         ApiResult<T> result = local == null ? null : api.send(local, method, path, body, type);
         if (result != null && !isRepeatable(result, method) && !isForbidden(result)) {

@@ -5,6 +5,7 @@ import io.tamada.command.TextTable;
 import io.tamada.features.databases.report.DatabaseDetails;
 import io.tamada.features.databases.report.DatabaseDetails.LoginDetails;
 import io.tamada.features.databases.report.DatabaseSummary;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -21,28 +22,52 @@ final class DatabaseText {
         if (databases.isEmpty()) {
             return "The cluster has no databases for applications. To create one: tamada db create NAME\n";
         }
-        return new TextTable(
-                        "",
+        boolean hasSeveralClusters =
+                databases.stream().map(DatabaseSummary::cluster).distinct().count() > 1
+                        || databases.stream().anyMatch(DatabaseSummary::dedicated);
+        List<String> headings =
+                new ArrayList<>(
                         List.of(
                                 "Database",
                                 "Owner",
                                 "State",
                                 "Size",
                                 "Connections",
-                                "Applications"),
-                        Set.of("Size", "Connections"),
-                        databases.stream()
-                                .map(
-                                        it ->
-                                                List.of(
-                                                        printable(it.name()),
-                                                        printable(it.owner()),
-                                                        state(it),
-                                                        ReadableUnits.bytes(it.sizeBytes()),
-                                                        Integer.toString(it.connections()),
-                                                        String.join(", ", it.applications())))
-                                .toList())
-                .text();
+                                "Applications"));
+        List<List<String>> rows = new ArrayList<>();
+        for (DatabaseSummary it : databases) {
+            List<String> row =
+                    new ArrayList<>(
+                            List.of(
+                                    printable(it.name()),
+                                    printable(it.owner()),
+                                    state(it),
+                                    ReadableUnits.bytes(it.sizeBytes()),
+                                    Integer.toString(it.connections()),
+                                    applications(it)));
+            if (hasSeveralClusters) {
+                row.add(1, it.cluster());
+            }
+            rows.add(row);
+        }
+        if (hasSeveralClusters) {
+            headings.add(1, "Cluster");
+        }
+        return new TextTable("", headings, Set.of("Size", "Connections"), rows).text();
+    }
+
+    /// An application that is attached to a follower is shown with the name of that follower.
+    private static String applications(DatabaseSummary database) {
+        return database.attachments().stream()
+                .map(
+                        it ->
+                                it.application()
+                                        + (it.cluster().equals(database.cluster())
+                                                ? ""
+                                                : " (" + it.cluster() + ")"))
+                .distinct()
+                .sorted()
+                .collect(Collectors.joining(", "));
     }
 
     static String show(DatabaseDetails details) {
@@ -51,6 +76,9 @@ final class DatabaseText {
         BiConsumer<String, Object> field =
                 (label, value) -> text.append("%-14s%s\n".formatted(label + ":", value));
         field.accept("Database", database.name() + (details.declared() ? " (declared)" : ""));
+        field.accept(
+                "Cluster",
+                database.cluster() + (database.dedicated() ? " (dedicated to this database)" : ""));
         field.accept("State", state(database));
         field.accept("Owner", printable(database.owner()));
         field.accept("Size", ReadableUnits.bytes(database.sizeBytes()));

@@ -9,6 +9,7 @@ import io.tamada.command.ExitCodes;
 import io.tamada.command.HelpGroup;
 import io.tamada.features.databases.connection.ConnectionDocument;
 import io.tamada.features.databases.model.DatabaseRequest;
+import io.tamada.features.databases.model.QueryString;
 import io.tamada.features.databases.report.DatabaseDetails;
 import io.tamada.features.databases.report.DatabaseSummary;
 import io.tamada.features.databases.report.DatabaseSummary.DatabaseList;
@@ -51,8 +52,9 @@ public final class DbCommand extends DcsCommand {
 
     @Override
     public void run(DcsOptions options) throws CommandException {
-        var client = new DatabaseClient(options, null);
-        print(DatabaseText.list(client.get(DatabaseSummary.PATH, DatabaseList.class).databases()));
+        DatabaseList all = new DatabaseClient(options, null).list();
+        print(DatabaseText.list(all.databases()));
+        all.problems().forEach(this::warn);
     }
 
     @Command(
@@ -65,6 +67,7 @@ public final class DbCommand extends DcsCommand {
             footer = {
                 "  tamada db create shop",
                 "  tamada db create shop --extension pg_trgm --format k8s-secret",
+                "  tamada db create shop --dedicated --plan medium",
                 "  tamada db create legacy --adopt"
             })
     static final class CreateDatabase extends DbSubcommand {
@@ -92,6 +95,8 @@ public final class DbCommand extends DcsCommand {
                         "Manage the database if it exists already. Its owner, passwords and clients are not changed. Default: refuse a database that Tamada has not created.")
         private boolean adopt;
 
+        @Mixin private DedicatedOptions dedicated = new DedicatedOptions();
+
         @Mixin private CaFileOption caFile = new CaFileOption();
         @Mixin private VariableFormatOption output = new VariableFormatOption();
 
@@ -104,8 +109,21 @@ public final class DbCommand extends DcsCommand {
                             extensions.stream().map(String::strip).toList(),
                             adopt);
             String path = caFile.addTo(DatabaseSummary.PATH, options);
+            DatabaseClient receiver = client;
+            if (dedicated.isWanted()) {
+                path =
+                        QueryString.with(
+                                path,
+                                "cluster",
+                                dedicated.create(
+                                        options,
+                                        cluster(),
+                                        request,
+                                        text -> note(text.stripTrailing())));
+                receiver = new DatabaseClient(options, null);
+            }
             printVariables(
-                    client.send("POST", path, request, ConnectionDocument.class),
+                    receiver.send("POST", path, request, ConnectionDocument.class),
                     output.format(),
                     name);
         }
@@ -122,9 +140,9 @@ public final class DbCommand extends DcsCommand {
 
         @Override
         void run(DatabaseClient client, DcsOptions options) throws CommandException {
-            List<DatabaseSummary> all =
-                    client.get(DatabaseSummary.PATH, DatabaseList.class).databases();
-            print(output.write(all, DatabaseText.list(all)));
+            DatabaseList all = client.list();
+            print(output.write(all.databases(), DatabaseText.list(all.databases())));
+            all.problems().forEach(this::warn);
         }
     }
 

@@ -21,7 +21,8 @@ abstract class DbSubcommand extends DcsCommand {
     @Option(
             names = "--cluster",
             paramLabel = "NAME",
-            description = "Name of the cluster. Default: scope in the configuration file.")
+            description =
+                    "Name of the cluster. Default: scope in the configuration file, or the dedicated cluster that has the database.")
     private @Nullable String cluster;
 
     @Spec private @Nullable CommandSpec command;
@@ -31,6 +32,17 @@ abstract class DbSubcommand extends DcsCommand {
     @Override
     public void run(DcsOptions options) throws CommandException {
         run(new DatabaseClient(options, cluster), options);
+    }
+
+    /// The host's agent passes the requests on, because this machine may have no node of the
+    /// cluster.
+    @Override
+    protected @Nullable String namedCluster() {
+        return null;
+    }
+
+    @Nullable String cluster() {
+        return cluster;
     }
 
     /// Prints text for people where it does not disturb a program that reads the standard output.

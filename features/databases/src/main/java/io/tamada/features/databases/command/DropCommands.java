@@ -4,6 +4,7 @@ import io.tamada.command.ApiResult;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.DocumentFormatOption;
+import io.tamada.command.ExitCodes;
 import io.tamada.features.databases.report.DatabaseDetails;
 import io.tamada.features.databases.report.DatabaseDetails.DropStatus;
 import io.tamada.features.databases.report.DropRequest;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -27,7 +29,8 @@ final class DropCommands {
             name = "drop",
             description = {
                 "Disable a database, and drop it after 24 hours.",
-                "If the cluster has backups, the database is dropped only after a new backup has succeeded."
+                "If the cluster has backups, the database is dropped only after a new backup has succeeded.",
+                "A database that was created with --dedicated is dropped together with its cluster."
             },
             footerHeading = "%nExamples:%n",
             footer = {"  tamada db drop shop", "  tamada db drop shop --now --force"})
@@ -50,6 +53,13 @@ final class DropCommands {
         @Option(names = "--force", description = "Do not prompt for confirmation of --now.")
         private boolean force;
 
+        @Option(
+                names = "--confirm",
+                paramLabel = "CLUSTER",
+                description =
+                        "Name of the cluster, if the drop destroys a dedicated cluster. Default: prompt for it.")
+        private @Nullable String confirmation;
+
         @Mixin private NoWaitOption noWait = new NoWaitOption();
         @Mixin private DocumentFormatOption output = new DocumentFormatOption();
 
@@ -58,18 +68,36 @@ final class DropCommands {
             String path = DatabaseClient.path(name, "/drop");
             if (now
                     && !force
+                    && confirmation == null
                     && !dialogue()
                             .confirm(
                                     "Drop the database %s and all its data permanently?"
                                             .formatted(name))) {
                 throw CommandException.bare(1, "Aborted!");
             }
-            DropStatus status =
-                    client.send(
-                            "POST",
-                            path,
-                            new DropRequest(now ? "0" : null, !noBackup),
-                            DropStatus.class);
+            ApiResult<DropStatus> result = request(client, path, confirmation);
+            if (confirmation == null
+                    && result instanceof ApiResult.Rejected(Problem problem)
+                    && problem.code().equals(DropRequest.CONFIRMATION_REQUIRED)) {
+                note(problem.detail());
+                result =
+                        request(
+                                client,
+                                path,
+                                dialogue().prompt("Name of the cluster", null).strip());
+            }
+            if (result instanceof ApiResult.Rejected(Problem problem)
+                    && problem.code().equals(DropRequest.CONFIRMATION_REQUIRED)) {
+                throw new CommandException(
+                        ExitCodes.BAD_CONFIGURATION,
+                        "confirmation: found other text, expected the name of the cluster. Nothing was changed.");
+            }
+            DropStatus status = DatabaseClient.value(result);
+            String removal = status.removalOperation();
+            if (removal != null && noWait.waits()) {
+                client.await(removal, text -> note(text.stripTrailing()));
+                status = DropStatus.dropped(status.at(), null);
+            }
             if (noWait.waits() && isAwaited(status)) {
                 note("The database %s is disabled. Waiting for a backup.".formatted(name));
                 Instant planned = status.at();
@@ -85,6 +113,16 @@ final class DropCommands {
                                 .formatted(name, status.problem()));
             }
             print(output.write(status, describe(status)));
+        }
+
+        private ApiResult<DropStatus> request(
+                DatabaseClient client, String path, @Nullable String cluster)
+                throws CommandException {
+            return client.attempt(
+                    "POST",
+                    path,
+                    new DropRequest(now ? "0" : null, !noBackup, cluster),
+                    DropStatus.class);
         }
 
         private boolean isAwaited(DropStatus status) {
@@ -104,8 +142,7 @@ final class DropCommands {
                             "GET", DatabaseClient.path(name, ""), null, DatabaseDetails.class);
             if (result instanceof ApiResult.Rejected(Problem problem)
                     && problem.code().equals("database_not_found")) {
-                return new DropStatus(
-                        DropStatus.DROPPED, before.at(), before.backupOperation(), null);
+                return DropStatus.dropped(before.at(), before.backupOperation());
             }
             DropStatus status = DatabaseClient.value(result).drop();
             if (status == null) {
@@ -120,7 +157,11 @@ final class DropCommands {
                     ? "The database %s has been dropped.\n".formatted(name)
                     : "The database %1$s is disabled, and will be dropped at %2$s%3$s. To keep it, run tamada db undrop %1$s.\n"
                             .formatted(
-                                    name, status.at(), isAwaited(status) ? ", after a backup" : "");
+                                    name,
+                                    status.at(),
+                                    status.removesCluster()
+                                            ? ", together with its cluster"
+                                            : isAwaited(status) ? ", after a backup" : "");
         }
     }
 

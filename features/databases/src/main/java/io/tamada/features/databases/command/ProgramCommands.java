@@ -102,8 +102,10 @@ final class ProgramCommands {
 
         @Override
         void run(DatabaseClient client, DcsOptions options) throws CommandException {
-            String path = caFile.addTo(CredentialCommands.variablesPath(application), options);
-            Map<String, String> managed = client.get(path, ConnectionDocument.class).variables();
+            Map<String, String> managed =
+                    caFile.forProgram(
+                                    client, CredentialCommands.variablesPath(application), options)
+                            .variables();
             runProgram(line, withVariables(CleanEnvironment.ofCaller(), managed));
         }
     }
@@ -133,8 +135,7 @@ final class ProgramCommands {
 
         @Override
         void run(DatabaseClient client, DcsOptions options) throws CommandException {
-            ConnectionDocument document =
-                    client.get(caFile.addTo(choice.path(), options), ConnectionDocument.class);
+            ConnectionDocument document = caFile.forProgram(client, choice.path(), options);
             Matcher url =
                     PASSWORD.matcher(
                             document.variables().getOrDefault(choice.variable(document), ""));

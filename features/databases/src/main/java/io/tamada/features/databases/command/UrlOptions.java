@@ -2,6 +2,7 @@ package io.tamada.features.databases.command;
 
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.features.databases.connection.ConnectionDocument;
+import io.tamada.features.databases.model.QueryString;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -35,7 +36,7 @@ final class UrlOptions {
     }
 
     String path() throws CommandException {
-        return DatabaseClient.withParameter(
+        return QueryString.with(
                 DatabaseClient.path(name, "/variables"), "application", application);
     }
 

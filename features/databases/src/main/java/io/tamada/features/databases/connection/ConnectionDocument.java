@@ -3,6 +3,7 @@ package io.tamada.features.databases.connection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -10,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param variables the environment variables.
 /// @param jdbcUrls the JDBC form of each variable that is a URL, by the name of that variable.
-/// @param caCertificate the CA certificate in PEM format, if the nodes issue their own
-///     certificates.
+/// @param caCertificate the CA certificates of the clusters in PEM format, if the nodes issue their
+///     own certificates.
 /// @param notes what the user has to do or to know, in whole sentences.
 public record ConnectionDocument(
         Map<String, String> variables,
@@ -25,7 +26,12 @@ public record ConnectionDocument(
         allVariables.putAll(other.variables);
         Map<String, String> allUrls = new LinkedHashMap<>(jdbcUrls);
         allUrls.putAll(other.jdbcUrls);
-        return new ConnectionDocument(allVariables, allUrls, caCertificate, notes)
+        String certificates = caCertificate;
+        if (other.caCertificate != null
+                && (certificates == null || !certificates.contains(other.caCertificate))) {
+            certificates = Objects.requireNonNullElse(certificates, "") + other.caCertificate;
+        }
+        return new ConnectionDocument(allVariables, allUrls, certificates, notes)
                 .noting(other.notes);
     }
 

@@ -20,20 +20,27 @@ public final class AttachmentRules {
     ///
     /// @throws ProblemException if the requested prefix is in use.
     public static String prefix(
-            List<ManagedDatabase> all, String database, AttachmentRequest request) {
+            List<Attachment> all, String cluster, String database, AttachmentRequest request) {
         String application = request.application();
         String wanted = request.prefix() == null ? null : NameRule.prefix(request.prefix());
         Map<String, String> databaseOfVariable = new HashMap<>();
-        for (ManagedDatabase other : all) {
-            for (Credential attached : other.attachmentsOf(application)) {
-                if (other.name().equals(database)
-                        && attached.hasWriter() == request.wantsWriter()
-                        && (wanted == null || wanted.equals(attached.prefix()))) {
-                    return attached.prefix();
-                }
-                ConnectionVariable.names(attached.prefix())
-                        .forEach(name -> databaseOfVariable.put(name, other.name()));
+        for (Attachment attached : all) {
+            if (!attached.application().equals(application)) {
+                continue;
             }
+            if (attached.cluster().equals(cluster)
+                    && attached.database().equals(database)
+                    && attached.readOnly() != request.wantsWriter()
+                    && (wanted == null || wanted.equals(attached.prefix()))) {
+                return attached.prefix();
+            }
+            String origin =
+                    attached.database()
+                            + (attached.cluster().equals(cluster)
+                                    ? ""
+                                    : " in the cluster " + attached.cluster());
+            ConnectionVariable.names(attached.prefix())
+                    .forEach(name -> databaseOfVariable.put(name, origin));
         }
         if (wanted == null) {
             return generated(database, databaseOfVariable.keySet());

@@ -1,5 +1,6 @@
 package io.tamada.features.databases.model;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -12,12 +13,17 @@ import org.jspecify.annotations.Nullable;
 /// @param prefix the beginning of the names of the variables.
 /// @param writer null for a read-only attachment.
 /// @param previousValidUntil when the logins that the last rotation has replaced expire.
+/// @param cluster the dedicated cluster whose addresses the variables have; null for a cluster that
+///     is not dedicated.
+@RecordBuilder
 public record Credential(
         @Nullable String application,
         String prefix,
         @Nullable LoginPair writer,
         LoginPair reader,
-        @Nullable Instant previousValidUntil) {
+        @Nullable Instant previousValidUntil,
+        @Nullable String cluster)
+        implements CredentialBuilder.With {
 
     public static final String DEFAULT_PREFIX = "DATABASE";
 

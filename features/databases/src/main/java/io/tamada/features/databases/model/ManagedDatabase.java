@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param ready whether the database has been created and its privileges have been granted.
 /// @param credentials the database's own credentials, followed by those of the attachments.
 /// @param drop null unless the database is disabled.
+/// @param dedicated whether the cluster was created for this database.
 @RecordBuilder
 public record ManagedDatabase(
         int version,
@@ -28,7 +29,8 @@ public record ManagedDatabase(
         boolean ready,
         Instant createdAt,
         List<Credential> credentials,
-        @Nullable PendingDrop drop)
+        @Nullable PendingDrop drop,
+        boolean dedicated)
         implements ManagedDatabaseBuilder.With {
 
     public static final int VERSION = 1;

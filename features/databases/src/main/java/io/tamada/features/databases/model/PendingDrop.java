@@ -12,13 +12,18 @@ import org.jspecify.annotations.Nullable;
 /// @param needsBackup whether a backup must still succeed before the drop.
 /// @param backupOperation the ID of the operation that takes this backup; null if none has started.
 /// @param problem why the last attempt to take the backup has failed.
+/// @param removesCluster whether the host destroys the whole cluster. The backup is then the final
+///     backup of the cluster.
+/// @param removalOperation the ID of the host's operation that is destroying the cluster.
 @RecordBuilder
 public record PendingDrop(
         Instant at,
         int formerConnectionLimit,
         boolean needsBackup,
         @Nullable String backupOperation,
-        @Nullable String problem)
+        @Nullable String problem,
+        boolean removesCluster,
+        @Nullable String removalOperation)
         implements PendingDropBuilder.With {
 
     public static final Duration DEFAULT_DELAY = Duration.ofHours(24);

@@ -1,5 +1,6 @@
 package io.tamada.features.databases.report;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.tamada.features.databases.model.PendingDrop;
 import java.time.Instant;
 import java.util.List;
@@ -44,18 +45,36 @@ public record DatabaseDetails(
     /// @param at the earliest time of the drop.
     /// @param backupOperation the ID of the operation that takes or has taken the backup.
     /// @param problem why the last attempt to take the backup has failed.
+    /// @param removesCluster whether the host destroys the whole cluster.
+    /// @param finalBackup whether the host takes a final backup of that cluster first.
+    /// @param removalOperation the ID of the host's operation that destroys the cluster.
+    @RecordBuilder
     public record DropStatus(
-            String state, Instant at, @Nullable String backupOperation, @Nullable String problem) {
+            String state,
+            Instant at,
+            @Nullable String backupOperation,
+            @Nullable String problem,
+            boolean removesCluster,
+            boolean finalBackup,
+            @Nullable String removalOperation)
+            implements DatabaseDetailsDropStatusBuilder.With {
 
         public static final String AWAITING_BACKUP = "awaiting_backup";
         public static final String DROPPED = "dropped";
 
         public static DropStatus of(PendingDrop drop) {
             return new DropStatus(
-                    drop.needsBackup() ? AWAITING_BACKUP : "disabled",
+                    drop.needsBackup() && !drop.removesCluster() ? AWAITING_BACKUP : "disabled",
                     drop.at(),
                     drop.backupOperation(),
-                    drop.problem());
+                    drop.problem(),
+                    drop.removesCluster(),
+                    drop.removesCluster() && drop.needsBackup(),
+                    drop.removalOperation());
+        }
+
+        public static DropStatus dropped(Instant at, @Nullable String backupOperation) {
+            return new DropStatus(DROPPED, at, backupOperation, null, false, false, null);
         }
     }
 }

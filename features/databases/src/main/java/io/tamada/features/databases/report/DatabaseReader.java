@@ -4,6 +4,8 @@ import io.tamada.dcs.secret.SecretStoreException;
 import io.tamada.features.databases.change.ChangeSession;
 import io.tamada.features.databases.connection.ConnectionDocument;
 import io.tamada.features.databases.connection.ConnectionStrings;
+import io.tamada.features.databases.model.Attachment;
+import io.tamada.features.databases.model.CatalogSite;
 import io.tamada.features.databases.model.ConnectionVariable;
 import io.tamada.features.databases.model.Credential;
 import io.tamada.features.databases.model.ManagedDatabase;
@@ -40,7 +42,8 @@ public final class DatabaseReader {
     }
 
     public DatabaseSummary.DatabaseList list() throws SqlFailure {
-        return new DatabaseSummary.DatabaseList(summaries(session.catalog().all(), "true"));
+        return new DatabaseSummary.DatabaseList(
+                summaries(session.catalog().all(), "true"), List.of());
     }
 
     /// @param member the name of this member.
@@ -109,7 +112,10 @@ public final class DatabaseReader {
         List<ConnectionDocument> documents = new ArrayList<>();
         var _ = NameRule.check("application", application);
         for (ManagedDatabase database : session.catalog().all()) {
-            List<Credential> attached = database.attachmentsOf(application);
+            List<Credential> attached =
+                    database.attachmentsOf(application).stream()
+                            .filter(session.site().identity()::owns)
+                            .toList();
             if (!attached.isEmpty()) {
                 documents.add(connection(database, attached, strings));
             }
@@ -174,30 +180,42 @@ public final class DatabaseReader {
     private List<DatabaseSummary> summaries(List<ManagedDatabase> managed, String condition)
             throws SqlFailure {
         SortedMap<String, DatabaseSummary> summaries = new TreeMap<>();
+        CatalogSite site = session.site().identity();
+        boolean isReplaced = session.site().changeover().isReplaced();
         for (SqlRow row : session.sql().rows(DATABASES + condition)) {
             summaries.put(
                     row.text(1),
                     new DatabaseSummary(
                             row.text(1),
                             row.text(2),
-                            "unmanaged",
+                            isReplaced ? "replaced" : "unmanaged",
                             row.number(3),
                             (int) row.number(4),
                             List.of(),
-                            null));
+                            null,
+                            site.cluster(),
+                            List.of(),
+                            /* dedicated= */ false,
+                            /* copy= */ isReplaced));
         }
         for (ManagedDatabase database : managed) {
             DatabaseSummary present = summaries.get(database.name());
+            List<Attachment> attachments = site.attachments(database);
+            boolean isOwn = site.owns(database.ownCredential());
             summaries.put(
                     database.name(),
                     new DatabaseSummary(
                             database.name(),
                             present == null ? database.owner() : present.owner(),
-                            state(database, present != null),
+                            isReplaced ? "replaced" : state(database, present != null),
                             present == null ? 0 : present.sizeBytes(),
                             present == null ? 0 : present.connections(),
                             database.applications(),
-                            database.drop() == null ? null : database.drop().at()));
+                            database.drop() == null ? null : database.drop().at(),
+                            site.cluster(),
+                            attachments,
+                            database.dedicated() && isOwn,
+                            !isOwn));
         }
         return List.copyOf(summaries.values());
     }

@@ -7,4 +7,10 @@ import org.jspecify.annotations.Nullable;
 /// @param delay how long the database stays disabled before it is dropped, such as `0` or `7d`; by
 ///     default 24 hours.
 /// @param backup whether a backup must succeed first if the cluster has backups; by default true.
-public record DropRequest(@Nullable String delay, @Nullable Boolean backup) {}
+/// @param confirm the name of the cluster, which is required if the drop destroys that cluster.
+public record DropRequest(
+        @Nullable String delay, @Nullable Boolean backup, @Nullable String confirm) {
+
+    /// The code of the problem that reports a missing or wrong confirmation.
+    public static final String CONFIRMATION_REQUIRED = "confirmation_required";
+}

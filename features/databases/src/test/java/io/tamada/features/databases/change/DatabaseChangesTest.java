@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tamada.dcs.secret.SecretStoreException;
 import io.tamada.features.databases.change.PrimarySite.BackupProgress;
+import io.tamada.features.databases.model.CatalogSite;
 import io.tamada.features.databases.model.DatabaseRequest;
 import io.tamada.features.databases.model.PendingDrop;
 import io.tamada.features.databases.report.DatabaseReader;
@@ -108,7 +109,7 @@ class DatabaseChangesTest {
                                         .databases())
                         .map(it -> it.name() + " " + it.state() + " " + it.applications())
                         .containsExactly("My-Shop ready [report, web]", "blog ready []");
-                change(primary, changes -> changes.detach("My-Shop", "web", null));
+                change(primary, changes -> changes.detach("My-Shop", "web", null, null));
                 primary.server.awaitAnswer(
                         "SELECT count(*) FROM pg_stat_activity WHERE datname = 'My-Shop'", "0");
                 assertThat(open.isValid(10)).isFalse();
@@ -280,7 +281,7 @@ class DatabaseChangesTest {
                     .isEqualTo("7");
             assertThat(primary.query(former, "legacy", "TABLE \"a b\".t")).isEqualTo("7");
 
-            change(primary, changes -> changes.detach("legacy", "report", null));
+            change(primary, changes -> changes.detach("legacy", "report", null, null));
             assertThat(drop(primary, "legacy", Duration.ZERO)).isNull();
             assertThat(primary.query(former, "postgres", "SELECT 1")).isEqualTo("1");
         }
@@ -295,7 +296,7 @@ class DatabaseChangesTest {
             primary.attach("shop", "web", false);
             assertThatThrownBy(() -> drop(primary, "shop", Duration.ZERO))
                     .hasMessageContaining("attached");
-            change(primary, changes -> changes.detach("shop", "web", null));
+            change(primary, changes -> changes.detach("shop", "web", null, null));
 
             assertThat(drop(primary, "shop", PendingDrop.DEFAULT_DELAY)).isNotNull();
             assertThatThrownBy(() -> primary.query(shop, "shop", "SELECT 1"))
@@ -331,6 +332,80 @@ class DatabaseChangesTest {
             var _ = term.run(primary, primary);
             assertThat(exists(primary, "shop")).isFalse();
             assertThat(primary.server.query(OWN_ROLES)).isEmpty();
+        }
+    }
+
+    @Test
+    void aDedicatedDatabaseIsLeftToTheHostUnlessItsClusterMustStay() throws Exception {
+        try (var primary = new TestPrimary(root)) {
+            var term = new DatabaseReconciliation();
+            primary.identity = new CatalogSite("shop", true);
+            primary.create("shop");
+            var _ =
+                    primary.change(
+                            session -> {
+                                new DatabaseCreator(session)
+                                        .dedicate(session.catalog().get("shop"));
+                                return true;
+                            });
+            assertThatThrownBy(() -> drop(primary, "shop", PendingDrop.DEFAULT_DELAY))
+                    .hasMessageContaining("no backup repository");
+            primary.backup = new BackupProgress.Complete();
+            assertThat(drop(primary, "shop", PendingDrop.DEFAULT_DELAY)).isNotNull();
+            var _ = term.run(primary, primary);
+            assertThatThrownBy(() -> permit(primary, "op"))
+                    .hasMessageContaining("canceled or postponed");
+
+            primary.clockOffset = Duration.ofHours(25);
+            var _ = term.run(primary, primary);
+            assertThat(exists(primary, "shop")).as("the final backup must contain it").isTrue();
+            permit(primary, "op");
+            assertThatThrownBy(
+                            () ->
+                                    primary.change(
+                                            session -> {
+                                                new DatabaseRemover(session).enable("shop");
+                                                return true;
+                                            }))
+                    .hasMessageContaining("is destroying the cluster");
+            permit(primary, null);
+
+            primary.server.query("CREATE DATABASE other");
+            assertThatThrownBy(() -> permit(primary, "op"))
+                    .hasMessageContaining("another database");
+            var _ = term.run(primary, primary);
+            var _ = term.run(primary, primary);
+            assertThat(exists(primary, "shop")).isFalse();
+        }
+    }
+
+    private static void permit(TestPrimary primary, @Nullable String operation) {
+        var _ =
+                primary.change(
+                        session -> {
+                            new DatabaseRemover(session).permitRemoval("shop", operation);
+                            return true;
+                        });
+    }
+
+    @Test
+    void aCopyOfTheCatalogHasNoAttachmentsUntilTheyAreTransferred() throws Exception {
+        try (var primary = new TestPrimary(root)) {
+            primary.create("shop");
+            Map<String, String> web = primary.attach("shop", "web", false);
+            primary.identity = new CatalogSite("copy", true);
+            assertThatThrownBy(() -> primary.variablesOf("web"))
+                    .hasMessageContaining("attached to no database");
+            var _ =
+                    primary.change(
+                            session -> {
+                                new CatalogTransfer(session)
+                                        .apply(
+                                                new CatalogTransfer.TransferRequest(
+                                                        "main", true, "copy", false));
+                                return true;
+                            });
+            assertThat(primary.variablesOf("web")).isEqualTo(web);
         }
     }
 

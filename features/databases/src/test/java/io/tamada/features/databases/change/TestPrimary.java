@@ -3,6 +3,7 @@ package io.tamada.features.databases.change;
 import io.tamada.core.cluster.EventKind;
 import io.tamada.core.net.HostPort;
 import io.tamada.dcs.secret.SecretStoreException;
+import io.tamada.features.api.ChangeoverSettings;
 import io.tamada.features.databases.catalog.KeyVault;
 import io.tamada.features.databases.catalog.SqlRunner;
 import io.tamada.features.databases.change.ChangeSession.SessionWork;
@@ -11,6 +12,7 @@ import io.tamada.features.databases.connection.ClientTls;
 import io.tamada.features.databases.connection.ConnectionStrings;
 import io.tamada.features.databases.connection.KnownAddresses;
 import io.tamada.features.databases.model.AttachmentRequest;
+import io.tamada.features.databases.model.CatalogSite;
 import io.tamada.features.databases.model.DatabaseRequest;
 import io.tamada.features.databases.model.DatabaseSettings;
 import io.tamada.features.databases.model.ManagedDatabase;
@@ -49,6 +51,7 @@ final class TestPrimary
     final List<String> statements = new ArrayList<>();
     final List<String> events = new ArrayList<>();
     String clusterSecret = "first";
+    CatalogSite identity = new CatalogSite("main", false);
     List<DatabaseRequest> declared = List.of();
     Duration clockOffset = Duration.ZERO;
 
@@ -114,7 +117,7 @@ final class TestPrimary
 
     Map<String, String> attach(String name, String application, boolean readOnly) {
         var request = new AttachmentRequest(application, null, readOnly);
-        var _ = change(session -> new CredentialChanges(session).attach(name, request));
+        var _ = change(session -> new CredentialChanges(session).attach(name, request, null));
         return variablesOf(application);
     }
 
@@ -173,6 +176,16 @@ final class TestPrimary
                 real.close();
             }
         };
+    }
+
+    @Override
+    public CatalogSite identity() {
+        return identity;
+    }
+
+    @Override
+    public ChangeoverSettings changeover() {
+        return new ChangeoverSettings(null, List.of());
     }
 
     @Override

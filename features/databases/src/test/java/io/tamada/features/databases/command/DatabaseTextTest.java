@@ -13,7 +13,17 @@ class DatabaseTextTest {
     private static final DatabaseDetails SHOP =
             new DatabaseDetails(
                     new DatabaseSummary(
-                            "shop", "shop_owner", "ready", 0, 0, List.of("cron", "web"), null),
+                            "shop",
+                            "shop_owner",
+                            "ready",
+                            0,
+                            0,
+                            List.of("cron", "web"),
+                            null,
+                            "main",
+                            List.of(),
+                            false,
+                            false),
                     Instant.EPOCH,
                     false,
                     false,

@@ -3,35 +3,33 @@ package io.tamada.features.databases.model;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.time.Instant;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class AttachmentRulesTest {
 
-    private static final Credential.LoginPair LOGIN = new Credential.LoginPair("role", "", null);
-
-    private static ManagedDatabase attached(String name, String application, String prefix) {
-        return new ManagedDatabase(
-                1,
-                name,
-                "owner",
-                "reader",
-                true,
-                false,
-                true,
-                Instant.EPOCH,
-                List.of(
-                        new Credential(null, Credential.DEFAULT_PREFIX, LOGIN, LOGIN, null),
-                        new Credential(application, prefix, LOGIN, LOGIN, null)),
-                null);
-    }
-
-    private static final List<ManagedDatabase> ALL =
+    private static final List<Attachment> ALL =
             List.of(
-                    attached("shop", "web", "DATABASE"),
-                    attached("logs", "web", "DATABASE_MY_EVENTS"));
+                    new Attachment("web", "shop", "main", "DATABASE", false),
+                    new Attachment("web", "logs", "main", "DATABASE_MY_EVENTS", false));
+
+    @Test
+    void aDatabaseOfTheSameNameInAnotherClusterGetsAnotherPrefix() {
+        assertThat(
+                        AttachmentRules.prefix(
+                                ALL, "copy", "shop", new AttachmentRequest("web", null, null)))
+                .isEqualTo("DATABASE_SHOP");
+        assertThatThrownBy(
+                        () ->
+                                AttachmentRules.prefix(
+                                        ALL,
+                                        "copy",
+                                        "shop",
+                                        new AttachmentRequest("web", "DATABASE", null)))
+                .hasMessageContaining("from the database shop in the cluster main");
+    }
 
     @ParameterizedTest
     @CsvSource({
@@ -47,7 +45,7 @@ class AttachmentRulesTest {
     void thePrefixNeverReplacesAVariable(
             String database, String application, String wanted, boolean readOnly, String expected) {
         var request = new AttachmentRequest(application, wanted, readOnly);
-        assertThat(AttachmentRules.prefix(ALL, database, request)).isEqualTo(expected);
+        assertThat(AttachmentRules.prefix(ALL, "main", database, request)).isEqualTo(expected);
     }
 
     @ParameterizedTest
@@ -58,7 +56,7 @@ class AttachmentRulesTest {
     })
     void aPrefixThatWouldReplaceAVariableIsRefused(String prefix, String variable) {
         var request = new AttachmentRequest("web", prefix, null);
-        assertThatThrownBy(() -> AttachmentRules.prefix(ALL, "stock", request))
+        assertThatThrownBy(() -> AttachmentRules.prefix(ALL, "main", "stock", request))
                 .hasMessageContaining(variable + " already, from the database shop");
     }
 }

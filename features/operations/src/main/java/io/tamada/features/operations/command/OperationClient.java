@@ -123,6 +123,13 @@ public final class OperationClient implements AutoCloseable {
         return OperationDocument.of(existing(id, request(operations -> operations.find(id))));
     }
 
+    /// Shows the progress of an operation until it finishes.
+    ///
+    /// @throws CommandException if the operation does not succeed.
+    public void await(String id) throws CommandException {
+        requireState(follow(id, null), OperationState.SUCCEEDED);
+    }
+
     /// Waits until the active operations of these kinds have finished, whatever their result.
     public void awaitOthers(Set<String> kinds) throws CommandException {
         for (StoredOperation other : request(OperationStore::active)) {

@@ -1,0 +1,48 @@
+package io.tamada.features.clusters;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.micronaut.http.annotation.Body;
+import io.micronaut.http.annotation.Controller;
+import io.micronaut.http.annotation.Post;
+import io.tamada.features.api.HostedClusters;
+import io.tamada.features.api.RunningFeatures;
+import io.tamada.rest.api.AccessLevel;
+import io.tamada.rest.api.ProblemException;
+import io.tamada.rest.api.RequiresAccess;
+import java.util.regex.Pattern;
+
+/// Passes the requests of other machines on to this machine's nodes of the dedicated clusters.
+@Controller("/v1")
+@RequiresAccess(AccessLevel.AUTHENTICATED)
+final class ClusterRelayController {
+
+    private static final Pattern PATH =
+            Pattern.compile("/v1/(databases|applications)(/[\\w-]+)*(\\?[\\w=&%+.*-]*)?");
+
+    private final RunningFeatures features;
+
+    ClusterRelayController(RunningFeatures features) {
+        this.features = features;
+    }
+
+    /// Passes a request about databases on to this machine's node of a dedicated cluster. The
+    /// members use this request.
+    @Post("/clusters/{name}/requests")
+    JsonNode relayRequest(String name, @Body HostedClusters.RelayedRequest request) {
+        String problem = ClusterRequest.nameProblem(name);
+        if (problem != null) {
+            throw ProblemException.invalidRequest(problem);
+        } else if (!request.method().matches("GET|POST|DELETE")) {
+            throw ProblemException.invalidRequest(
+                    "method: found other text, expected GET, POST or DELETE");
+        } else if (!PATH.matcher(request.path()).matches()) {
+            throw ProblemException.invalidRequest(
+                    "path: found other text, expected a path below /v1/databases or /v1/applications");
+        } else if (request.actor().chars().anyMatch(Character::isISOControl)) {
+            throw ProblemException.invalidRequest(
+                    "actor: found a control character, expected a name");
+        }
+        return new ClusterRelay(features.get(ClustersFeature.class).host().machine())
+                .sendForMember(name, request);
+    }
+}

@@ -1,0 +1,249 @@
+package io.tamada.features.databases;
+
+import io.tamada.command.DedicatedFiles;
+import io.tamada.features.api.HostedClusters;
+import io.tamada.features.databases.connection.ConnectionDocument;
+import io.tamada.features.databases.model.Attachment;
+import io.tamada.features.databases.model.QueryString;
+import io.tamada.features.databases.report.DatabaseSummary;
+import io.tamada.rest.api.ApiJson;
+import io.tamada.rest.api.Problem;
+import io.tamada.rest.api.ProblemException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// The databases of a host cluster and of its dedicated clusters, as one request sees them. Each
+/// cluster has its own catalog, which is read at most once.
+final class HostDatabases {
+
+    private final HostedClusters hosted;
+    private final String host;
+
+    /// The source of each follower, and null for the other clusters. The host cluster is first.
+    private final Map<String, @Nullable String> sources = new LinkedHashMap<>();
+
+    private final Map<String, List<DatabaseSummary>> catalogs = new HashMap<>();
+
+    HostDatabases(HostedClusters hosted, String host) {
+        this.hosted = hosted;
+        this.host = host;
+        sources.put(host, null);
+        hosted.list().forEach(cluster -> sources.put(cluster.name(), cluster.follows()));
+    }
+
+    boolean hasDedicatedClusters() {
+        return sources.size() > 1;
+    }
+
+    /// Returns the source if the cluster is a follower, and otherwise null.
+    @Nullable String sourceOf(String cluster) {
+        return sources.get(cluster);
+    }
+
+    /// Returns the cluster that has the original of a follower's catalog.
+    String originOf(String cluster) {
+        String source = sourceOf(cluster);
+        return source == null ? cluster : originOf(source);
+    }
+
+    /// @param path may have a query, but not the parameter `cluster`.
+    <T> T send(
+            String cluster,
+            String method,
+            String path,
+            @Nullable Object body,
+            String actor,
+            Class<T> type) {
+        if (!sources.containsKey(cluster)) {
+            throw unknown(cluster);
+        }
+        String restricted = QueryString.with(path, "cluster", cluster);
+        return ApiJson.MAPPER.convertValue(
+                hosted.send(
+                        cluster, HostedClusters.RelayedRequest.of(method, restricted, body, actor)),
+                type);
+    }
+
+    static ProblemException unknown(String cluster) {
+        return new ProblemException(
+                404,
+                "cluster_not_found",
+                "There is no cluster %s. Run tamada cluster list."
+                        .formatted(
+                                DedicatedFiles.isName(cluster)
+                                        ? "named " + cluster
+                                        : "with this name"));
+    }
+
+    private List<DatabaseSummary> catalog(String cluster) {
+        try {
+            return catalogs.computeIfAbsent(
+                    cluster,
+                    _ ->
+                            send(
+                                            cluster,
+                                            "GET",
+                                            DatabaseSummary.PATH,
+                                            null,
+                                            "",
+                                            DatabaseSummary.DatabaseList.class)
+                                    .databases());
+        } catch (ProblemException failure) {
+            throw new ProblemException(
+                    503,
+                    "cluster_unreadable",
+                    "The databases of the cluster %s cannot be read. %s"
+                            .formatted(cluster, failure.problem().detail()));
+        }
+    }
+
+    /// Lists the databases of the clusters that respond. A follower adds only its attachments.
+    DatabaseSummary.DatabaseList list() {
+        List<String> problems = new ArrayList<>();
+        List<DatabaseSummary> all = new ArrayList<>();
+        for (String cluster : sources.keySet()) {
+            try {
+                all.addAll(catalog(cluster));
+            } catch (ProblemException failure) {
+                problems.add(failure.problem().detail());
+            }
+        }
+        return new DatabaseSummary.DatabaseList(
+                all.stream()
+                        .filter(it -> sourceOf(it.cluster()) == null)
+                        .map(it -> withFollowers(it, all))
+                        .sorted(Comparator.comparing(DatabaseSummary::name))
+                        .toList(),
+                problems);
+    }
+
+    private DatabaseSummary withFollowers(DatabaseSummary database, List<DatabaseSummary> all) {
+        List<Attachment> attachments =
+                all.stream()
+                        .filter(
+                                it ->
+                                        it.name().equals(database.name())
+                                                && originOf(it.cluster())
+                                                        .equals(database.cluster()))
+                        .flatMap(it -> it.attachments().stream())
+                        .toList();
+        return database.withAttachments(attachments)
+                .withApplications(
+                        attachments.stream()
+                                .map(Attachment::application)
+                                .distinct()
+                                .sorted()
+                                .toList());
+    }
+
+    /// Returns the cluster that has a database, or the host cluster if none has it.
+    ///
+    /// The host cluster and the cluster with the database's name take precedence, so that their
+    /// databases do not depend on other clusters. An original takes precedence over its copies.
+    String locate(String name) {
+        String namesake = name.toLowerCase(Locale.ROOT);
+        List<String> clusters =
+                sources.keySet().stream()
+                        .filter(it -> sourceOf(it) == null)
+                        .sorted(
+                                Comparator.comparing(
+                                        it -> !it.equals(host) && !it.equals(namesake)))
+                        .toList();
+        List<DatabaseSummary> found = new ArrayList<>();
+        ProblemException unreadable = null;
+        for (String cluster : clusters) {
+            try {
+                DatabaseSummary database =
+                        catalog(cluster).stream()
+                                .filter(it -> it.name().equals(name))
+                                .findFirst()
+                                .orElse(null);
+                if (database == null) {
+                    continue;
+                }
+                boolean isPreferred =
+                        cluster.equals(host)
+                                ? !database.copy()
+                                : cluster.equals(namesake)
+                                        && !database.copy()
+                                        && (unreadable == null || database.dedicated());
+                if (isPreferred) {
+                    return cluster;
+                }
+                found.add(database);
+            } catch (ProblemException failure) {
+                unreadable = unreadable == null ? failure : unreadable;
+            }
+        }
+        if (unreadable != null) {
+            throw withAdvice(unreadable, "Name the cluster of the database with --cluster.");
+        } else if (found.stream().anyMatch(it -> !it.copy())) {
+            found.removeIf(DatabaseSummary::copy);
+        }
+        if (found.size() > 1) {
+            throw new ProblemException(
+                    409,
+                    "database_ambiguous",
+                    "Several clusters have a database %s: %s. Name one with --cluster."
+                            .formatted(
+                                    name,
+                                    found.stream()
+                                            .map(DatabaseSummary::cluster)
+                                            .collect(Collectors.joining(", "))));
+        }
+        return found.isEmpty() ? host : found.getFirst().cluster();
+    }
+
+    /// Returns the attachments of an application in all clusters.
+    ///
+    /// @throws ProblemException if a cluster cannot be read, because the result might be
+    ///     incomplete.
+    List<Attachment> attachmentsOf(String application) {
+        try {
+            return sources.keySet().stream()
+                    .flatMap(cluster -> catalog(cluster).stream())
+                    .flatMap(database -> database.attachments().stream())
+                    .filter(it -> it.application().equals(application))
+                    .toList();
+        } catch (ProblemException failure) {
+            throw withAdvice(failure, "The application may have variables from that cluster.");
+        }
+    }
+
+    /// Returns the variables of an application from all clusters, or null if it has none.
+    ///
+    /// @param request returns the variables from one cluster.
+    @Nullable ConnectionDocument variablesOf(
+            String application, Function<String, ConnectionDocument> request) {
+        ConnectionDocument all = null;
+        for (String cluster :
+                attachmentsOf(application).stream().map(Attachment::cluster).distinct().toList()) {
+            ConnectionDocument more = request.apply(cluster);
+            for (String name : more.variables().keySet()) {
+                if (all != null && all.variables().containsKey(name)) {
+                    throw new ProblemException(
+                            409,
+                            "prefix_in_use",
+                            "The application %s has the variable %s from the cluster %s and from another one. Detach one of the databases."
+                                    .formatted(application, name, cluster));
+                }
+            }
+            all = all == null ? more : all.plus(more);
+        }
+        return all;
+    }
+
+    private static ProblemException withAdvice(ProblemException failure, String advice) {
+        Problem problem = failure.problem();
+        return new ProblemException(
+                problem.status(), problem.code(), problem.detail() + " " + advice);
+    }
+}

@@ -1,0 +1,138 @@
+package io.tamada.features.databases.command;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tamada.command.ApiResult;
+import io.tamada.command.DcsOptions;
+import io.tamada.command.DcsOptions.CommandException;
+import io.tamada.command.DedicatedFiles;
+import io.tamada.command.ExitCodes;
+import io.tamada.features.api.HostedClusters;
+import io.tamada.features.databases.model.DatabaseRequest;
+import io.tamada.features.databases.report.DatabaseSummary;
+import io.tamada.features.operations.command.OperationDocument;
+import io.tamada.rest.api.ApiJson;
+import io.tamada.rest.api.Problem;
+import io.tamada.rest.api.ProblemException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/// The options with which `tamada db create` creates a cluster for the database.
+final class DedicatedOptions {
+
+    @Option(
+            names = "--dedicated",
+            description =
+                    "Create a dedicated cluster for the database. The cluster gets the name of the database, or the name in --cluster. Default: use an existing cluster.")
+    private boolean dedicated;
+
+    @Option(
+            names = "--plan",
+            paramLabel = "PLAN",
+            description =
+                    "With --dedicated, the limits for memory and CPU: small, medium, large, or a plan from tamada.clusters.plans. Default: small.")
+    private @Nullable String plan;
+
+    @Option(
+            names = "--version",
+            paramLabel = "MAJOR",
+            description =
+                    "With --dedicated, the major version of PostgreSQL. Default: that of the host cluster.")
+    private @Nullable Integer version;
+
+    @Option(
+            names = "--nodes",
+            paramLabel = "COUNT",
+            description =
+                    "With --dedicated, the number of machines that get a node. Default: all, but at most 3.")
+    private @Nullable Integer nodes;
+
+    /// @throws CommandException if options for a cluster are given without `--dedicated`.
+    boolean isWanted() throws CommandException {
+        if (!dedicated && (plan != null || version != null || nodes != null)) {
+            throw new CommandException(
+                    ExitCodes.BAD_CONFIGURATION,
+                    "options: found --plan, --version or --nodes, expected --dedicated with them");
+        }
+        return dedicated;
+    }
+
+    /// Creates the cluster and the database, unless an earlier command has done so.
+    ///
+    /// @param named the value of `--cluster`; null if the option was not given.
+    /// @return the name of the cluster.
+    String create(
+            DcsOptions options,
+            @Nullable String named,
+            DatabaseRequest request,
+            Consumer<String> progress)
+            throws CommandException {
+        String cluster = named == null ? request.name().toLowerCase(Locale.ROOT) : named;
+        try {
+            var _ = request.checked();
+        } catch (ProblemException wrong) {
+            throw new CommandException(ExitCodes.BAD_CONFIGURATION, wrong.problem().detail());
+        }
+        if (!DedicatedFiles.isName(cluster)) {
+            throw new CommandException(
+                    ExitCodes.BAD_CONFIGURATION,
+                    "--cluster: found no usable name for the cluster, expected "
+                            + DedicatedFiles.EXPECTED_NAME);
+        } else if (Boolean.TRUE.equals(request.adopt())) {
+            throw new CommandException(
+                    ExitCodes.BAD_CONFIGURATION,
+                    "options: found --adopt and --dedicated, expected only one of them");
+        }
+        var client = new DatabaseClient(options, null);
+        List<DatabaseSummary> namesakes =
+                client.list().databases().stream()
+                        .filter(it -> it.name().equals(request.name()))
+                        .toList();
+        for (DatabaseSummary existing : namesakes) {
+            if (existing.dedicated() && (named == null || existing.cluster().equals(named))) {
+                return existing.cluster();
+            }
+        }
+        if (named == null && !namesakes.isEmpty()) {
+            throw new CommandException(
+                    ExitCodes.BAD_CONFIGURATION,
+                    "database: found '%s', which exists in the cluster %s, expected a new name"
+                            .formatted(request.name(), namesakes.getFirst().cluster()));
+        }
+        ObjectNode parameters =
+                ApiJson.MAPPER
+                        .createObjectNode()
+                        .put("name", cluster)
+                        .put("version", version)
+                        .put("plan", plan)
+                        .put("nodes", nodes)
+                        .put("database", request.name())
+                        .put("owner", request.owner());
+        request.extensionNames().forEach(parameters.putArray("extensions")::add);
+        ApiResult<OperationDocument> started =
+                client.attempt(
+                        "POST",
+                        OperationDocument.PATH,
+                        Map.of(
+                                "kind",
+                                HostedClusters.CREATE_DATABASE,
+                                "parameters",
+                                parameters.removeNulls()),
+                        OperationDocument.class);
+        if (started instanceof ApiResult.Rejected(Problem problem)
+                && problem.detail().startsWith("kind:")) {
+            throw new CommandException(
+                    1,
+                    "Only a cluster that tamada setup has created can have dedicated databases, and a dedicated cluster cannot have any.");
+        }
+        String id = DatabaseClient.value(started).id();
+        progress.accept(
+                "Started operation %1$s. It continues if you interrupt this command. To stop it, run: tamada operation cancel %1$s\n"
+                        .formatted(id));
+        client.await(id, progress);
+        return cluster;
+    }
+}
