@@ -389,7 +389,7 @@ public final class LinuxPostgresControl implements PostgresControl, AutoCloseabl
     }
 
     /// Inspects the data directory now, and wakes the HA loop. Blocks while the disk responds
-    // slowly.
+    /// slowly.
     public void inspectDirectory() {
         taskEnding();
         taskEnded();

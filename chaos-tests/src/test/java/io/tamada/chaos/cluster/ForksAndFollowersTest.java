@@ -454,8 +454,11 @@ class ForksAndFollowersTest {
         String resumed = startOperation(1, "cluster follow main reports");
         long orphan = awaitBaseBackup("reports");
         TestSignal.KILL.to(nodes.agentPid(1));
-        Await.until("the next agent to end the first base backup", TIMEOUT,
-                () -> !Processes.withArgument("--pgdata=" + nodes.clusters(1)).contains(orphan), () -> Processes.title(orphan));
+        Await.until(
+                "the next agent to end the first base backup",
+                TIMEOUT,
+                () -> !Processes.withArgument("--pgdata=" + nodes.clusters(1)).contains(orphan),
+                () -> Processes.title(orphan));
         TestSignal.CONT.to(checkpointer);
         nodes.await("tamada -c db1.yml operation wait " + resumed, TIMEOUT);
 
@@ -464,13 +467,27 @@ class ForksAndFollowersTest {
         nodes.await("tamada -c db1.yml operation list --cluster reports | grep rolling-restart");
         nodes.tamada(1, "operation cancel --no-wait " + unfollow);
         TestSignal.CONT.to(checkpointer);
-        nodes.await("tamada -c db1.yml operation show %s -f json | grep '^  .state. : .cancelled'".formatted(unfollow), TIMEOUT);
-        awaitValue(1, firstPort(), password, "SELECT pg_is_in_recovery(), current_setting('max_logical_replication_workers')", "t|4");
+        nodes.await(
+                "tamada -c db1.yml operation show %s -f json | grep '^  .state. : .cancelled'"
+                        .formatted(unfollow),
+                TIMEOUT);
+        awaitValue(
+                1,
+                firstPort(),
+                password,
+                "SELECT pg_is_in_recovery(), current_setting('max_logical_replication_workers')",
+                "t|4");
         nodes.await("tamada -c db1.yml cluster list | grep 'reports follows main (streaming'");
     }
 
     private long stopCheckpointer(int port, String password) {
-        long pid = Long.parseLong(query(1, port, password, "SELECT pid FROM pg_stat_activity WHERE backend_type = 'checkpointer'"));
+        long pid =
+                Long.parseLong(
+                        query(
+                                1,
+                                port,
+                                password,
+                                "SELECT pid FROM pg_stat_activity WHERE backend_type = 'checkpointer'"));
         TestSignal.STOP.to(pid);
         return pid;
     }
@@ -478,7 +495,11 @@ class ForksAndFollowersTest {
     /// Returns the process ID of `pg_basebackup`.
     private long awaitBaseBackup(String cluster) {
         String argument = "--pgdata=" + nodes.clusters(1).resolve(cluster);
-        Await.until("pg_basebackup to run", TIMEOUT, () -> !Processes.withArgument(argument).isEmpty(), () -> argument);
+        Await.until(
+                "pg_basebackup to run",
+                TIMEOUT,
+                () -> !Processes.withArgument(argument).isEmpty(),
+                () -> argument);
         return Processes.withArgument(argument).getFirst();
     }
 

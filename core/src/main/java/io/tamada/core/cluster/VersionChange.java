@@ -5,7 +5,7 @@ import io.tamada.core.wal.Lsn;
 import org.jspecify.annotations.Nullable;
 
 /// The key `tamada/upgrade`, which records the latest major upgrade of the cluster, or its
-// rollback.
+/// rollback.
 ///
 /// Both change the system identifier. A member whose data has the former identifier keeps its
 /// server stopped until that data has been replaced. The key stays, because a member that was down

@@ -62,8 +62,7 @@ public final class DataEntries {
     }
 
     /// Replaces the contents of a directory with a durable copy of another one. Both may be
-    // symbolic
-    /// links.
+    /// symbolic links.
     public static void copyContents(Path from, Path to) throws IOException {
         Path source = from.toRealPath();
         Path target = to.toRealPath();

@@ -20,8 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs PostgreSQL on a copy of another cluster's data directory, before an agent adopts it. The
 /// server accepts no connections, starts no subscription, and archives nothing. It does not read
-// the
-/// copied `postgresql.conf`, which names the files of another server.
+/// the copied `postgresql.conf`, which names the files of another server.
 ///
 /// @param workDirectory an existing directory for the server's temporary configuration.
 /// @param owner null if the current user owns the data.

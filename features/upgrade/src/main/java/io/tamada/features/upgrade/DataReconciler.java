@@ -28,8 +28,7 @@ import org.slf4j.LoggerFactory;
 /// a member that was down.
 ///
 /// The data directory changes only under the mark `upgrade.unfinished`, which keeps the HA loop
-// from
-/// starting the server, also after a reboot and while etcd is unreachable.
+/// from starting the server, also after a reboot and while etcd is unreachable.
 final class DataReconciler {
 
     private static final Logger LOG = LoggerFactory.getLogger(DataReconciler.class);

@@ -60,8 +60,7 @@ final class PgUpgradeRun {
     }
 
     /// Lists the extensions that are installed for a version. `pg_config` is not used, because it
-    // is
-    /// often missing on servers.
+    /// is often missing on servers.
     static List<String> extensions(Path binaries, int major) throws IOException {
         for (Path place :
                 List.of(
@@ -147,11 +146,18 @@ final class PgUpgradeRun {
         Path socketLink = standIn.resolve("sockets");
         try {
             // libpq would split the path of a socket directory at a comma.
-            String host = server.host().startsWith("/") ? Files.createSymbolicLink(socketLink, Path.of(server.host())).toString() : server.host();
+            String host =
+                    server.host().startsWith("/")
+                            ? Files.createSymbolicLink(socketLink, Path.of(server.host()))
+                                    .toString()
+                            : server.host();
             describeRunningServer(standIn, host);
             return pgUpgrade(
                     standIn,
-                    List.of("--check", "--old-port=" + server.port(), "--new-port=" + (server.port() ^ 1)),
+                    List.of(
+                            "--check",
+                            "--old-port=" + server.port(),
+                            "--new-port=" + (server.port() ^ 1)),
                     password == null ? Map.of() : Map.of("PGPASSWORD", password));
         } finally {
             Files.deleteIfExists(socketLink);
@@ -159,8 +165,9 @@ final class PgUpgradeRun {
         }
     }
 
-    /// Fills a directory with what `pg_upgrade --check` reads of a running server. Given the real data
-    /// directory, it would try to start a server there, and would connect only to its first socket.
+    /// Fills a directory with what `pg_upgrade --check` reads of a running server. Given the real
+    /// data directory, it would try to start a server there, and would connect only to its first
+    /// socket.
     private void describeRunningServer(Path standIn, String host) throws IOException {
         for (String name : DataEntries.DIRECTORIES) {
             Files.createDirectory(standIn.resolve(name));
@@ -169,7 +176,8 @@ final class PgUpgradeRun {
         for (String name : List.of("PG_VERSION", "global/pg_control")) {
             Files.copy(directory.data().resolve(name), standIn.resolve(name));
         }
-        List<String> lock = new ArrayList<>(Files.readAllLines(directory.data().resolve("postmaster.pid")));
+        List<String> lock =
+                new ArrayList<>(Files.readAllLines(directory.data().resolve("postmaster.pid")));
         if (lock.size() <= SOCKET_LINE) {
             throw new IOException("The primary is not running.");
         }

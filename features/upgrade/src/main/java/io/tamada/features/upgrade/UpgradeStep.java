@@ -38,8 +38,7 @@ record UpgradeStep(
     }
 
     /// Returns a step for the member that is its target. If that member has gone, another one
-    // checks
-    /// the step, and gets `otherwise`.
+    /// checks the step, and gets `otherwise`.
     static UpgradeStep onTarget(
             UpgradeSite site,
             UpgradeInspection inspection,
