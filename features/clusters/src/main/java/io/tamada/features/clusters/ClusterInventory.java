@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -16,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// A machine deletes a cluster's data only if the cluster's ID is listed in `destroyed`. A record
 /// that is merely missing, for example after the loss of etcd, deletes nothing.
 ///
-/// @param format the version of this document.
+/// @param format the version of this document, which is derived from its contents. A release that
+///     knows only version 1 would forget the origins of the clusters, and refuses version 2.
 /// @param releasedSlots the slots of former followers that their sources have yet to remove.
 record ClusterInventory(
         int format,
@@ -24,13 +26,13 @@ record ClusterInventory(
         List<DestroyedCluster> destroyed,
         List<ReleasedSlot> releasedSlots) {
 
-    static final int FORMAT = 1;
+    static final int FORMAT = 2;
     static final int MAX_CLUSTERS = 100;
     static final ClusterInventory EMPTY =
             new ClusterInventory(FORMAT, List.of(), List.of(), List.of());
 
     /// This many destroyed clusters are remembered for machines that were down, in addition to
-    // those with backups.
+    /// those with backups.
     private static final int MAX_DESTROYED = 500;
 
     /// @param backupLocation the repository that is to be removed; empty if there is none.
@@ -42,6 +44,12 @@ record ClusterInventory(
             Instant backupsUntil) {}
 
     record ReleasedSlot(String source, String slot) {}
+
+    ClusterInventory {
+        releasedSlots = Objects.requireNonNullElse(releasedSlots, List.of());
+        boolean hasOrigins = clusters.stream().anyMatch(it -> it.origin() != null);
+        format = hasOrigins || !releasedSlots.isEmpty() ? FORMAT : 1;
+    }
 
     @Nullable DedicatedCluster find(String name) {
         return clusters.stream().filter(it -> it.name().equals(name)).findFirst().orElse(null);

@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 
 /// Reads and changes the [ClusterInventory] in the host cluster's etcd.
 final class ClusterRegistry {
@@ -70,8 +69,7 @@ final class ClusterRegistry {
         if (json.path("format").asInt() > ClusterInventory.FORMAT) {
             throw new IOException(
                     "A later release of Tamada has written the list of clusters. Upgrade this node.");
-        } else if (!Stream.of("clusters", "destroyed", "released_slots")
-                .allMatch(field -> json.path(field).isArray())) {
+        } else if (!json.path("clusters").isArray() || !json.path("destroyed").isArray()) {
             throw new IOException(
                     "The etcd key %s is damaged. Delete it; the agents then restore it."
                             .formatted(key.text()));

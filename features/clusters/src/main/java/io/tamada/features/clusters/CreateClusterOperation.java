@@ -20,8 +20,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The operations that [CreationKind] lists. Each writes the cluster's record, from which the
-// agents
-/// of the chosen machines start the nodes.
+/// agents of the chosen machines start the nodes.
 final class CreateClusterOperation implements OperationKind {
 
     static final String KIND = "create-cluster";

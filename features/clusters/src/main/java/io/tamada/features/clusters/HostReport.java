@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 ///     free.
 /// @param clusterIds the IDs of the clusters for which the machine has files.
 /// @param problems why a node could not be started or removed, by the ID of its cluster.
+/// @param format the latest version of the list of clusters that the agent can read; 0 means 1.
 public record HostReport(
         @Nullable String obstacle,
         int hostVersion,
@@ -29,7 +30,8 @@ public record HostReport(
         boolean enforcesLimits,
         int freePort,
         List<String> clusterIds,
-        Map<String, String> problems) {
+        Map<String, String> problems,
+        int format) {
 
     static final String PATH = "/v1/cluster-host";
 

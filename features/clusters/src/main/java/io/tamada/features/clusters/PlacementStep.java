@@ -104,6 +104,13 @@ final class PlacementStep extends ClusterStep {
             }
             Map<String, HostReport> reports =
                     HostReport.collect(host, "?name=%s&port=%d".formatted(name, ports.first()));
+            if (source != null
+                    && reports.values().stream()
+                            .anyMatch(it -> it.format() < ClusterInventory.FORMAT)) {
+                return new Proposal(
+                        null,
+                        "A machine runs a release of Tamada that cannot copy clusters. Upgrade all machines first.");
+            }
             int usualVersion =
                     copied != null
                             ? copied.version()

@@ -2,6 +2,7 @@ package io.tamada.features.clusters;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.config.NewCluster;
 import io.tamada.rest.api.ApiJson;
 import java.time.Duration;
@@ -124,5 +125,21 @@ class ClusterInventoryTest {
 
         assertThat(again.nodes()).containsExactly("a", "b", "c");
         assertThat(again.departed()).isEmpty();
+    }
+
+    @Test
+    void theFirstFormatIsReadAndIsWrittenUntilAClusterHasAnOrigin() {
+        ClusterInventory first = ClusterInventory.EMPTY.with(cluster("shop", "1", 20_000, "a"));
+        ObjectNode stored = ApiJson.MAPPER.valueToTree(first);
+        assertThat(stored.path("format").asInt()).isEqualTo(1);
+        stored.remove("released_slots");
+        assertThat(ApiJson.MAPPER.convertValue(stored, ClusterInventory.class)).isEqualTo(first);
+
+        stored.withObject("/clusters/0")
+                .putObject("origin")
+                .put("kind", "FORK")
+                .put("source", "main");
+        assertThat(ApiJson.MAPPER.convertValue(stored, ClusterInventory.class).format())
+                .isEqualTo(2);
     }
 }

@@ -17,7 +17,15 @@ class ClusterRequestTest {
 
     private static HostReport machine(long memoryMb, Integer... versions) {
         return new HostReport(
-                null, 15, List.of(versions), memoryMb, true, 20_000, List.of(), Map.of());
+                null,
+                15,
+                List.of(versions),
+                memoryMb,
+                true,
+                20_000,
+                List.of(),
+                Map.of(),
+                ClusterInventory.FORMAT);
     }
 
     private static final Map<String, HostReport> REPORTS =
