@@ -28,6 +28,7 @@ import picocli.CommandLine.Spec;
             "  tamada demo",
             "  tamada demo --nodes 3 --for 60s --kill-every 20s",
             "  tamada demo --backups",
+            "  tamada demo --clusters",
             "  tamada demo --resize 5"
         })
 final class DemoCommand implements Callable<Integer> {
@@ -63,6 +64,12 @@ final class DemoCommand implements Callable<Integer> {
                     "Take backups with pgBackRest. The key d then drops a table and restores it."
                             + " Without a terminal, the demo does so once by itself. Default: off.")
     private boolean backups;
+
+    @Option(
+            names = "--clusters",
+            description =
+                    "Allow tamada cluster create and tamada db. The REST API and the actions of the dashboard then require a password, which the demo prints. Default: off.")
+    private boolean clusters;
 
     @Option(
             names = "--for",
@@ -124,7 +131,8 @@ final class DemoCommand implements Callable<Integer> {
                         agentCommand,
                         postgresBin,
                         pooling,
-                        backups));
+                        backups,
+                        clusters));
     }
 
     private void check(String option, int count) {

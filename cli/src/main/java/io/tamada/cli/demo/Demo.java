@@ -38,7 +38,8 @@ public final class Demo {
             @Nullable String agentCommand,
             @Nullable Path postgresBin,
             boolean pooling,
-            boolean backups) {}
+            boolean backups,
+            boolean clusters) {}
 
     public static boolean hasServer(Path directory) {
         return DemoBinaries.holdsServer(directory);
@@ -112,7 +113,8 @@ public final class Demo {
                 other == null ? AgentAccount.AS_STARTED : AgentAccount.UNPRIVILEGED,
                 binDirectory == null ? DemoBinaries.postgres() : binDirectory,
                 options.pooling(),
-                options.backups());
+                options.backups(),
+                options.clusters());
     }
 
     private static List<String> ownAgent() throws DemoFailure {

@@ -11,6 +11,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Manages the processes and files of a demo.
@@ -188,7 +190,8 @@ final class DemoCluster {
                                 secrets,
                                 settings.pooling(),
                                 poolerPort(node),
-                                settings.backups() ? directory.root().resolve(REPOSITORY) : null)
+                                settings.backups() ? directory.root().resolve(REPOSITORY) : null,
+                                settings.clusters())
                         .render());
     }
 
@@ -279,6 +282,7 @@ final class DemoCluster {
         for (DemoNode node : nodes) {
             node.awaitEnd(Duration.ofNanos(Math.max(1_000_000, deadline - System.nanoTime())));
         }
+        stopDedicatedNodes();
         DemoFailure remaining = null;
         for (DemoNode node : nodes) {
             try {
@@ -293,6 +297,29 @@ final class DemoCluster {
         if (remaining != null) {
             throw remaining;
         }
+    }
+
+    /// Stops the nodes of the dedicated clusters cleanly, so that they release their shared memory.
+    private void stopDedicatedNodes() {
+        String files = directory.root() + "/";
+        List<ProcessHandle> supervisors =
+                ProcessHandle.allProcesses()
+                        .filter(
+                                process -> {
+                                    String line = process.info().commandLine().orElse("");
+                                    return line.contains("/tamada-init ")
+                                            && line.contains(files)
+                                            && line.contains(".clusters/");
+                                })
+                        .toList();
+        supervisors.forEach(ProcessHandle::destroy);
+        var _ =
+                CompletableFuture.allOf(
+                                supervisors.stream()
+                                        .map(ProcessHandle::onExit)
+                                        .toArray(CompletableFuture<?>[]::new))
+                        .completeOnTimeout(null, AGENT_STOP.toSeconds(), TimeUnit.SECONDS)
+                        .join();
     }
 
     private static void end(@Nullable DemoProcess child) {

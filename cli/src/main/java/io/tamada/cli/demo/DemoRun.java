@@ -435,6 +435,14 @@ final class DemoRun {
                                     directory.root().resolve(DemoCluster.REPOSITORY),
                                     directory.root().resolve("node1.yml")));
         }
+        if (settings.clusters()) {
+            screen.print(
+                    "To create another cluster on these nodes: tamada -c %s cluster create shop"
+                            .formatted(directory.root().resolve("node1.yml")));
+            screen.print(
+                    "The login of the dashboard is tamada, with the password "
+                            + cluster.secrets().api());
+        }
         if (settings.pooling()) {
             screen.print(
                     "The writer connects through PgBouncer: psql %s%d/demo; read-only port %d"

@@ -3,7 +3,13 @@ package io.tamada.cli.demo;
 import java.security.SecureRandom;
 
 /// The random passwords of one demo. They contain only letters and digits, so they need no quoting.
-record DemoSecrets(String superuser, String replication, String rewind, String application) {
+record DemoSecrets(
+        String superuser,
+        String replication,
+        String rewind,
+        String application,
+        String api,
+        String cluster) {
 
     private static final String ALPHABET =
             "abcdefghijkmnpqrstuvwxyzABCDEFGHJKLMNPQRSTUVWXYZ23456789";
@@ -11,7 +17,13 @@ record DemoSecrets(String superuser, String replication, String rewind, String a
 
     static DemoSecrets random() {
         var random = new SecureRandom();
-        return new DemoSecrets(label(random), label(random), label(random), label(random));
+        return new DemoSecrets(
+                label(random),
+                label(random),
+                label(random),
+                label(random),
+                label(random),
+                label(random));
     }
 
     @Override

@@ -24,7 +24,8 @@ record DemoSettings(
         AgentAccount agentAccount,
         Path postgresBin,
         boolean pooling,
-        boolean backups) {
+        boolean backups,
+        boolean clusters) {
 
     DemoSettings {
         agentCommand = List.copyOf(agentCommand);

@@ -16,7 +16,8 @@ record NodeYaml(
         DemoSecrets secrets,
         boolean pooling,
         int poolerPort,
-        @Nullable Path repository) {
+        @Nullable Path repository,
+        boolean clusters) {
 
     String render() {
         NewCluster times =
@@ -31,7 +32,7 @@ record NodeYaml(
         # Health checks, status and commands. HAProxy polls /primary and /replica here.
         restapi:
           listen: 127.0.0.1:%3$d
-          connect_address: 127.0.0.1:%3$d
+          connect_address: 127.0.0.1:%3$d%17$s
 
         # etcd holds the leader lock. In production, use three etcd members on three machines.
         etcd3:
@@ -125,7 +126,18 @@ record NodeYaml(
                         times.retryTimeout(),
                         pooling,
                         poolerPort,
-                        backupSection());
+                        backupSection() + nodeSection(),
+                        clusters
+                                ? "\n  authentication: {username: tamada, password: %s}"
+                                        .formatted(secrets.api())
+                                : "");
+    }
+
+    private String nodeSection() {
+        return clusters
+                ? "\n  # This secret encrypts the secrets of the dedicated clusters in etcd.\n  node: {secret: %s}"
+                        .formatted(secrets.cluster())
+                : "";
     }
 
     private String backupSection() {

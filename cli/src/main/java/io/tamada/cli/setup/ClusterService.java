@@ -8,6 +8,7 @@ import io.tamada.config.AgentSettings;
 import io.tamada.config.NodeDirectory;
 import io.tamada.config.TamadaSettings;
 import io.tamada.config.mapping.SettingsMapping;
+import io.tamada.features.clusters.MachineAddress;
 import io.tamada.features.clusters.ResourcePlan;
 import io.tamada.features.clusters.ServiceRequest;
 import io.tamada.features.clusters.ServiceRequest.NodeParameters;
@@ -145,7 +146,7 @@ public record ClusterService(AgentSettings host, DedicatedFiles files, @Nullable
                 new NodePlan(
                         files.name(),
                         host.name().value(),
-                        host.rest().connectAddress().host(),
+                        MachineAddress.of(host),
                         node.hosts(),
                         List.of(),
                         files.data(),

@@ -93,6 +93,7 @@ final class DemoRunTest {
                         DemoSettings.AgentAccount.AS_STARTED,
                         DemoBinaries.postgres(),
                         false,
+                        false,
                         false);
         var screen = new Screen.Plain(new PrintStream(written, true, StandardCharsets.UTF_8));
         return DemoRun.prepare(settings, screen, Keyboard.none());

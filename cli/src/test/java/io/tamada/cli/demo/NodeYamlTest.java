@@ -66,10 +66,17 @@ final class NodeYamlTest {
                         2379,
                         Path.of("/tmp/tamada-demo-1/node1"),
                         Path.of("/usr/lib/postgresql/15/bin"),
-                        new DemoSecrets("secret1", "secret2", "secret3", "secret4"),
+                        new DemoSecrets(
+                                "secret1",
+                                "secret2",
+                                "secret3",
+                                "secret4",
+                                "secret5",
+                                "secret6-of-16-characters"),
                         false,
                         6442,
-                        Path.of("/tmp/tamada-demo-1/backups"))
+                        Path.of("/tmp/tamada-demo-1/backups"),
+                        /* clusters= */ true)
                 .render();
     }
 }

@@ -25,7 +25,7 @@ final class ClustersFeature implements Feature, HostedClusters.ClusterHost {
     private static final Logger LOG = LoggerFactory.getLogger(ClustersFeature.class);
 
     static final String NOT_A_HOST =
-            "Only a cluster that tamada setup has created can have dedicated clusters, and a dedicated cluster cannot have any.";
+            "Only a cluster that tamada setup or tamada demo --clusters has created can have dedicated clusters, and a dedicated cluster cannot have any.";
 
     private static final Duration INTERVAL = Duration.ofSeconds(10);
     private static final Duration UPKEEP_INTERVAL = Duration.ofSeconds(30);

@@ -196,7 +196,7 @@ final class LocalClusters {
     }
 
     private boolean isListening(DedicatedCluster cluster) {
-        String address = host.context().settings().rest().connectAddress().host();
+        String address = MachineAddress.of(host.context().settings());
         try (Socket socket = new Socket()) {
             socket.connect(
                     new InetSocketAddress(address, cluster.ports().api()), CONNECT_TIMEOUT_MILLIS);
@@ -273,7 +273,7 @@ final class LocalClusters {
             String name = member.name().value();
             HostPort api = HostPort.ofUrl(member.apiUrl(), 0);
             if (api != null && !name.equals(host.name()) && cluster.nodes().contains(name)) {
-                hosts.add(api.host());
+                hosts.add(MachineAddress.of(Objects.requireNonNull(member.apiUrl())));
             }
         }
         return hosts.stream().limit(NodeParameters.MAX_HOSTS).toList();

@@ -1,6 +1,7 @@
 package io.tamada.features.clusters;
 
 import io.tamada.command.DedicatedFiles;
+import io.tamada.command.LauncherScript;
 import io.tamada.command.ShellWord;
 import io.tamada.core.net.HostPort;
 import io.tamada.node.etcd.EtcdBinary;
@@ -44,7 +45,8 @@ final class MachineSurvey {
                 host.hasService(),
                 name == null ? 0 : freePort(host, from),
                 local.clusterIds(),
-                local.problems());
+                local.problems(),
+                ClusterInventory.FORMAT);
     }
 
     private static @Nullable String obstacle(HostMachine host, String name)
@@ -54,6 +56,10 @@ final class MachineSurvey {
         if (writable == null || !Files.isWritable(writable)) {
             return "the agent cannot write to %s; run: install -d -o %s %s"
                     .formatted(directory, System.getProperty("user.name"), ShellWord.of(directory));
+        }
+        Path launcher = Path.of(LauncherScript.path());
+        if (!host.hasService() && launcher.isAbsolute() && !Files.isExecutable(launcher)) {
+            return "the user %s cannot run %s".formatted(System.getProperty("user.name"), launcher);
         }
         DedicatedFiles files = host.files(name);
         for (Path path : List.of(files.unitConfig(), files.backgroundConfig(), files.data())) {
@@ -79,7 +85,7 @@ final class MachineSurvey {
     }
 
     private static int freePort(HostMachine host, PortBlock from) {
-        HostPort own = host.context().settings().rest().connectAddress();
+        HostPort own = new HostPort(MachineAddress.of(host.context().settings()), 0);
         for (PortBlock ports = from; ports.first() <= PortBlock.HIGHEST; ports = ports.next()) {
             if (IntStream.range(ports.first(), ports.next().first())
                     .allMatch(port -> isFree(own, port))) {

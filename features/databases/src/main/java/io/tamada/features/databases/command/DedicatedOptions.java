@@ -126,7 +126,7 @@ final class DedicatedOptions {
                 && problem.detail().startsWith("kind:")) {
             throw new CommandException(
                     1,
-                    "Only a cluster that tamada setup has created can have dedicated databases, and a dedicated cluster cannot have any.");
+                    "Only a cluster that tamada setup or tamada demo --clusters has created can have dedicated databases, and a dedicated cluster cannot have any.");
         }
         String id = DatabaseClient.value(started).id();
         progress.accept(
