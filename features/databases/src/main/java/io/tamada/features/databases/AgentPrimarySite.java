@@ -27,6 +27,8 @@ import io.tamada.postgres.sql.SqlRow;
 import io.tamada.postgres.sql.SqlSession;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.ProblemException;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -136,6 +138,23 @@ final class AgentPrimarySite implements PrimarySite {
         Path file = configFile();
         return new CatalogSite(
                 context.settings().scope(), file != null && DedicatedFiles.isMarked(file));
+    }
+
+    /// Whether this is a dedicated cluster that has taken nothing from another cluster, according
+    // to
+    /// the host's record of it.
+    boolean isDedicatedOriginal() {
+        Path data = context.settings().postgresql().dataDirectory();
+        try {
+            return identity().isDedicated()
+                    && !ApiJson.parse(
+                                    Files.readString(
+                                            data.resolveSibling(
+                                                    context.settings().scope() + ".json")))
+                            .has("origin");
+        } catch (IOException _) {
+            return false;
+        }
     }
 
     @Nullable Path configFile() {

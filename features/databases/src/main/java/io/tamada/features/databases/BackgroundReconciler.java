@@ -4,6 +4,7 @@ import io.tamada.features.api.FeatureThreads;
 import io.tamada.features.api.OnDemandWorker;
 import io.tamada.features.databases.catalog.DatabaseCatalog;
 import io.tamada.features.databases.change.ChangeSession;
+import io.tamada.features.databases.change.CredentialChanges;
 import io.tamada.features.databases.change.DatabaseReconciliation;
 import io.tamada.rest.api.ProblemException;
 import java.time.Duration;
@@ -96,6 +97,9 @@ final class BackgroundReconciler {
                 var _ =
                         runner.change(
                                 session -> {
+                                    if (site.isDedicatedOriginal()) {
+                                        new CredentialChanges(session).claimUnmarked();
+                                    }
                                     session.cipher().refreshCopies();
                                     return true;
                                 });

@@ -151,6 +151,21 @@ public final class CredentialChanges {
         session.catalog().save(database.withCredentials(credentials), roles.statements());
     }
 
+    /// Records this cluster in the credentials that an earlier release has created in it. This must
+    /// not be done in a copy, where such credentials belong to the host cluster.
+    public void claimUnmarked() throws SqlFailure {
+        String own = session.site().identity().mark();
+        for (ManagedDatabase database : session.catalog().all()) {
+            List<Credential> marked =
+                    database.credentials().stream()
+                            .map(it -> it.cluster() == null ? it.withCluster(own) : it)
+                            .toList();
+            if (!marked.equals(database.credentials())) {
+                session.catalog().save(database.withCredentials(marked), List.of());
+            }
+        }
+    }
+
     private static List<Credential> chosen(ManagedDatabase database, @Nullable String application) {
         return application == null
                 ? database.credentials()

@@ -389,6 +389,17 @@ class DatabaseChangesTest {
     }
 
     @Test
+    void aDedicatedClusterClaimsTheAttachmentsOfAnEarlierRelease() throws Exception {
+        try (var primary = new TestPrimary(root)) {
+            primary.create("shop");
+            Map<String, String> web = primary.attach("shop", "web", false);
+            primary.identity = new CatalogSite("shop", true);
+            change(primary, CredentialChanges::claimUnmarked);
+            assertThat(primary.variablesOf("web")).isEqualTo(web);
+        }
+    }
+
+    @Test
     void aCopyOfTheCatalogHasNoAttachmentsUntilTheyAreTransferred() throws Exception {
         try (var primary = new TestPrimary(root)) {
             primary.create("shop");
