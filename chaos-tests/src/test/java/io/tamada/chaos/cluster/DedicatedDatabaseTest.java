@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.chaos.Thorough;
 import java.io.IOException;
-import java.nio.file.Files;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,13 +25,7 @@ class DedicatedDatabaseTest {
     @Thorough
     void everyMachineFindsTheDatabaseAndItsDropRemovesTheCluster() throws IOException {
         nodes.run(nodes.first("").lastLine() + nodes.own(2));
-        for (int node = 1; node <= 2; node++) {
-            Launched.giveToPostgres(Files.createDirectory(nodes.clusters(node)));
-        }
-        nodes.tamada(
-                1,
-                "edit-config --force -s tamada.clusters.first_port="
-                        + (10_000 + nodes.postgres % 1000 * 4));
+        nodes.allowClusters(1, 2);
         nodes.assertRefused(2, "db create shop --plan small", 2, "expected --dedicated");
         nodes.assertRefused(2, "db create shop --dedicated --plan huge", 2, "plan: found 'huge'");
 
@@ -75,5 +68,44 @@ class DedicatedDatabaseTest {
         assertThat(nodes.tamada(2, "db drop shop --now --no-backup --confirm shop"))
                 .contains("The cluster shop no longer exists");
         assertThat(nodes.clusters(1)).isEmptyDirectory();
+    }
+
+    @Test
+    @Thorough
+    void anAttachmentToAFollowerPreventsItsDestructionAndSurvivesAnUnfollow() throws IOException {
+        nodes.first("");
+        nodes.allowClusters(1);
+        nodes.tamada(1, "db create orders");
+        nodes.tamada(1, "db psql orders -- -c 'CREATE TABLE kept AS SELECT 42'");
+        nodes.tamada(1, "db attach orders --app web");
+        nodes.tamada(1, "cluster follow main reports");
+
+        assertThat(nodes.tamada(1, "db attach orders --app web --cluster reports --as REPORTS"))
+                .contains("REPORTS_URL=", ":%d/orders".formatted(nodes.firstClusterPort()));
+        assertThat(nodes.tamada(1, "db list"))
+                .contains("web, web (reports)")
+                .containsOnlyOnce("orders_owner");
+        String query =
+                "db run web -- sh -c 'for url in \"$DATABASE_URL\" \"$REPORTS_URL\"; do psql -XAt \"$url\" -c \"SELECT current_setting(\\$\\$cluster_name\\$\\$), pg_is_in_recovery(), * FROM kept\"; done'";
+        assertThat(nodes.tamada(1, query)).isEqualTo("main|f|42\nreports|t|42");
+        nodes.assertRefused(
+                1,
+                "cluster destroy reports --confirm reports",
+                1,
+                "tamada db detach orders --app web --cluster reports");
+        nodes.assertRefused(
+                1, "db create other --cluster reports", 1, "in the cluster that it follows");
+
+        nodes.tamada(1, "db detach orders --app web --cluster reports");
+        assertThat(nodes.tamada(1, "db env web"))
+                .contains("DATABASE_URL=")
+                .doesNotContain("REPORTS");
+        nodes.tamada(1, "db attach orders --app web --cluster reports --as REPORTS");
+        String before = nodes.tamada(1, "db env web");
+
+        nodes.tamada(1, "cluster unfollow reports");
+        assertThat(nodes.tamada(1, "db env web")).isEqualTo(before);
+        assertThat(nodes.tamada(1, query)).isEqualTo("main|f|42\nreports|f|42");
+        assertThat(nodes.tamada(1, "db show orders")).doesNotContain("REPORTS_URL");
     }
 }

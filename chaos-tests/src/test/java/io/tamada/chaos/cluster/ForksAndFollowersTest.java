@@ -30,20 +30,7 @@ class ForksAndFollowersTest {
 
     @AfterEach
     void close() throws IOException {
-        nodes.attempt(
-                "D=/tmp/cp/logs/$(date +%H%M%S); mkdir -p $D; find . -name '*.log' -exec cp -p --parents {} $D \\;"); // DEBUG
         nodes.close();
-    }
-
-    private void prepare(int... numbers) throws IOException {
-        for (int node : numbers) {
-            Launched.giveToPostgres(Files.createDirectory(nodes.clusters(node)));
-        }
-        nodes.tamada(1, "edit-config --force -s tamada.clusters.first_port=" + firstPort());
-    }
-
-    private int firstPort() {
-        return 10_000 + nodes.postgres % 1000 * 4;
     }
 
     /// Runs a command that may take longer than most, and returns its output.
@@ -103,7 +90,7 @@ class ForksAndFollowersTest {
     @Test
     void anEmptyClusterOfAnotherVersionTakesTheIdentityOfItsSource() throws IOException {
         nodes.first("");
-        prepare(1);
+        nodes.allowClusters(1);
         operate(1, "rotate superuser");
         String password = nodes.tamada(1, "rotate show superuser");
 
@@ -114,14 +101,15 @@ class ForksAndFollowersTest {
                                 nodes.api));
 
         nodes.await("tamada -c db1.yml cluster info next | grep 'State: *running'", TIMEOUT);
-        assertThat(query(1, firstPort(), password, "SHOW server_version")).startsWith("17.");
+        assertThat(query(1, nodes.firstClusterPort(), password, "SHOW server_version"))
+                .startsWith("17.");
     }
 
     @Test
     void aFollowerIsReadOnlyUntilItUnfollowsAndThenHasItsOwnPasswordsAndBackups()
             throws IOException {
         nodes.first("");
-        prepare(1);
+        nodes.allowClusters(1);
         String repository = backupRepository();
         operate(1, "rotate replication");
         String password = nodes.tamada(1, "rotate show superuser");
@@ -132,12 +120,12 @@ class ForksAndFollowersTest {
                 .contains(
                         "The cluster reports follows main", "tamada.slot_wal_budget is set to 50%");
         query(1, nodes.postgres, password, "INSERT INTO notes VALUES (2)");
-        awaitValue(1, firstPort(), password, "SELECT count(*) FROM notes", "2");
+        awaitValue(1, nodes.firstClusterPort(), password, "SELECT count(*) FROM notes", "2");
         assertThat(
                         nodes.attempt(
                                         psql(
                                                 1,
-                                                firstPort(),
+                                                nodes.firstClusterPort(),
                                                 password,
                                                 "INSERT INTO notes VALUES (3)"))
                                 .output())
@@ -152,13 +140,13 @@ class ForksAndFollowersTest {
 
         assertThat(operate(1, "cluster unfollow reports")).contains("independent and writable");
         String own = password(1, "reports");
-        assertThat(nodes.attempt(psql(1, firstPort(), password, "SELECT 1")).output())
+        assertThat(nodes.attempt(psql(1, nodes.firstClusterPort(), password, "SELECT 1")).output())
                 .contains("password authentication failed");
-        query(1, firstPort(), own, "INSERT INTO notes VALUES (3)");
+        query(1, nodes.firstClusterPort(), own, "INSERT INTO notes VALUES (3)");
         assertThat(
                         query(
                                 1,
-                                firstPort(),
+                                nodes.firstClusterPort(),
                                 own,
                                 "SELECT subenabled, current_setting('max_logical_replication_workers') FROM pg_subscription"))
                 .isEqualTo("f|4");
@@ -175,7 +163,7 @@ class ForksAndFollowersTest {
     @Test
     void aForkHasTheDataOfItsSourceAtThePresentOrAtATimeAndNothingElse() throws IOException {
         nodes.first("");
-        prepare(1);
+        nodes.allowClusters(1);
         nodes.assertRefused(
                 1, "cluster fork main past --at yesterday", 2, "--at: found 'yesterday'");
         nodes.assertRefused(1, "cluster fork absent past", 2, "no cluster named absent");
@@ -190,7 +178,7 @@ class ForksAndFollowersTest {
         query(1, nodes.postgres, password, "INSERT INTO notes VALUES (2)");
 
         operate(1, "cluster fork main staging");
-        assertIsIndependentFork("staging", firstPort(), password, "2");
+        assertIsIndependentFork("staging", nodes.firstClusterPort(), password, "2");
         nodes.await(
                 "tamada -c db1.yml cluster info staging | grep 'Backups: *1 in %s/clusters/staging-'"
                         .formatted(repository),
@@ -198,7 +186,7 @@ class ForksAndFollowersTest {
         operate(1, "cluster destroy staging --confirm staging --no-backup");
 
         operate(1, "cluster fork main past --at '%s'".formatted(time));
-        assertIsIndependentFork("past", firstPort(), password, "1");
+        assertIsIndependentFork("past", nodes.firstClusterPort(), password, "1");
         assertThat(query(1, nodes.postgres, password, "SELECT count(*) FROM notes")).isEqualTo("2");
         assertThat(nodes.run("find repository/archive -name '00000002*'").output()).isEmpty();
         nodes.assertRefused(
@@ -256,7 +244,7 @@ class ForksAndFollowersTest {
         String join = nodes.first("").lastLine();
         nodes.run(join + nodes.own(2));
         nodes.run(join + nodes.own(3));
-        prepare(1, 2, 3);
+        nodes.allowClusters(1, 2, 3);
         String password = nodes.tamada(1, "rotate show superuser");
         query(1, nodes.postgres, password, "CREATE TABLE notes AS SELECT 1 AS n");
 
@@ -281,7 +269,7 @@ class ForksAndFollowersTest {
         int target = leader() == 2 ? 3 : 2;
         nodes.await("tamada -c db1.yml switchover --force --candidate db" + target, TIMEOUT);
         query(target, nodes.postgres, password, "INSERT INTO notes VALUES (2)");
-        awaitValue(1, firstPort(), password, "SELECT count(*) FROM notes", "2");
+        awaitValue(1, nodes.firstClusterPort(), password, "SELECT count(*) FROM notes", "2");
 
         nodes.destroy(target);
         int survivor = 5 - target;
@@ -293,7 +281,7 @@ class ForksAndFollowersTest {
                         + " || "
                         + psql(survivor, nodes.postgres, password, "INSERT INTO notes VALUES (3)"),
                 TIMEOUT);
-        awaitValue(1, firstPort(), password, "SELECT count(*) FROM notes", "3");
+        awaitValue(1, nodes.firstClusterPort(), password, "SELECT count(*) FROM notes", "3");
 
         operate(1, "cluster destroy reports --confirm reports");
         for (int node : List.of(1, survivor)) {
@@ -305,7 +293,7 @@ class ForksAndFollowersTest {
     void aDedicatedSourceDropsTheSlotOfAStoppedFollowerAndCannotBeDestroyedBeforeIt()
             throws IOException {
         nodes.first("");
-        prepare(1);
+        nodes.allowClusters(1);
         operate(1, "cluster create shop");
         operate(1, "cluster follow shop reports");
         nodes.assertRefused(
@@ -315,7 +303,7 @@ class ForksAndFollowersTest {
                 "is the source of reports");
         String password = password(1, "shop");
         String ca = "CA='%s/shop-ca.pem'; ".formatted(nodes.clusters(1));
-        int followerPort = firstPort() + 10;
+        int followerPort = nodes.firstClusterPort() + 10;
 
         // The follower's server is stopped while the source writes more WAL than its budget.
         nodes.tamada(
@@ -336,14 +324,14 @@ class ForksAndFollowersTest {
                 ca
                         + psql(
                                 1,
-                                firstPort(),
+                                nodes.firstClusterPort(),
                                 password,
                                 "SELECT pg_terminate_backend(pid) FROM pg_stat_replication"));
         String recycle =
                 ca
                         + psql(
                                 1,
-                                firstPort(),
+                                nodes.firstClusterPort(),
                                 password,
                                 "SELECT pg_logical_emit_message(true, 'x', 'x'); SELECT pg_switch_wal(); CHECKPOINT");
         String first =
@@ -351,7 +339,7 @@ class ForksAndFollowersTest {
                                 ca
                                         + psql(
                                                 1,
-                                                firstPort(),
+                                                nodes.firstClusterPort(),
                                                 password,
                                                 "SELECT pg_walfile_name(pg_current_wal_insert_lsn())"))
                         .lastLine();
@@ -390,7 +378,7 @@ class ForksAndFollowersTest {
     @Test
     void aFollowerStopsInsteadOfWritingToATablespaceOfItsSource() throws IOException {
         nodes.first("");
-        prepare(1);
+        nodes.allowClusters(1);
         String password = nodes.tamada(1, "rotate show superuser");
         operate(1, "cluster follow main reports");
         Path tablespace = Files.createDirectory(nodes.place.resolve("tablespace"));
@@ -415,7 +403,7 @@ class ForksAndFollowersTest {
     void aFollowerAndAForkWithTwoNodesHaveASynchronousStandbyOnceTheyAreWritable()
             throws IOException {
         nodes.run(nodes.first("").lastLine() + nodes.own(2));
-        prepare(1, 2);
+        nodes.allowClusters(1, 2);
         operate(1, "rotate superuser");
         String password = nodes.tamada(1, "rotate show superuser");
         query(1, nodes.postgres, password, "CREATE TABLE notes AS SELECT 1 AS n");
@@ -425,7 +413,7 @@ class ForksAndFollowersTest {
                 .doesNotContain(PosixFilePermission.OWNER_WRITE);
         operate(1, "switchover reports --force");
         query(1, nodes.postgres, password, "INSERT INTO notes VALUES (2)");
-        awaitValue(1, firstPort(), password, "SELECT count(*) FROM notes", "2");
+        awaitValue(1, nodes.firstClusterPort(), password, "SELECT count(*) FROM notes", "2");
         operate(1, "cluster unfollow reports");
         nodes.await("tamada -c db1.yml cluster info reports | grep 'Sync Standby.*streaming'");
         nodes.await("stat -c %%a '%s/reports/pg_tblspc' | grep 700".formatted(nodes.clusters(1)));
@@ -439,7 +427,7 @@ class ForksAndFollowersTest {
     @Test
     void aCopyInProgressIsCanceledOrResumedAndAnUnfollowIsUndone() throws IOException {
         nodes.first("");
-        prepare(1);
+        nodes.allowClusters(1);
         String password = nodes.tamada(1, "rotate show superuser");
         subscribe(password);
 
@@ -462,7 +450,7 @@ class ForksAndFollowersTest {
         TestSignal.CONT.to(checkpointer);
         nodes.await("tamada -c db1.yml operation wait " + resumed, TIMEOUT);
 
-        checkpointer = stopCheckpointer(firstPort(), password);
+        checkpointer = stopCheckpointer(nodes.firstClusterPort(), password);
         String unfollow = startOperation(1, "cluster unfollow reports");
         nodes.await("tamada -c db1.yml operation list --cluster reports | grep rolling-restart");
         nodes.tamada(1, "operation cancel --no-wait " + unfollow);
@@ -473,7 +461,7 @@ class ForksAndFollowersTest {
                 TIMEOUT);
         awaitValue(
                 1,
-                firstPort(),
+                nodes.firstClusterPort(),
                 password,
                 "SELECT pg_is_in_recovery(), current_setting('max_logical_replication_workers')",
                 "t|4");

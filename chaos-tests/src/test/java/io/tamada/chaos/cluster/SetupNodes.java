@@ -180,6 +180,18 @@ public final class SetupNodes implements AutoCloseable {
         Files.delete(file(node));
     }
 
+    /// Lets these nodes run dedicated clusters, on ports that no other test uses.
+    public void allowClusters(int... numbers) throws IOException {
+        for (int node : numbers) {
+            Launched.giveToPostgres(Files.createDirectory(clusters(node)));
+        }
+        tamada(1, "edit-config --force -s tamada.clusters.first_port=" + firstClusterPort());
+    }
+
+    int firstClusterPort() {
+        return 10_000 + postgres % 1000 * 4;
+    }
+
     /// Returns the directory of a node's dedicated clusters.
     Path clusters(int node) {
         return Path.of(data(node) + ".clusters");

@@ -10,6 +10,7 @@ import io.tamada.platform.os.FileFailure;
 import io.tamada.rest.api.Problem;
 import io.tamada.rest.api.ProblemException;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -34,7 +35,7 @@ final class ClusterRelay implements HostedClusters {
     public List<HostedCluster> list() {
         return inventory().clusters().stream()
                 .filter(DedicatedCluster::created)
-                .map(it -> new HostedCluster(it.name(), null))
+                .map(it -> new HostedCluster(it.name(), it.followed()))
                 .toList();
     }
 
@@ -136,6 +137,10 @@ final class ClusterRelay implements HostedClusters {
         try {
             return host.registry().read();
         } catch (IOException failure) {
+            // The databases of a cluster that has never been a host do not depend on etcd.
+            if (Files.notExists(host.directory())) {
+                return ClusterInventory.EMPTY;
+            }
             throw ProblemException.unavailable(FileFailure.text(failure));
         }
     }

@@ -38,9 +38,14 @@ final class RemovalStep extends ClusterStep {
     @Override
     StepCheck inspect(DurableOperation operation) throws IOException {
         ClusterInventory inventory = host.registry().read();
-        if (target(inventory, operation) != null) {
+        DedicatedCluster cluster = target(inventory, operation);
+        if (cluster != null) {
+            String source = cluster.followed();
             String obstacle =
-                    obstacle(nameOf(operation), inventory.dependentsOf(nameOf(operation)));
+                    source == null || isUndo
+                            ? obstacle(cluster.name(), inventory.dependentsOf(cluster.name()))
+                            : new FollowerAttachments(host, source, cluster.name())
+                                    .obstacleToDestruction();
             return obstacle == null
                     ? StepCheck.execute("Stopping the nodes.")
                     : StepCheck.fail(obstacle);

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,7 @@ final class UnfollowOperation implements OperationKind {
     private static final String DISABLE = "disable-subscriptions";
     private static final String ROTATE = "rotate-passwords";
     private static final String RELEASE = "release-slot";
+    private static final String REVOKE = "revoke-logins";
 
     /// A server on which this parameter is 0 starts no subscription. A change requires a restart.
     private static final String WORKERS = "max_logical_replication_workers";
@@ -89,7 +91,12 @@ final class UnfollowOperation implements OperationKind {
                         OperationStep.of(
                                 ROTATE, "", "Replace the passwords of the source", STEP_TIMEOUT),
                         OperationStep.of(
-                                RELEASE, "", "Remove the slot on the source", STEP_TIMEOUT)),
+                                RELEASE, "", "Remove the slot on the source", STEP_TIMEOUT),
+                        OperationStep.of(
+                                REVOKE,
+                                "",
+                                "Remove the logins of the attached applications from the source",
+                                STEP_TIMEOUT)),
                 Set.of(ClusterStep.lockOf(request.name())),
                 List.of());
     }
@@ -107,11 +114,18 @@ final class UnfollowOperation implements OperationKind {
     @Override
     public Map<String, StepAction> actions() {
         return Map.of(
-                HOLD, new FollowerStep(this::hold, new FollowerStep(this::restoreWorkers)),
-                PROMOTE, new FollowerStep(this::promote),
-                DISABLE, new FollowerStep(this::disableSubscriptions),
-                ROTATE, new FollowerStep(this::rotate),
-                RELEASE, new FollowerStep(this::release));
+                HOLD,
+                new FollowerStep(this::hold, new FollowerStep(this::restoreWorkers)),
+                PROMOTE,
+                new FollowerStep(this::promote),
+                DISABLE,
+                new FollowerStep(this::disableSubscriptions),
+                ROTATE,
+                new FollowerStep(this::rotate),
+                RELEASE,
+                new FollowerStep(this::release),
+                REVOKE,
+                new FollowerStep(this::revokeLogins));
     }
 
     @Override
@@ -278,6 +292,20 @@ final class UnfollowOperation implements OperationKind {
                 () -> {
                     var _ = host.registry().update(all -> all.unfollowing(cluster.id()));
                 });
+    }
+
+    private FollowerMove revokeLogins(DurableOperation operation) throws IOException {
+        DedicatedCluster cluster = host.registry().read().find(ClusterStep.nameOf(operation));
+        ClusterOrigin origin = cluster == null ? null : cluster.origin();
+        if (origin == null) {
+            return FollowerMove.of(StepCheck.fail("The record of the cluster is gone."));
+        }
+        var attachments =
+                new FollowerAttachments(host, origin.source(), ClusterStep.nameOf(operation));
+        return new FollowerMove(
+                attachments.checkRevocation(
+                        Objects.requireNonNull(operation.currentStep()).failures() > 1),
+                () -> attachments.revoke(operation.actor()));
     }
 
     private final class FollowerStep extends ClusterStep {

@@ -93,7 +93,8 @@ final class DedicatedDrops {
         } catch (ProblemException failure) {
             LOG.debug("The dedicated databases cannot be read", failure);
         }
-        return INTERVAL;
+        Monotonic now = clock.now();
+        return now.isBefore(nextPass) ? now.until(nextPass) : INTERVAL;
     }
 
     private void advance(HostDatabases all, DatabaseSummary database) {

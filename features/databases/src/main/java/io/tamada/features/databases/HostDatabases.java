@@ -18,6 +18,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The databases of a host cluster and of its dedicated clusters, as one request sees them. Each
@@ -51,7 +52,7 @@ final class HostDatabases {
     /// Returns the cluster that has the original of a follower's catalog.
     String originOf(String cluster) {
         String source = sourceOf(cluster);
-        return source == null ? cluster : originOf(source);
+        return source == null ? cluster : source;
     }
 
     /// @param path may have a query, but not the parameter `cluster`.
@@ -83,6 +84,12 @@ final class HostDatabases {
                                         : "with this name"));
     }
 
+    /// Returns the clusters that are no followers. Their catalogs include the attachments to their
+    /// followers, so a follower that is down or lags affects only its own applications.
+    private List<String> writableClusters() {
+        return sources.keySet().stream().filter(it -> sourceOf(it) == null).toList();
+    }
+
     private List<DatabaseSummary> catalog(String cluster) {
         try {
             return catalogs.computeIfAbsent(
@@ -95,7 +102,10 @@ final class HostDatabases {
                                             null,
                                             "",
                                             DatabaseSummary.DatabaseList.class)
-                                    .databases());
+                                    .databases()
+                                    .stream()
+                                    .map(it -> withFollowers(it.withCluster(cluster)))
+                                    .toList());
         } catch (ProblemException failure) {
             throw new ProblemException(
                     503,
@@ -105,11 +115,11 @@ final class HostDatabases {
         }
     }
 
-    /// Lists the databases of the clusters that respond. A follower adds only its attachments.
+    /// Lists the databases of the clusters that respond.
     DatabaseSummary.DatabaseList list() {
         List<String> problems = new ArrayList<>();
         List<DatabaseSummary> all = new ArrayList<>();
-        for (String cluster : sources.keySet()) {
+        for (String cluster : writableClusters()) {
             try {
                 all.addAll(catalog(cluster));
             } catch (ProblemException failure) {
@@ -117,30 +127,19 @@ final class HostDatabases {
             }
         }
         return new DatabaseSummary.DatabaseList(
-                all.stream()
-                        .filter(it -> sourceOf(it.cluster()) == null)
-                        .map(it -> withFollowers(it, all))
-                        .sorted(Comparator.comparing(DatabaseSummary::name))
-                        .toList(),
+                all.stream().sorted(Comparator.comparing(DatabaseSummary::name)).toList(),
                 problems);
     }
 
-    private DatabaseSummary withFollowers(DatabaseSummary database, List<DatabaseSummary> all) {
-        List<Attachment> attachments =
-                all.stream()
-                        .filter(
-                                it ->
-                                        it.name().equals(database.name())
-                                                && originOf(it.cluster())
-                                                        .equals(database.cluster()))
-                        .flatMap(it -> it.attachments().stream())
+    private DatabaseSummary withFollowers(DatabaseSummary database) {
+        List<Attachment> toFollowers =
+                database.otherAttachments().stream()
+                        .filter(it -> database.cluster().equals(sourceOf(it.cluster())))
                         .toList();
-        return database.withAttachments(attachments)
-                .withApplications(
-                        attachments.stream()
-                                .map(Attachment::application)
-                                .distinct()
-                                .sorted()
+        return toFollowers.isEmpty()
+                ? database
+                : database.attachedTo(
+                        Stream.concat(database.attachments().stream(), toFollowers.stream())
                                 .toList());
     }
 
@@ -151,8 +150,7 @@ final class HostDatabases {
     String locate(String name) {
         String namesake = name.toLowerCase(Locale.ROOT);
         List<String> clusters =
-                sources.keySet().stream()
-                        .filter(it -> sourceOf(it) == null)
+                writableClusters().stream()
                         .sorted(
                                 Comparator.comparing(
                                         it -> !it.equals(host) && !it.equals(namesake)))
@@ -208,7 +206,7 @@ final class HostDatabases {
     ///     incomplete.
     List<Attachment> attachmentsOf(String application) {
         try {
-            return sources.keySet().stream()
+            return writableClusters().stream()
                     .flatMap(cluster -> catalog(cluster).stream())
                     .flatMap(database -> database.attachments().stream())
                     .filter(it -> it.application().equals(application))

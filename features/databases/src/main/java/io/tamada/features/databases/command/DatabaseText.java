@@ -58,6 +58,9 @@ final class DatabaseText {
 
     /// An application that is attached to a follower is shown with the name of that follower.
     private static String applications(DatabaseSummary database) {
+        if (database.attachments().isEmpty()) {
+            return String.join(", ", database.applications());
+        }
         return database.attachments().stream()
                 .map(
                         it ->
@@ -76,9 +79,12 @@ final class DatabaseText {
         BiConsumer<String, Object> field =
                 (label, value) -> text.append("%-14s%s\n".formatted(label + ":", value));
         field.accept("Database", database.name() + (details.declared() ? " (declared)" : ""));
-        field.accept(
-                "Cluster",
-                database.cluster() + (database.dedicated() ? " (dedicated to this database)" : ""));
+        if (!database.cluster().isEmpty()) {
+            field.accept(
+                    "Cluster",
+                    database.cluster()
+                            + (database.dedicated() ? " (dedicated to this database)" : ""));
+        }
         field.accept("State", state(database));
         field.accept("Owner", printable(database.owner()));
         field.accept("Size", ReadableUnits.bytes(database.sizeBytes()));

@@ -19,6 +19,7 @@ import io.tamada.rest.api.ProblemException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -195,27 +196,39 @@ public final class DatabaseReader {
                             null,
                             site.cluster(),
                             List.of(),
+                            List.of(),
                             /* dedicated= */ false,
                             /* copy= */ isReplaced));
         }
         for (ManagedDatabase database : managed) {
             DatabaseSummary present = summaries.get(database.name());
-            List<Attachment> attachments = site.attachments(database);
+            List<Attachment> others =
+                    database.attachments().stream()
+                            .filter(it -> it.cluster() != null && !site.owns(it))
+                            .map(
+                                    it ->
+                                            Attachment.of(
+                                                    it,
+                                                    database.name(),
+                                                    Objects.requireNonNull(it.cluster())))
+                            .toList();
             boolean isOwn = site.owns(database.ownCredential());
             summaries.put(
                     database.name(),
                     new DatabaseSummary(
-                            database.name(),
-                            present == null ? database.owner() : present.owner(),
-                            isReplaced ? "replaced" : state(database, present != null),
-                            present == null ? 0 : present.sizeBytes(),
-                            present == null ? 0 : present.connections(),
-                            database.applications(),
-                            database.drop() == null ? null : database.drop().at(),
-                            site.cluster(),
-                            attachments,
-                            database.dedicated() && isOwn,
-                            !isOwn));
+                                    database.name(),
+                                    present == null ? database.owner() : present.owner(),
+                                    isReplaced ? "replaced" : state(database, present != null),
+                                    present == null ? 0 : present.sizeBytes(),
+                                    present == null ? 0 : present.connections(),
+                                    List.of(),
+                                    database.drop() == null ? null : database.drop().at(),
+                                    site.cluster(),
+                                    List.of(),
+                                    others,
+                                    database.dedicated() && isOwn,
+                                    !isOwn)
+                            .attachedTo(site.attachments(database)));
         }
         return List.copyOf(summaries.values());
     }

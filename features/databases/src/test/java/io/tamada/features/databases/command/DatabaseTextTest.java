@@ -22,6 +22,7 @@ class DatabaseTextTest {
                             null,
                             "main",
                             List.of(),
+                            List.of(),
                             false,
                             false),
                     Instant.EPOCH,
