@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// A container that runs until it is closed: a minimal Debian without Java, PostgreSQL and etcd,
 /// unless it is made of another image.
@@ -41,7 +42,9 @@ final class BareMachine implements AutoCloseable {
     /// A machine that systemd runs, with what its packages start by themselves.
     ///
     /// @param packages of Debian; an image keeps them for the next time.
-    static BareMachine boot(String host, String suite, String packages) {
+    /// @param sharesWith the machine whose directory `/mnt/backup` this one shares; null for none.
+    static BareMachine boot(
+            String host, String suite, String packages, @Nullable BareMachine sharesWith) {
         String image = "tamadatest-machine:%s-%x".formatted(suite, packages.hashCode());
         String recipe =
                 """
@@ -72,6 +75,7 @@ final class BareMachine implements AutoCloseable {
                 "--cap-add=SYS_ADMIN",
                 "--cgroupns=private",
                 "--tmpfs=/run",
+                sharesWith == null ? "--volume=/mnt/backup" : "--volumes-from=" + sharesWith.name,
                 "--env=container=docker",
                 image,
                 "sh",

@@ -9,7 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/// The machines of one test, `db1` and so on, which end with it.
+/// The machines of one test, `db1` and so on, which end with it. They share `/mnt/backup`.
 final class Machines implements AfterEachCallback {
 
     static final String USUAL = "postgresql etcd-server haproxy";
@@ -30,7 +30,8 @@ final class Machines implements AfterEachCallback {
                     BareMachine.boot(
                             "db" + (all.size() + 1),
                             System.getProperty("tamada.suite", "trixie"),
-                            packages));
+                            packages,
+                            all.isEmpty() ? null : all.getFirst()));
         }
         assertThat(all.getFirst().peek("command -v java; command -v cc; command -v git")).isEmpty();
         return List.copyOf(all);
@@ -38,7 +39,12 @@ final class Machines implements AfterEachCallback {
 
     /// Boots machines with the usual packages and PgBouncer, and installs Tamada on each.
     List<BareMachine> bootWithPackage(int count) {
-        List<BareMachine> booted = boot(count, USUAL + " pgbouncer");
+        return bootWithPackage(count, "pgbouncer");
+    }
+
+    /// @param packages are installed in addition to the usual ones.
+    List<BareMachine> bootWithPackage(int count, String packages) {
+        List<BareMachine> booted = boot(count, USUAL + " " + packages);
         Path deb = BareMachine.shipped("*.deb");
         booted.forEach(machine -> machine.install(deb));
         return booted;
