@@ -24,6 +24,7 @@ public final class Bench {
                     + "       bench --pooling tamada|patroni SWITCHOVERS RESTARTS_AND_DEATHS\n"
                     + "       bench --backups GIGABYTES ROUNDS\n"
                     + "       bench --databases COUNT\n"
+                    + "       bench --clusters [ROUNDS]\n"
                     + "       bench --upgrade GIGABYTES TABLES\n"
                     + "       bench --whole-nodes TTL MINUTES ROUNDS";
 
@@ -88,6 +89,10 @@ public final class Bench {
                     Integer.parseInt(arguments[1]),
                     Duration.ofMinutes(Long.parseLong(arguments[2])),
                     Integer.parseInt(arguments[3]));
+            return;
+        }
+        if ((arguments.length == 1 || arguments.length == 2) && arguments[0].equals("--clusters")) {
+            ClusterSpeed.run(arguments.length == 1 ? 3 : Integer.parseInt(arguments[1]));
             return;
         }
         if (arguments.length == 2 && arguments[0].equals("--databases")) {
