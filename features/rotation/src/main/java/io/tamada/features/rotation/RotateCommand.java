@@ -30,8 +30,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /// The command `tamada rotate`.
 @HelpGroup(CommandGroup.CONFIGURE)
@@ -63,6 +65,12 @@ final class RotateCommand extends DcsCommand {
 
     @Mixin private NoWaitOption noWait = new NoWaitOption();
     @Mixin private DocumentFormatOption output = new DocumentFormatOption();
+
+    /// The names of the logins are accepted in capitals, so `SECRET` is accepted too.
+    @Spec
+    void ignoreCase(CommandSpec command) {
+        command.subcommandsCaseInsensitive(true);
+    }
 
     private static RotatedAccount account(String name) throws CommandException {
         RotatedAccount account = RotationOperation.account(name);
