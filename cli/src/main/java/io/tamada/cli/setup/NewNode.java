@@ -44,14 +44,14 @@ record NewNode(NodeService service, ProgressList progress, Obstacles obstacles) 
 
     PreparedNode prepare(SetupPrompts questions)
             throws CommandException, IOException, InterruptedException {
-        Path binDirectory = MachineCheck.binaries(questions.options().binDirectory);
+        Path found = MachineCheck.binaries(questions.options().binDirectory);
         RepositoryAccess source = questions.aboutBackups().source();
         // A relative target is counted from now, however long the prompts take.
         RestoreTarget target = questions.options().backup.target.target();
         if (source != null) {
             questions.options().cluster = NodeRestore.findCluster(source, questions.options());
         }
-        LocalServer server = LocalServer.on(questions.options().port, binDirectory);
+        LocalServer server = LocalServer.on(questions.options().port, found);
         ExistingServer existing =
                 server == null ? null : new ExistingServer(server, server.facts());
         NodePlan plan =
@@ -64,16 +64,24 @@ record NewNode(NodeService service, ProgressList progress, Obstacles obstacles) 
                 plan.isFirst() ? "Checking this machine" : "Checking this machine and the cluster");
         MachineCheck.tools(plan);
         if (destination != null) {
-            BackupMachineCheck.program("--backup-to", MachineCheck.major(binDirectory));
+            BackupMachineCheck.program("--backup-to", MachineCheck.major(found));
         }
         if (existing != null) {
             MachineCheck.server(plan, existing.server(), existing.facts());
         }
-        UnixUser owner = checkPaths(plan, binDirectory);
+        UnixUser owner = checkPaths(plan, found);
         new NetworkCheck(plan, obstacles).address();
 
         try (CaCertificate ca = CaCertificate.derive(plan.secret(), plan.cluster())) {
             RunningCluster cluster = plan.isFirst() ? null : RunningCluster.find(plan, ca);
+            Path binDirectory =
+                    cluster == null || questions.options().binDirectory != null
+                            ? found
+                            : cluster.binaries(found);
+            if (!binDirectory.equals(found)) {
+                PathCheck.reachable(
+                        "--bin-dir", binDirectory.resolve("postgres"), owner, obstacles);
+            }
             if (cluster != null) {
                 plan = cluster.adopt(plan, service, obstacles);
                 new NetworkCheck(plan, obstacles).addressAmong(cluster.hosts());

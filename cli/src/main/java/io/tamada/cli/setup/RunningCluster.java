@@ -12,8 +12,10 @@ import io.tamada.platform.http.ServedCertificate;
 import io.tamada.platform.http.WebRequests;
 import io.tamada.platform.tls.PemFiles;
 import io.tamada.platform.tls.TlsFileException;
+import io.tamada.postgres.settings.PostgresBinDirectory;
 import io.tamada.rest.control.JsonBody;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,7 +30,8 @@ import org.jspecify.annotations.Nullable;
 /// @param api the REST API of the node that answered.
 /// @param document its answer to `/cluster`; empty if it did not answer.
 /// @param config null if the node does not know the dynamic configuration yet.
-record RunningCluster(HostPort api, JsonNode document, @Nullable ClusterConfig config) {
+/// @param major the major version of that node's server; 0 if it is not running.
+record RunningCluster(HostPort api, JsonNode document, @Nullable ClusterConfig config, int major) {
 
     static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -79,6 +82,7 @@ record RunningCluster(HostPort api, JsonNode document, @Nullable ClusterConfig c
                         .get(
                                 List.of(
                                         "https://" + api + "/cluster",
+                                        "https://" + api + "/patroni",
                                         "https://" + api + "/config"),
                                 TIMEOUT);
         if (answers.getFirst() instanceof WebRequests.WebResult.NoResponse(String reason)) {
@@ -98,8 +102,24 @@ record RunningCluster(HostPort api, JsonNode document, @Nullable ClusterConfig c
                                 && status == 200
                         ? ClusterConfigCodec.decode(Bytes.utf8(body), _ -> {})
                         : null;
+        JsonNode status =
+                answers.get(1) instanceof WebRequests.WebResult.Responded(_, String body)
+                        ? JsonBody.parse(body)
+                        : null;
         return new RunningCluster(
-                api, Objects.requireNonNullElseGet(document, JsonBody::empty), config);
+                api,
+                Objects.requireNonNullElseGet(document, JsonBody::empty),
+                config,
+                status == null ? 0 : status.path("server_version").asInt() / 10_000);
+    }
+
+    /// Returns the binaries of the cluster's major version if they are installed, and otherwise
+    // those
+    /// that were found without knowing that version.
+    Path binaries(Path found) throws CommandException {
+        return major == 0 || MachineCheck.major(found) == major
+                ? found
+                : PostgresBinDirectory.installed(found).getOrDefault(major, found);
     }
 
     private Stream<JsonNode> members() {

@@ -67,7 +67,7 @@ final class SetupOptions {
             names = "--bin-dir",
             paramLabel = "DIR",
             description =
-                    "Directory of the PostgreSQL binaries. Default: those in PATH, or the newest installed version.")
+                    "Directory of the PostgreSQL binaries. Default: with --join, those of the cluster's version; otherwise those in PATH, or the newest installed version.")
     @Nullable Path binDirectory;
 
     @Option(
