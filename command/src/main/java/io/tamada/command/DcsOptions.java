@@ -48,6 +48,9 @@ public final class DcsOptions {
             description = "Do not verify the TLS certificates of the members' REST API.")
     private boolean insecure;
 
+    /// The name of the other cluster of this machine that the command has selected.
+    @Nullable String selected;
+
     /// Aborts the command with an error message and an exit code.
     public static final class CommandException extends Exception {
 
@@ -112,9 +115,11 @@ public final class DcsOptions {
                 && DedicatedFiles.isName(given.toString())
                 && !Files.isRegularFile(given)) {
             file = fileOfCluster(given.toString());
+            selected = given.toString();
         } else if (named != null && DedicatedFiles.isName(named) && url() == null) {
             Path found = DedicatedFiles.find(this, named);
             file = found == null ? given : found;
+            selected = found == null ? null : named;
         }
     }
 

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
@@ -23,9 +24,14 @@ public abstract class OperatorCommand implements Callable<Integer> {
 
     public static final String STANDARD_INPUT = "-";
 
+    /// Matches advice to run a command that acts on the default cluster unless it is given `-c`.
+    private static final Pattern SUGGESTION =
+            Pattern.compile("(?:\\b(?:[Rr]un|with|[Ss]ee) |: |`)tamada (?!cluster )[a-z]");
+
     @Spec private @Nullable CommandSpec spec;
 
     private @Nullable Prompter dialogue;
+    private boolean hasSuggested;
 
     /// Returns the command's own options for locating the cluster.
     public abstract DcsOptions place();
@@ -43,14 +49,20 @@ public abstract class OperatorCommand implements Callable<Integer> {
             run(store);
             return CommandLine.ExitCode.OK;
         } catch (DcsOptions.CommandException failure) {
-            if (spec != null) {
-                spec.commandLine()
-                        .getErr()
-                        .println(
-                                (failure.isBare ? "" : "Error: ")
-                                        + MajorityAdvice.appendedTo(failure, store));
-            }
+            printError(
+                    (failure.isBare ? "" : "Error: ") + MajorityAdvice.appendedTo(failure, store));
             return failure.code;
+        } finally {
+            if (hasSuggested && store.selected != null) {
+                printError("Note: add -c %s to the suggested commands.".formatted(store.selected));
+            }
+        }
+    }
+
+    private void printError(String line) {
+        hasSuggested |= SUGGESTION.matcher(line).find();
+        if (spec != null) {
+            spec.commandLine().getErr().println(line);
         }
     }
 
@@ -93,9 +105,7 @@ public abstract class OperatorCommand implements Callable<Integer> {
     }
 
     public void warn(String text) {
-        if (spec != null) {
-            spec.commandLine().getErr().println("warning: " + text);
-        }
+        printError("warning: " + text);
     }
 
     /// Returns the prompter for standard input. There is only one, because the input that it has
@@ -131,6 +141,7 @@ public abstract class OperatorCommand implements Callable<Integer> {
     }
 
     public void print(String text) {
+        hasSuggested |= SUGGESTION.matcher(text).find();
         if (spec != null) {
             spec.commandLine().getOut().print(text);
             spec.commandLine().getOut().flush();

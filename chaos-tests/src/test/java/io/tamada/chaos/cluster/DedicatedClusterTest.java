@@ -23,26 +23,18 @@ class DedicatedClusterTest {
         nodes.close();
     }
 
-    private void prepare(int... numbers) throws IOException {
-        for (int node : numbers) {
-            Launched.giveToPostgres(Files.createDirectory(nodes.clusters(node)));
-        }
-        nodes.tamada(
-                1,
-                "edit-config --force -s tamada.clusters.first_port="
-                        + (10_000 + nodes.postgres % 1000 * 4));
-    }
-
     @Test
     void aClusterInheritsTheRepositoryAndLeavesAFinalBackupThatExpires() throws IOException {
         Path repository = Files.createDirectory(nodes.place.resolve("repository"));
         Launched.giveToPostgres(repository);
         nodes.first("");
-        prepare(1);
+        nodes.allowClusters(1);
 
         assertThat(nodes.tamada(1, "cluster create shop"))
                 .contains("is writable", "limits are not enforced");
         nodes.assertRefused(1, "cluster create shop", 2, "already exists");
+        assertThat(nodes.attempt("tamada -c db1.yml backup create --cluster shop").output())
+                .contains("tamada backup setup", "add -c shop");
         nodes.tamada(1, "db create orders --cluster shop");
         assertThat(nodes.tamada(1, "db psql orders --cluster shop -- -XAtc 'SHOW shared_buffers'"))
                 .isEqualTo("256MB");
@@ -69,7 +61,7 @@ class DedicatedClusterTest {
     @Thorough
     void aCreationSurvivesTheDeathOfItsAgentAndMachinesCatchUpAfterwards() throws IOException {
         nodes.run(nodes.first("").lastLine() + nodes.own(2));
-        prepare(1, 2);
+        nodes.allowClusters(1, 2);
 
         String canceled =
                 nodes.tamada(2, "cluster create shop --no-wait")
