@@ -22,6 +22,10 @@ abstract class ClusterStep implements StepAction {
     abstract void apply(DurableOperation operation)
             throws IOException, SecretStoreException, InterruptedException;
 
+    Duration pauseAfter(StepCheck waiting) {
+        return MIN_CHECK_INTERVAL;
+    }
+
     static String nameOf(DurableOperation operation) {
         return operation.parameters().path("name").asText();
     }
@@ -40,7 +44,7 @@ abstract class ClusterStep implements StepAction {
             result = StepCheck.waiting(FileFailure.text(failure));
         }
         if (result.finding() == StepCheck.StepFinding.WAIT) {
-            Thread.sleep(MIN_CHECK_INTERVAL);
+            Thread.sleep(pauseAfter(result));
         }
         return result;
     }

@@ -129,6 +129,14 @@ final class CreateClusterOperation implements OperationKind {
 
     private final class NodeStartStep extends ClusterStep {
 
+        /// The agents need several seconds of processor time before the first of them responds.
+        @Override
+        Duration pauseAfter(StepCheck waiting) {
+            return waiting.message().matches("Waiting for the (primary|leader) .*")
+                    ? Duration.ofSeconds(1)
+                    : super.pauseAfter(waiting);
+        }
+
         @Override
         public boolean canRunHere(DurableOperation operation, OperationStep step) {
             return kind != CreationKind.FORK || local.mayHaveNodeOf(nameOf(operation));
@@ -143,6 +151,11 @@ final class CreateClusterOperation implements OperationKind {
                 return StepCheck.done("All nodes are running.");
             }
             ClusterInfo info = new ClusterInspector(host).describe(cluster, false, true);
+            String pending = pending(cluster, info.members());
+            if (pending != null && info.members().stream().allMatch(it -> it.role() != null)) {
+                return StepCheck.waiting(pending);
+            }
+            // The request also makes each machine start its node now.
             Map<String, HostReport> reports = HostReport.collect(host, "");
             for (HostReport report : reports.values()) {
                 String problem = report.problems().get(cluster.id());
@@ -150,7 +163,6 @@ final class CreateClusterOperation implements OperationKind {
                     return StepCheck.waiting(problem);
                 }
             }
-            String pending = pending(cluster, info.members());
             if (pending != null) {
                 return StepCheck.waiting(pending);
             }
