@@ -14,6 +14,7 @@ import io.tamada.node.EtcdTrust;
 import io.tamada.node.NodeSecret;
 import io.tamada.platform.process.ShortCommand;
 import io.tamada.platform.process.Tool;
+import io.tamada.postgres.settings.InstanceSettings;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.Channels;
@@ -181,7 +182,10 @@ final class HostMachine {
         Map<String, String> environment = new HashMap<>(System.getenv());
         environment.keySet().removeIf(name -> name.matches("PATRONI_.*|TAMADA_BACKUP_.*|DCS_URL"));
         environment.putAll(variables);
-        Path output = Files.createTempFile(directory(), "command", ".log");
+        // If the agent is killed, the file is removed together with the node.
+        Path data = NodeAccess.of(config).agent().postgresql().dataDirectory();
+        Path output =
+                Files.createTempFile(InstanceSettings.stateDirectoryOf(data), "command", ".log");
         Tool tool = Tool.start(command, environment, directory(), output);
         try {
             if (!tool.await(COMMAND_TIMEOUT)) {
@@ -191,7 +195,7 @@ final class HostMachine {
             }
         } finally {
             tool.kill();
-            Files.delete(output);
+            Files.deleteIfExists(output);
         }
     }
 
