@@ -114,8 +114,7 @@ record RunningCluster(HostPort api, JsonNode document, @Nullable ClusterConfig c
     }
 
     /// Returns the binaries of the cluster's major version if they are installed, and otherwise
-    // those
-    /// that were found without knowing that version.
+    /// those that were found without knowing that version.
     Path binaries(Path found) throws CommandException {
         return major == 0 || MachineCheck.major(found) == major
                 ? found

@@ -42,8 +42,7 @@ record FollowerAttachments(HostMachine host, String source, String follower) {
     }
 
     /// Checks that the source no longer has the logins. Unfollowing must not depend on the source,
-    // so
-    /// the step is skipped if the source does not respond or has refused.
+    /// so the step is skipped if the source does not respond or has refused.
     StepCheck checkRevocation(boolean hasFailed) {
         List<AttachedLogin> attached = read(source, "other_attachments");
         if (attached == null || (hasFailed && !attached.isEmpty())) {
@@ -58,7 +57,7 @@ record FollowerAttachments(HostMachine host, String source, String follower) {
     }
 
     /// Revokes the logins in the source. The follower must have been promoted, so that it keeps
-    // them.
+    /// them.
     void revoke(String actor) throws IOException {
         try {
             for (AttachedLogin login :

@@ -13,10 +13,8 @@ public final class MachineAddress {
     /// Returns the address for the machine whose node of the host cluster has this REST API.
     ///
     /// The nodes of the demo share the address 127.0.0.1, have no TLS, and differ in their ports.
-    // The
-    /// nodes of a dedicated cluster all have the same ports, so each gets a loopback address that
-    // is
-    /// derived from the port of its host.
+    /// The nodes of a dedicated cluster all have the same ports, so each gets a loopback address
+    /// that is derived from the port of its host.
     public static String of(String apiUrl) {
         HostPort api = Objects.requireNonNull(HostPort.ofUrl(apiUrl, 0), apiUrl);
         return apiUrl.startsWith("http://127.0.0.1:")

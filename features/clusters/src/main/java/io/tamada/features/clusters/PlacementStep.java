@@ -178,8 +178,8 @@ final class PlacementStep extends ClusterStep {
                         .filter(
                                 it ->
                                         wanted.contains(it)
-                                                && reports.get(it) instanceof HostReport report
-                                                && report.obstacle() == null)
+                                                && reports.containsKey(it)
+                                                && reports.get(it).obstacle() == null)
                         .limit(1);
         return Stream.concat(first, machines.stream()).distinct().toList();
     }

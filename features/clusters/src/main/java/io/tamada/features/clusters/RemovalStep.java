@@ -116,11 +116,10 @@ final class RemovalStep extends ClusterStep {
                             .strip(),
                     operation.actor());
         }
-        SecretStores.ofAgent(host.context())
-                .removeIf(
-                        Set.of(
-                                        DedicatedCluster.secretName(cluster.id()),
-                                        SourceIdentity.entryName(cluster.id()))
-                                ::contains);
+        Set<String> entries =
+                Set.of(
+                        DedicatedCluster.secretName(cluster.id()),
+                        SourceIdentity.entryName(cluster.id()));
+        SecretStores.ofAgent(host.context()).removeIf(entries::contains);
     }
 }

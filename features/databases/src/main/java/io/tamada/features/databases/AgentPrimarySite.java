@@ -141,8 +141,7 @@ final class AgentPrimarySite implements PrimarySite {
     }
 
     /// Whether this is a dedicated cluster that has taken nothing from another cluster, according
-    // to
-    /// the host's record of it.
+    /// to the host's record of it.
     boolean isDedicatedOriginal() {
         Path data = context.settings().postgresql().dataDirectory();
         try {
