@@ -4,10 +4,14 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 import io.tamada.core.member.FoldedName;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
+import io.tamada.core.member.MemberRole;
+import io.tamada.core.member.MemberState;
 import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
 import io.tamada.core.wal.TimelineHistory;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Everything below the cluster's prefix at one revision of the store, read linearizably.
@@ -107,6 +111,27 @@ public record ClusterView(
     /// The leader's own record, or null when there is no leader or it has not published itself.
     public @Nullable Member leaderMember() {
         return leader == null ? null : member(leader.name());
+    }
+
+    /// Returns the leader if its server is running as a primary; otherwise null.
+    public @Nullable Member runningPrimary() {
+        Member member = leaderMember();
+        return member != null
+                        && member.state() == MemberState.RUNNING
+                        && member.role() == MemberRole.PRIMARY
+                ? member
+                : null;
+    }
+
+    /// Returns the names of the members whose servers have not stopped.
+    public List<String> runningServers() {
+        Set<MemberState> down =
+                Set.of(MemberState.STOPPED, MemberState.CRASHED, MemberState.START_FAILED);
+        return memberNames(member -> !down.contains(member.state()));
+    }
+
+    public List<String> memberNames(Predicate<Member> condition) {
+        return members.stream().filter(condition).map(it -> it.name().value()).toList();
     }
 
     /// Whether all the others that have published themselves are Tamadas.

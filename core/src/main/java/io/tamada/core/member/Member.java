@@ -95,6 +95,11 @@ public record Member(
         return STREAMING.equals(replicationState);
     }
 
+    /// Whether its agent has stopped trying to rejoin the cluster, and waits for an operator.
+    public boolean hasGivenUpRejoining() {
+        return rejoin != null && rejoin.step() == RejoinStep.STOPPED;
+    }
+
     /// Whether its agent obeys the `quorum` in the `sync` key: every Tamada does, Patroni since
     /// 4.0. One below takes whoever is listed for a standby that has everything.
     public boolean knowsQuorum() {

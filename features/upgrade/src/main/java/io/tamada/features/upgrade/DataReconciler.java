@@ -2,11 +2,9 @@ package io.tamada.features.upgrade;
 
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.VersionChange;
-import io.tamada.core.loop.Snapshot;
 import io.tamada.core.postgres.ControlData;
 import io.tamada.core.postgres.DataDirectory;
-import io.tamada.core.time.Monotonic;
-import io.tamada.features.api.FeatureContext;
+import io.tamada.features.api.StoppedServer;
 import io.tamada.postgres.files.ControlFile;
 import io.tamada.postgres.files.DataEntries;
 import io.tamada.postgres.files.DataFiles;
@@ -15,7 +13,6 @@ import io.tamada.postgres.sql.SqlFailure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.concurrent.locks.ReentrantLock;
@@ -32,8 +29,6 @@ import org.slf4j.LoggerFactory;
 final class DataReconciler {
 
     private static final Logger LOG = LoggerFactory.getLogger(DataReconciler.class);
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
-    private static final Duration STOP_TIMEOUT = Duration.ofMinutes(1);
     private static final String OPERATION = "operation";
     private static final String PHASE = "phase";
 
@@ -160,7 +155,7 @@ final class DataReconciler {
             replace(kept, keepAs);
         } else if (control != null && control.system().equals(change.formerSystem())) {
             // Until a primary runs on the present data, a rollback may need every copy.
-            if (UpgradeRules.primary(view) == null
+            if (view.runningPrimary() == null
                     || view.restore().stoppedBy() != null
                     || !isFormer(change)) {
                 return false;
@@ -252,24 +247,8 @@ final class DataReconciler {
         site.context().server().inspectDirectory().run();
     }
 
-    /// A start that began before the mark was written has ended when the HA loop reports the mark
-    /// and a stopped server.
     void markAndAwaitStop() throws IOException, InterruptedException {
         state().mark(StateDirectory.Mark.UPGRADE);
-        FeatureContext context = site.context();
-        context.server().inspectDirectory().run();
-        Monotonic deadline = context.clock().now().plus(STOP_TIMEOUT);
-        while (context.clock().now().isBefore(deadline)) {
-            Snapshot snapshot = context.snapshot();
-            if (snapshot != null
-                    && snapshot.postgres().directory().equals(DataDirectory.Interrupted.UPGRADE)
-                    && site.isStopped(snapshot)) {
-                return;
-            }
-            Thread.sleep(POLL_INTERVAL);
-        }
-        throw new IOException(
-                "The server of %s has not stopped, or its agent cannot reach etcd."
-                        .formatted(site.name()));
+        new StoppedServer(site.context()).awaitMark(DataDirectory.Interrupted.UPGRADE);
     }
 }

@@ -106,7 +106,7 @@ final class FollowUpSteps {
     private StepCheck checkStarted(DurableOperation operation, OperationStep step)
             throws IOException {
         ClusterView view = site.view();
-        Member primary = UpgradeRules.primary(view);
+        Member primary = view.runningPrimary();
         VersionChange change = change(view);
         // The record of a former primary may not show yet that its server has stopped.
         MemberUpgradeReport report = primary == null ? null : site.reportOf(view, primary.name());

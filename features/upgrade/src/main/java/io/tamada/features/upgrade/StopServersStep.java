@@ -97,7 +97,7 @@ final class StopServersStep {
         } else if (!holdsBarrier(operation, view)) {
             return whenPossible(view);
         }
-        return UpgradeRules.running(view).isEmpty()
+        return view.runningServers().isEmpty()
                 ? StepCheck.done("All servers have stopped.")
                 : StepCheck.waiting("Waiting for the servers to stop.");
     }

@@ -34,7 +34,7 @@ final class UpgradeConfirmOperation implements OperationKind {
         MemberName keeper = change == null ? null : change.keeper();
         if (change == null || keeper == null) {
             return new PlanResult.NothingToDo("No member keeps the data of another version.");
-        } else if (UpgradeRules.primary(view) == null) {
+        } else if (view.runningPrimary() == null) {
             return new PlanResult.NotPossible(
                     "The cluster has no primary, so the kept data may still be needed. Run tamada why.");
         }

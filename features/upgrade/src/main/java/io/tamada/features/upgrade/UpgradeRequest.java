@@ -22,7 +22,7 @@ record UpgradeRequest(int to) {
     /// Refuses the request, or plans its steps for the member that is the primary.
     PlanResult plan(ClusterView view, Function<String, PlanResult> planner) {
         String obstacle = UpgradeRules.obstacle(view);
-        Member primary = UpgradeRules.primary(view);
+        Member primary = view.runningPrimary();
         if (to < LOWEST || to > HIGHEST) {
             return new PlanResult.InvalidParameters(
                     "to: found %d, expected a major version of PostgreSQL, %d or later"

@@ -58,7 +58,7 @@ final class UpgradeRollbackOperation implements OperationKind {
         } else if (obstacle != null) {
             return new PlanResult.NotPossible(obstacle);
         }
-        Member primary = UpgradeRules.primary(view);
+        Member primary = view.runningPrimary();
         List<OperationStep> steps = new ArrayList<>();
         steps.add(
                 OperationStep.of(

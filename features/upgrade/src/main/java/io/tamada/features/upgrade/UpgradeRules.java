@@ -2,29 +2,14 @@ package io.tamada.features.upgrade;
 
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
-import io.tamada.core.member.Member;
-import io.tamada.core.member.MemberRole;
-import io.tamada.core.member.MemberState;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Decides from the state of the cluster whether and how it can be upgraded in place.
 final class UpgradeRules {
 
     private UpgradeRules() {}
-
-    /// Returns the leader if its server is running as a primary.
-    static @Nullable Member primary(ClusterView view) {
-        Member leader = view.leaderMember();
-        return leader != null
-                        && leader.state() == MemberState.RUNNING
-                        && leader.role() == MemberRole.PRIMARY
-                ? leader
-                : null;
-    }
 
     /// Returns why the servers cannot be stopped for a change of the version, or null.
     static @Nullable String obstacle(ClusterView view) {
@@ -34,38 +19,26 @@ final class UpgradeRules {
         } else if (config != null && config.pause()) {
             return "The cluster is paused. Run tamada resume first.";
         }
-        List<String> foreign = names(view, member -> !member.isTamada());
+        List<String> foreign = view.memberNames(member -> !member.isTamada());
         return foreign.isEmpty()
                 ? null
                 : "%s runs Patroni, which could promote the data of the former version. Replace it with Tamada first."
                         .formatted(foreign.getFirst());
     }
 
-    static List<String> running(ClusterView view) {
-        Set<MemberState> down =
-                Set.of(MemberState.STOPPED, MemberState.CRASHED, MemberState.START_FAILED);
-        return names(view, member -> !down.contains(member.state()));
-    }
-
     /// Returns the standbys that are expected to stream from the primary, but do not yet.
     static List<String> rejoining(ClusterView view) {
-        return names(
-                view,
+        return view.memberNames(
                 member ->
                         !member.equals(view.leaderMember())
                                 && !member.tags().noStream()
                                 && !member.isStreaming());
     }
 
-    static List<String> names(ClusterView view, Predicate<Member> condition) {
-        return view.members().stream().filter(condition).map(it -> it.name().value()).toList();
-    }
-
     /// Returns the standbys that could keep their data for a rollback, and become the primary then.
     static List<String> keepers(
             ClusterView view, Map<String, MemberUpgradeReport> reports, long bytes) {
-        return names(
-                view,
+        return view.memberNames(
                 member -> {
                     MemberUpgradeReport report = reports.get(member.name().value());
                     return !member.equals(view.leaderMember())

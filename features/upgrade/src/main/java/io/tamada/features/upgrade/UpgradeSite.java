@@ -1,7 +1,6 @@
 package io.tamada.features.upgrade;
 
 import io.tamada.core.cluster.ClusterView;
-import io.tamada.core.decision.RuleId;
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.Member;
@@ -9,13 +8,14 @@ import io.tamada.core.member.MemberName;
 import io.tamada.core.port.ClusterStore.WriteResult;
 import io.tamada.core.port.ControlStore;
 import io.tamada.core.postgres.ControlData;
-import io.tamada.core.postgres.ServerTask;
+import io.tamada.core.postgres.LocalPostgres;
 import io.tamada.dcs.ClusterKeys;
 import io.tamada.dcs.PatroniControlStore;
 import io.tamada.dcs.RestoreBarrierStore;
 import io.tamada.dcs.grpc.EtcdConnection;
 import io.tamada.dcs.kv.EtcdKv;
 import io.tamada.features.api.FeatureContext;
+import io.tamada.features.api.StoppedServer;
 import io.tamada.features.api.UpgradeBackups;
 import io.tamada.features.operations.OperationsFeature;
 import io.tamada.features.operations.model.DurableOperation;
@@ -134,19 +134,10 @@ final class UpgradeSite {
         return snapshot == null ? null : snapshot.postgres().control();
     }
 
-    /// Whether the HA loop keeps the server stopped, and none of its processes is left.
-    boolean isStopped(@Nullable Snapshot snapshot) {
-        return snapshot != null
-                && snapshot.decision().rule() == RuleId.RESTORE_WAITS
-                && snapshot.postgres().isDown()
-                && !(snapshot.postgres().task() instanceof ServerTask.Running)
-                && context.server().processes().find().isEmpty();
-    }
-
-    /// Returns the control file if the server [is stopped][#isStopped]; otherwise null.
+    /// Returns the control file if the HA loop keeps the server stopped; otherwise null.
     @Nullable ControlData stoppedControl() {
-        Snapshot snapshot = context.snapshot();
-        return snapshot != null && isStopped(snapshot) ? snapshot.postgres().control() : null;
+        LocalPostgres stopped = new StoppedServer(context).state();
+        return stopped == null ? null : stopped.control();
     }
 
     /// Connects to the local server as the superuser, without a limit for statements.

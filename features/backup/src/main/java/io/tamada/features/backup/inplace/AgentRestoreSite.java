@@ -3,19 +3,17 @@ package io.tamada.features.backup.inplace;
 import io.tamada.command.ReadableUnits;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.EventKind;
-import io.tamada.core.decision.RuleId;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.Member;
 import io.tamada.core.port.ControlStore;
 import io.tamada.core.postgres.ControlData;
 import io.tamada.core.postgres.DataDirectory;
-import io.tamada.core.postgres.ServerTask;
-import io.tamada.core.time.Monotonic;
 import io.tamada.core.wal.Timeline;
 import io.tamada.dcs.ClusterKeys;
 import io.tamada.dcs.RestoreBarrierStore;
 import io.tamada.dcs.grpc.EtcdConnection;
 import io.tamada.features.api.FeatureContext;
+import io.tamada.features.api.StoppedServer;
 import io.tamada.features.backup.catalog.BackupEntry;
 import io.tamada.features.backup.catalog.Catalog;
 import io.tamada.features.backup.catalog.RestorePlanner;
@@ -36,8 +34,6 @@ import org.jspecify.annotations.Nullable;
 final class AgentRestoreSite implements RestoreSite {
 
     private static final Duration ETCD_TIMEOUT = Duration.ofSeconds(3);
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
-    private static final Duration STOP_TIMEOUT = Duration.ofMinutes(1);
 
     /// After an operation was abandoned, [InPlaceRestoreCleaner] can overlap with its last step.
     private static final Object FILES = new Object();
@@ -210,15 +206,7 @@ final class AgentRestoreSite implements RestoreSite {
 
     @Override
     public boolean isStopped() {
-        return isStopped(context.snapshot());
-    }
-
-    private boolean isStopped(@Nullable Snapshot snapshot) {
-        return snapshot != null
-                && snapshot.decision().rule() == RuleId.RESTORE_WAITS
-                && snapshot.postgres().isDown()
-                && !(snapshot.postgres().task() instanceof ServerTask.Running)
-                && context.server().processes().find().isEmpty();
+        return new StoppedServer(context).state() != null;
     }
 
     @Override
@@ -251,7 +239,7 @@ final class AgentRestoreSite implements RestoreSite {
                 if (directory.ready() != null) {
                     directory.beginInstall();
                     state.mark(StateDirectory.Mark.RESTORE);
-                    awaitMarkObserved();
+                    new StoppedServer(context).awaitMark(DataDirectory.Interrupted.RESTORE);
                     directory.install();
                 }
                 if (directory.isInstalled()) {
@@ -262,24 +250,6 @@ final class AgentRestoreSite implements RestoreSite {
                 throw unusable(failure);
             }
         }
-    }
-
-    /// A start that began before the mark was written has ended when the HA loop reports the mark
-    /// and a stopped server.
-    private void awaitMarkObserved() throws BackupException, InterruptedException {
-        Monotonic deadline = context.clock().now().plus(STOP_TIMEOUT);
-        while (context.clock().now().isBefore(deadline)) {
-            Snapshot snapshot = context.snapshot();
-            if (snapshot != null
-                    && snapshot.postgres().directory().equals(DataDirectory.Interrupted.RESTORE)
-                    && isStopped(snapshot)) {
-                return;
-            }
-            Thread.sleep(POLL_INTERVAL);
-        }
-        throw new BackupException(
-                "The server of %s has not stopped, or its agent cannot reach etcd."
-                        .formatted(name()));
     }
 
     @Override

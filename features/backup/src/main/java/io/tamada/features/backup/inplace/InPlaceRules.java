@@ -5,9 +5,6 @@ import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.RestoreBarrier;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberRole;
-import io.tamada.core.member.MemberState;
-import io.tamada.core.member.RejoinNote;
-import io.tamada.core.member.RejoinStep;
 import io.tamada.core.wal.Timeline;
 import io.tamada.features.backup.catalog.Catalog;
 import io.tamada.features.backup.member.LocalRepository;
@@ -15,8 +12,6 @@ import io.tamada.features.backup.settings.BackupSettings;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Set;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Decides from the state in etcd whether and where a cluster can be restored in place.
@@ -53,7 +48,7 @@ public final class InPlaceRules {
                     .findFirst()
                     .orElse(null);
         }
-        return primary(view);
+        return view.runningPrimary();
     }
 
     /// Whether the cluster has lost the only member with the data of an earlier restore. No other
@@ -64,16 +59,6 @@ public final class InPlaceRules {
                 && barrier.minimumTimeline().isAfter(Timeline.FIRST)
                 && view.members().stream()
                         .allMatch(it -> it.timeline() == null || barrier.excludes(it.timeline()));
-    }
-
-    /// Returns the leader if its server is running as a primary.
-    static @Nullable Member primary(ClusterView view) {
-        Member leader = view.leaderMember();
-        return leader != null
-                        && leader.state() == MemberState.RUNNING
-                        && leader.role() == MemberRole.PRIMARY
-                ? leader
-                : null;
     }
 
     /// Returns a timeline whose number no member and no file in the archive has used or claimed.
@@ -91,33 +76,16 @@ public final class InPlaceRules {
         return timeline == null ? 0 : timeline.id();
     }
 
-    /// Returns the names of the members whose servers have not stopped.
-    static List<String> running(ClusterView view) {
-        Set<MemberState> down =
-                Set.of(MemberState.STOPPED, MemberState.CRASHED, MemberState.START_FAILED);
-        return names(view, member -> !down.contains(member.state()));
-    }
-
     /// Returns the names of the standbys that are expected to stream the restored timeline, but do
     /// not yet. A member that is never promoted may delay its replay on purpose.
     static List<String> rejoining(ClusterView view) {
-        return names(
-                view,
+        return view.memberNames(
                 member ->
                         !member.equals(view.leaderMember())
                                 && !member.tags().neverLeads()
                                 && !member.tags().noStream()
-                                && !hasGivenUp(member)
+                                && !member.hasGivenUpRejoining()
                                 && (!member.isStreaming()
                                         || view.restore().excludes(member.timeline())));
-    }
-
-    static boolean hasGivenUp(Member member) {
-        RejoinNote rejoin = member.rejoin();
-        return rejoin != null && rejoin.step() == RejoinStep.STOPPED;
-    }
-
-    static List<String> names(ClusterView view, Predicate<Member> condition) {
-        return view.members().stream().filter(condition).map(it -> it.name().value()).toList();
     }
 }

@@ -189,7 +189,7 @@ final class InPlaceSteps {
         if (obstacle != null) {
             return StepCheck.fail(obstacle);
         }
-        return hasPrimary(operation) && InPlaceRules.primary(view) == null
+        return hasPrimary(operation) && view.runningPrimary() == null
                 ? StepCheck.waiting("The primary is not running.")
                 : StepCheck.execute(message);
     }
@@ -207,7 +207,7 @@ final class InPlaceSteps {
             throws BackupException {
         ClusterView view = site.view();
         if (holdsBarrier(operation, view)) {
-            return site.isStopped() && InPlaceRules.running(view).isEmpty()
+            return site.isStopped() && view.runningServers().isEmpty()
                     ? StepCheck.done("All servers have stopped.")
                     : StepCheck.waiting("Waiting for the servers to stop.");
         }
@@ -329,7 +329,7 @@ final class InPlaceSteps {
     private StepCheck checkStarted(DurableOperation operation, OperationStep step)
             throws BackupException {
         ClusterView view = site.view();
-        Member primary = InPlaceRules.primary(view);
+        Member primary = view.runningPrimary();
         if (site.hasFiles(operation.id())) {
             return StepCheck.execute("Moving the copy into the data directory.");
         } else if (primary != null && !view.restore().excludes(primary.timeline())) {
@@ -369,7 +369,7 @@ final class InPlaceSteps {
                     "Waiting for %s to be rewound or re-cloned."
                             .formatted(String.join(", ", rejoining)));
         }
-        List<String> stuck = InPlaceRules.names(view, InPlaceRules::hasGivenUp);
+        List<String> stuck = view.memberNames(Member::hasGivenUpRejoining);
         return StepCheck.done(
                 stuck.isEmpty()
                         ? "No standby is left to wait for."
