@@ -161,7 +161,7 @@ final class FollowUpSteps {
                             ? StepCheck.skip(
                                     "This has failed, so %s yourself. %s"
                                             .formatted(remedy, step.error()))
-                            : StepCheck.execute("");
+                            : StepCheck.execute("Running on %s.".formatted(site.name()));
                 },
                 operation -> results.put(operation.id() + action, work.run(change(site.view()))),
                 StepAction.NOTHING_TO_UNDO);
@@ -222,10 +222,17 @@ final class FollowUpSteps {
     }
 
     private StepCheck checkStandbys() throws IOException {
-        List<String> rejoining = UpgradeRules.rejoining(site.view());
-        return rejoining.isEmpty()
+        ClusterView view = site.view();
+        List<String> rejoining = UpgradeRules.rejoining(view);
+        List<String> stuck = view.memberNames(Member::hasGivenUpRejoining);
+        if (!rejoining.isEmpty()) {
+            return StepCheck.waiting(
+                    "Waiting for %s to be re-cloned.".formatted(String.join(", ", rejoining)));
+        }
+        return stuck.isEmpty()
                 ? StepCheck.done("No standby is left to wait for.")
-                : StepCheck.waiting(
-                        "Waiting for %s to be re-cloned.".formatted(String.join(", ", rejoining)));
+                : StepCheck.skip(
+                        "%s could not rejoin the cluster. Run tamada why."
+                                .formatted(String.join(", ", stuck)));
     }
 }

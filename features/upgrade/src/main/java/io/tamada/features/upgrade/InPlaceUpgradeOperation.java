@@ -77,10 +77,13 @@ final class InPlaceUpgradeOperation implements OperationKind {
 
     static PlanResult plan(UpgradeRequest request, ClusterView view) {
         VersionChange earlier = view.versionChange();
+        String tie = UpgradeRules.tieToAnotherCluster(view);
         if (earlier != null && earlier.keeper() != null) {
             return new PlanResult.NotPossible(
                     "%s still keeps the data of PostgreSQL %d. Run tamada upgrade confirm first."
                             .formatted(earlier.keeper(), earlier.formerMajor()));
+        } else if (tie != null) {
+            return new PlanResult.NotPossible(tie);
         }
         return request.plan(
                 view,

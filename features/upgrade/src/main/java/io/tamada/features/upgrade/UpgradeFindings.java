@@ -33,6 +33,10 @@ record UpgradeFindings(
             return;
         }
         members(diagnosis);
+        String tie = UpgradeRules.tieToAnotherCluster(view);
+        if (tie != null) {
+            diagnosis.fail("other clusters", tie, "");
+        }
         diagnosis.ok(
                 "checksums",
                 "data checksums are %s, and stay so".formatted(source.checksums() ? "on" : "off"));

@@ -21,7 +21,7 @@ record UpgradeRequest(int to) {
 
     /// Refuses the request, or plans its steps for the member that is the primary.
     PlanResult plan(ClusterView view, Function<String, PlanResult> planner) {
-        String obstacle = UpgradeRules.obstacle(view);
+        String obstacle = UpgradeRules.obstacleToAnyMethod(view);
         Member primary = view.runningPrimary();
         if (to < LOWEST || to > HIGHEST) {
             return new PlanResult.InvalidParameters(

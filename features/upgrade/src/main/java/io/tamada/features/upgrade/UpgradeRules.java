@@ -2,8 +2,11 @@ package io.tamada.features.upgrade;
 
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
+import io.tamada.features.api.ChangeoverSettings;
+import io.tamada.features.api.FollowerSlots;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Decides from the state of the cluster whether and how it can be upgraded in place.
@@ -13,9 +16,27 @@ final class UpgradeRules {
 
     /// Returns why the servers cannot be stopped for a change of the version, or null.
     static @Nullable String obstacle(ClusterView view) {
+        String tie = tieToAnotherCluster(view);
+        return tie == null ? obstacleToAnyMethod(view) : tie;
+    }
+
+    /// Returns how a change of the version in place would break another cluster, or null.
+    static @Nullable String tieToAnotherCluster(ClusterView view) {
+        ClusterConfig config = view.config();
+        String target = config == null ? null : ChangeoverSettings.of(config).target();
+        return target == null
+                ? FollowerSlots.obstacle(config, "change its major version in place")
+                : "The cluster cannot change its major version in place during the changeover to %s. Finish or cancel the changeover first."
+                        .formatted(target);
+    }
+
+    /// Returns why not even the checks can run, or null.
+    static @Nullable String obstacleToAnyMethod(ClusterView view) {
         ClusterConfig config = view.config();
         if (config != null && config.standbyCluster()) {
-            return "A standby cluster cannot be upgraded, because it follows another cluster.";
+            return Objects.requireNonNullElse(
+                    FollowerSlots.obstacle(config, "be upgraded"),
+                    "A standby cluster cannot be upgraded, because it follows another cluster.");
         } else if (config != null && config.pause()) {
             return "The cluster is paused. Run tamada resume first.";
         }
@@ -32,6 +53,7 @@ final class UpgradeRules {
                 member ->
                         !member.equals(view.leaderMember())
                                 && !member.tags().noStream()
+                                && !member.hasGivenUpRejoining()
                                 && !member.isStreaming());
     }
 
