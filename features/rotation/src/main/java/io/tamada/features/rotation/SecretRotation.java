@@ -74,15 +74,7 @@ final class SecretRotation implements OperationKind {
 
     @Override
     public PlanResult plan(JsonNode parameters, ClusterView cluster) {
-        if (parameters.size() > (parameters.has("action") ? 1 : 0)) {
-            return new PlanResult.InvalidParameters(
-                    "parameters: found an unknown field, expected only action");
-        }
-        SecretRotationPlan plan = SecretRotationPlan.of(parameters);
-        return plan == null
-                ? new PlanResult.InvalidParameters(
-                        "action: found other text, expected start, finish or cancel")
-                : plan.planned();
+        return SecretRotationPlan.plan(parameters);
     }
 
     @Override
@@ -102,7 +94,7 @@ final class SecretRotation implements OperationKind {
 
     @Override
     public String summary(DurableOperation operation) {
-        return Objects.requireNonNull(SecretRotationPlan.of(operation.parameters())).summary();
+        return SecretRotationPlan.of(operation).summary();
     }
 
     private StepMove announce(RotationState state) {

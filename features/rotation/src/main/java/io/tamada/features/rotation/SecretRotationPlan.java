@@ -1,12 +1,15 @@
 package io.tamada.features.rotation;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tamada.features.operations.model.DurableOperation;
+import io.tamada.features.operations.model.OperationParameters;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.PlanResult;
 import io.tamada.rest.api.ApiJson;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -28,9 +31,32 @@ enum SecretRotationPlan {
 
     private static final Duration STEP_TIMEOUT = Duration.ofMinutes(5);
 
-    /// Returns null if the parameters name another action.
-    static @Nullable SecretRotationPlan of(JsonNode parameters) {
-        String action = parameters.path("action").asText("start");
+    /// The parameters of the operation.
+    ///
+    /// @param action `start`, `finish` or `cancel`. The default is `start`.
+    record SecretRotationRequest(@Nullable String action) {}
+
+    static PlanResult plan(JsonNode parameters) {
+        return OperationParameters.plan(
+                parameters,
+                SecretRotationRequest.class,
+                request -> {
+                    SecretRotationPlan plan = named(request);
+                    return plan == null
+                            ? new PlanResult.InvalidParameters(
+                                    "action: found other text, expected start, finish or cancel")
+                            : plan.planned();
+                });
+    }
+
+    static SecretRotationPlan of(DurableOperation operation) {
+        return Objects.requireNonNull(
+                named(OperationParameters.of(operation, SecretRotationRequest.class)));
+    }
+
+    /// Returns null if the request names another action.
+    private static @Nullable SecretRotationPlan named(SecretRotationRequest request) {
+        String action = Objects.requireNonNullElse(request.action(), "start");
         return Stream.of(values())
                 .filter(plan -> plan.name().equalsIgnoreCase(action))
                 .findFirst()
