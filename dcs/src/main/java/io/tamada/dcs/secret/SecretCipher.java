@@ -6,7 +6,6 @@ import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Base64;
-import java.util.List;
 import javax.crypto.Cipher;
 import javax.crypto.Mac;
 import javax.crypto.SecretKeyFactory;
@@ -24,7 +23,9 @@ public final class SecretCipher {
     private static final int TAG_BITS = 128;
     private static final SecureRandom RANDOM = new SecureRandom();
 
-    private static List<Object> lastInput = List.of();
+    private record DerivationInput(String secret, ByteBuffer salt, int iterations) {}
+
+    private static @Nullable DerivationInput lastInput;
     private static byte[] lastKey = {};
 
     private SecretCipher() {}
@@ -38,7 +39,7 @@ public final class SecretCipher {
     /// A derivation takes seconds of processor time, and several threads of an agent need the same
     /// one when the secret changes. They therefore wait for each other, and share the result.
     static synchronized byte[] deriveKey(String secret, byte[] salt, int iterations) {
-        List<Object> input = List.of(secret, ByteBuffer.wrap(salt.clone()), iterations);
+        var input = new DerivationInput(secret, ByteBuffer.wrap(salt.clone()), iterations);
         if (!input.equals(lastInput)) {
             lastKey = computeKey(secret, salt, iterations);
             lastInput = input;

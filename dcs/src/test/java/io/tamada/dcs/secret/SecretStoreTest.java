@@ -63,8 +63,7 @@ class SecretStoreTest {
     }
 
     @Test
-    void aChangeOfTheSecretKeepsTheSaltSoThatEachMemberDerivesOneKey()
-            throws SecretStoreException, IOException {
+    void aChangeOfTheSecretKeepsTheSalt() throws SecretStoreException, IOException {
         populate();
         String salt = document().at("/wrapped_key/salt").asText();
 
