@@ -12,13 +12,16 @@ import org.jspecify.annotations.Nullable;
 /// @param backups oldest first.
 /// @param histories the valid history files, by timeline. Placeholders are omitted.
 /// @param segmentSize the size of a WAL segment in bytes.
+/// @param superseded the labels of the full backups from before the latest change of the major
+///     version, except those that are exempt from the retention period.
 public record Catalog(
         String systemId,
         int postgresMajor,
         List<BackupEntry> backups,
         ArchiveIndex archive,
         Map<Integer, ArchivedHistory> histories,
-        long segmentSize) {
+        long segmentSize,
+        List<String> superseded) {
 
     /// A history file in the archive.
     public record ArchivedHistory(Ancestry ancestry, Instant archivedAt) {}
@@ -26,6 +29,7 @@ public record Catalog(
     public Catalog {
         backups = List.copyOf(backups);
         histories = Map.copyOf(histories);
+        superseded = List.copyOf(superseded);
     }
 
     public @Nullable BackupEntry backup(String label) {
@@ -35,7 +39,8 @@ public record Catalog(
     /// Returns the catalog as it would be after the deletion of these backups.
     public Catalog without(Predicate<BackupEntry> isDeleted) {
         List<BackupEntry> remaining = backups.stream().filter(isDeleted.negate()).toList();
-        return new Catalog(systemId, postgresMajor, remaining, archive, histories, segmentSize);
+        return new Catalog(
+                systemId, postgresMajor, remaining, archive, histories, segmentSize, superseded);
     }
 
     /// Returns the history of a timeline. Without a history file, as for the timeline on which

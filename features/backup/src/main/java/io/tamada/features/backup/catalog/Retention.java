@@ -1,6 +1,7 @@
 package io.tamada.features.backup.catalog;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 
 /// Decides which backups are no longer needed. Tamada decides this instead of pgBackRest, which
@@ -50,12 +51,13 @@ public record Retention(List<String> expired, int continuousFullBackups) {
         if (oldestNeeded < 0) {
             return new Retention(List.of(), 0);
         }
-        return new Retention(
-                full.subList(0, oldestNeeded).stream()
-                        .filter(backup -> !backup.isKept())
-                        .map(BackupEntry::label)
-                        .toList(),
-                full.size() - oldestNeeded);
+        // The whole period is covered without the backups of a former major version.
+        List<String> expired = new ArrayList<>(catalog.superseded());
+        full.subList(0, oldestNeeded).stream()
+                .filter(backup -> !backup.isKept())
+                .map(BackupEntry::label)
+                .forEach(expired::add);
+        return new Retention(expired, full.size() - oldestNeeded);
     }
 
     /// The label of a differential backup begins with the label of its full backup.

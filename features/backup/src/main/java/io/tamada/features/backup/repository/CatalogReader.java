@@ -96,7 +96,18 @@ public final class CatalogReader {
                 entries,
                 listing.archive(),
                 histories(listing.histories()),
-                size);
+                size,
+                superseded(info, database));
+    }
+
+    private static List<String> superseded(JsonNode info, JsonNode database) {
+        return info.path("backup")
+                .valueStream()
+                .filter(it -> !it.path("database").path("id").equals(database.path("id")))
+                .filter(it -> it.path("type").asText().equals("full"))
+                .filter(it -> !it.path("annotation").has(BackupEntry.KEEP))
+                .map(it -> it.path("label").asText())
+                .toList();
     }
 
     /// Without the right passphrase, pgBackRest quotes encrypted bytes, and its output is not JSON.

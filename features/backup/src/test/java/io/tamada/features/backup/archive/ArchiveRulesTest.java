@@ -171,6 +171,6 @@ class ArchiveRulesTest {
         for (WalSegment segment : archived) {
             index.add(segment, Instant.EPOCH);
         }
-        return new Catalog("1", 15, backups, index, Map.of(), SIZE);
+        return new Catalog("1", 15, backups, index, Map.of(), SIZE, List.of());
     }
 }

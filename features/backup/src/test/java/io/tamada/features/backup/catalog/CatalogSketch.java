@@ -16,6 +16,7 @@ public final class CatalogSketch {
     private final List<BackupEntry> backups = new ArrayList<>();
     private final ArchiveIndex archive = new ArchiveIndex();
     private final Map<Integer, Catalog.ArchivedHistory> histories = new HashMap<>();
+    private final List<String> superseded = new ArrayList<>();
     private int delayMinutes;
 
     public static Instant minute(long minute) {
@@ -25,6 +26,12 @@ public final class CatalogSketch {
     /// Returns a position in the middle of a segment.
     public static Lsn within(long segment) {
         return new Lsn(segment * SIZE + 4096);
+    }
+
+    /// Adds a full backup of a former major version.
+    public CatalogSketch superseded(String label) {
+        superseded.add(label);
+        return this;
     }
 
     public CatalogSketch wal(int timeline, int first, int last) {
@@ -76,6 +83,6 @@ public final class CatalogSketch {
     }
 
     public Catalog build() {
-        return new Catalog("7", 15, backups, archive, histories, SIZE);
+        return new Catalog("7", 15, backups, archive, histories, SIZE, superseded);
     }
 }

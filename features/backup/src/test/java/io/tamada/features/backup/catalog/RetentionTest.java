@@ -32,6 +32,14 @@ class RetentionTest {
     }
 
     @Test
+    void theBackupsOfAFormerVersionExpireWhenThePresentVersionCoversThePeriod() {
+        Catalog catalog = sketch.superseded("old").build();
+
+        assertThat(Retention.of(catalog, 1, minute(1)).expired()).isEmpty();
+        assertThat(Retention.of(catalog, 1, minute(2))).isEqualTo(new Retention(List.of("old"), 4));
+    }
+
+    @Test
     void keepsTheOlderBackupOnWhichTheStateAfterARollbackDepends() {
         Catalog catalog = sketch.rollback(1, 2, 5, 51).wal(2, 5, 9).build();
 

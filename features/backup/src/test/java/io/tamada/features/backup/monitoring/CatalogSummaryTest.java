@@ -62,7 +62,8 @@ class CatalogSummaryTest {
                         List.of(backup("full", 1), backup("diff", 4)),
                         archive,
                         Map.of(),
-                        SIZE);
+                        SIZE,
+                        List.of());
         return CatalogSummary.of(SETTINGS, catalog, hour(9), timeline);
     }
 
