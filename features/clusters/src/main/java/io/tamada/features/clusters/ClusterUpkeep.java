@@ -11,6 +11,7 @@ import io.tamada.dcs.secret.SecretStoreException;
 import io.tamada.features.api.SecretStores;
 import io.tamada.features.operations.OperationsFeature;
 import io.tamada.node.NodeSecret;
+import io.tamada.platform.files.DurableFiles;
 import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -91,6 +92,9 @@ final class ClusterUpkeep {
                         "Updating the addresses of %s in %s".formatted(source, cluster.name()),
                         () -> lookAfterFollower(cluster, config, inventory));
             } else if (isRunningPrimary(files.data())) {
+                attempt(
+                        "Recording the version of " + cluster.name(),
+                        () -> recordVersion(cluster, config, files.data()));
                 attempt(
                         "Storing the secret of " + cluster.name(),
                         () -> storeSecret(cluster, config));
@@ -200,6 +204,23 @@ final class ClusterUpkeep {
                                                 all.withMachinesReplaced(
                                                         cluster.id(), machines, running));
             }
+        }
+    }
+
+    /// New nodes and forks get the binaries of the recorded version, which `tamada upgrade` may
+    /// have changed.
+    private void recordVersion(DedicatedCluster cluster, Path config, Path data)
+            throws IOException {
+        String ofData = DurableFiles.readOrNull(data.resolve("PG_VERSION"));
+        if (ofData == null || ofData.strip().equals(Integer.toString(cluster.version()))) {
+            return;
+        }
+        // The request fails on a former primary that has missed the upgrade.
+        int major = NodeAccess.of(config).get("/primary").path("server_version").asInt() / 10_000;
+        if (major > 0) {
+            var _ =
+                    host.registry()
+                            .update(all -> all.changed(cluster.id(), it -> it.withVersion(major)));
         }
     }
 

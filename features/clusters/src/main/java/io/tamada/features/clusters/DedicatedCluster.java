@@ -60,6 +60,22 @@ record DedicatedCluster(
                 origin);
     }
 
+    DedicatedCluster withVersion(int major) {
+        return new DedicatedCluster(
+                name,
+                id,
+                created,
+                major,
+                plan,
+                port,
+                synchronous,
+                nodeCount,
+                nodes,
+                departed,
+                backupLocation,
+                origin);
+    }
+
     DedicatedCluster withBackupLocation(String location) {
         return new DedicatedCluster(
                 name,

@@ -18,7 +18,6 @@ import io.tamada.dcs.kv.Bytes;
 import io.tamada.features.operations.command.OperationDocument;
 import io.tamada.postgres.server.Sessions;
 import io.tamada.postgres.settings.InstanceSettings;
-import io.tamada.postgres.settings.PostgresBinDirectory;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlSession;
 import io.tamada.rest.api.ApiJson;
@@ -182,9 +181,7 @@ record NodeAccess(AgentSettings agent, MemberApi api, DcsSettings settings) {
 
     /// Returns the settings of the local server.
     InstanceSettings instance() throws IOException {
-        Path binaries =
-                PostgresBinDirectory.directory(
-                        agent.postgresql().binaryDirectory(), System.getenv("PATH"));
+        Path binaries = SettingsMapping.binDirectory(agent);
         if (binaries == null) {
             throw new IOException("PostgreSQL is not installed for %s.".formatted(agent.scope()));
         }
