@@ -20,6 +20,7 @@ x-node: &node
     args:
       PROGRAM: ${TAMADA_PROGRAM:-source}
       PG_MAJOR: ${PG_MAJOR:-17}
+      PG_PREVIOUS: ${PG_PREVIOUS:-}
   stop_grace_period: 60s
   restart: unless-stopped
   depends_on: [etcd-1, etcd-2, etcd-3]

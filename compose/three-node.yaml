@@ -28,6 +28,7 @@ x-node: &node
     args:
       PROGRAM: ${TAMADA_PROGRAM:-source}
       PG_MAJOR: ${PG_MAJOR:-17}
+      PG_PREVIOUS: ${PG_PREVIOUS:-}
   environment: *environment
   # Whoever has this name is a node: for the location API and the proxy.
   networks: {default: {aliases: [node]}}

@@ -47,6 +47,9 @@ final class PgUpgradeRun {
     private final int major;
     private final Path binaries;
 
+    /// The agent may select other binaries while the data is not in the data directory.
+    private final Path formerBinaries;
+
     PgUpgradeRun(UpgradeSite site, int major) throws IOException {
         Path installed = site.installedVersions().get(major);
         if (installed == null) {
@@ -57,6 +60,7 @@ final class PgUpgradeRun {
         this.directory = site.directory();
         this.major = major;
         this.binaries = installed;
+        this.formerBinaries = site.settings().binaries().directory();
     }
 
     /// Lists the extensions that are installed for a version. `pg_config` is not used, because it
@@ -235,19 +239,16 @@ final class PgUpgradeRun {
     private @Nullable String pgUpgrade(
             Path source, List<String> options, Map<String, String> variables)
             throws IOException, InterruptedException {
+        String owner = Files.readString(directory.fresh().resolve(OWNER));
         // The path of a socket is limited to about 100 characters.
         Path sockets = Files.createTempDirectory(TEMPORARY_PREFIX);
         try {
             List<String> arguments =
                     new ArrayList<>(
                             List.of(
-                                    "--old-bindir=" + site.settings().binaries().directory(),
-                                            "--new-bindir=" + binaries,
+                                    "--old-bindir=" + formerBinaries, "--new-bindir=" + binaries,
                                     "--old-datadir=" + source, "--new-datadir=" + directory.fresh(),
-                                    "--username="
-                                                    + Files.readString(
-                                                            directory.fresh().resolve(OWNER)),
-                                            "--socketdir=" + sockets));
+                                    "--username=" + owner, "--socketdir=" + sockets));
             arguments.addAll(options);
             return run("pg_upgrade", arguments, variables).succeeded() ? null : explainFailure();
         } finally {

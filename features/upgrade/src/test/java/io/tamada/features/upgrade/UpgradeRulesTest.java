@@ -25,10 +25,10 @@ class UpgradeRulesTest {
     private static final UpgradeRequest REQUEST = new UpgradeRequest(18);
     private static final VersionChange UNCONFIRMED =
             new VersionChange(
-                    new SystemIdentifier("2"),
+                    new SystemIdentifier("7450000000000000002"),
                     17,
                     DB1,
-                    new SystemIdentifier("1"),
+                    new SystemIdentifier("7450000000000000001"),
                     15,
                     Lsn.ZERO,
                     DB1,
