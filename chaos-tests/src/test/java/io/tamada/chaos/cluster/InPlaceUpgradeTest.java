@@ -2,15 +2,19 @@ package io.tamada.chaos.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.chaos.Thorough;
 import io.tamada.command.ShellWord;
+import io.tamada.platform.files.DurableFiles;
 import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,6 +26,9 @@ class InPlaceUpgradeTest {
     private static final Path WRITER =
             AgentProgram.launcher().resolveSibling("compose/app/writer.sh");
     private static final Duration OPERATION_TIMEOUT = Duration.ofMinutes(4);
+    private static final String UPGRADE = "upgrade run --to 17";
+    private static final String ROLLBACK = "upgrade rollback --confirm main";
+    private static final int SWITCH_STEP = 4;
 
     @SuppressWarnings("NullAway.Init")
     private SetupNodes nodes;
@@ -91,11 +98,29 @@ class InPlaceUpgradeTest {
         assertThat(sql("SELECT id FROM orders").lines()).containsAll(acknowledged);
     }
 
+    /// Returns the members as node 1 sees them.
+    private JsonNode members() {
+        String request = "curl -sk --noproxy '*' https://127.0.0.1:%d/cluster".formatted(nodes.api);
+        return ApiJson.parse(nodes.attempt(request).output()).path("members");
+    }
+
     private void awaitStandbys() {
-        nodes.await(
-                "[ $(curl -sk --noproxy '*' https://127.0.0.1:%d/cluster | grep -o '\"streaming\"' | wc -l) = %d ]"
-                        .formatted(nodes.api, nodeCount - 1),
-                OPERATION_TIMEOUT);
+        var _ =
+                Await.value(
+                        "the standbys to stream",
+                        SetupNodes.TIMEOUT,
+                        () -> {
+                            JsonNode members = members();
+                            if (Collections.frequency(
+                                                    members.findValuesAsText("state"), "streaming")
+                                            == nodeCount - 1
+                                    && members.findValuesAsText("role").contains("sync_standby")) {
+                                return new Await.Seen.Yes<>(members);
+                            }
+                            // Each request starts a process.
+                            Await.pause(Duration.ofMillis(500));
+                            return new Await.Seen.NotYet<>(members.toString());
+                        });
     }
 
     private Path state(int node) {
@@ -194,19 +219,17 @@ class InPlaceUpgradeTest {
         nodes.tamada(1, "upgrade run --to 18");
         assertRuns(18);
         assertThat(writer.output().split("failed", -1)).hasSize(failures);
-        nodes.await(
-                "curl -sk --noproxy '*' https://127.0.0.1:%d/cluster | grep -q sync_standby"
-                        .formatted(nodes.api));
+        awaitStandbys();
         nodes.destroy(leader());
         assertRuns(18);
         returned.kill();
     }
 
     private int leader() {
-        return ApiJson.parse(nodes.tamada(1, "list -f json"))
+        return members()
                 .valueStream()
-                .filter(member -> member.path("Role").asText().equals("Leader"))
-                .mapToInt(member -> Integer.parseInt(member.path("Member").asText().substring(2)))
+                .filter(member -> member.path("role").asText().equals("leader"))
+                .mapToInt(member -> Integer.parseInt(member.path("name").asText().substring(2)))
                 .findFirst()
                 .orElseThrow();
     }
@@ -229,6 +252,22 @@ class InPlaceUpgradeTest {
 
         rollBack(14);
         awaitProvenBackup();
+
+        // Each change of the version has begun an archive of its own.
+        assertThat(archives(repository)).containsExactly("14-1", "14-3", "15-2");
+        nodes.tamada(1, "edit-config --force -s tamada.backup.retention=1s");
+        nodes.await("tamada -c db1.yml backup create", OPERATION_TIMEOUT);
+        assertThat(archives(repository)).containsExactly("14-3");
+        awaitProvenBackup();
+    }
+
+    private static List<String> archives(Path repository) throws IOException {
+        try (Stream<Path> files = Files.walk(repository)) {
+            return files.map(file -> String.valueOf(file.getFileName()))
+                    .filter(name -> name.matches("\\d+-\\d"))
+                    .sorted()
+                    .toList();
+        }
     }
 
     private void awaitProvenBackup() {
@@ -236,19 +275,86 @@ class InPlaceUpgradeTest {
         nodes.await("tamada -c db1.yml backup verify", OPERATION_TIMEOUT);
     }
 
-    /// Starts an upgrade, and returns its ID.
-    private String begin() {
-        return nodes.tamada(1, "upgrade run --to 17 --no-wait")
+    /// A container has no `bin_dir`, and the new version comes first in its `PATH`.
+    @Test
+    @Thorough
+    void withoutBinDirTheDataSelectsTheBinaries() throws IOException {
+        Path newest = TestBinaries.ofVersion(17);
+        start(15, 2);
+        for (int node = 2; node >= 1; node--) {
+            nodes.stop(node);
+            nodes.edit(node, text -> text.replaceFirst(" *bin_dir:.*\\n", ""));
+        }
+        DurableFiles.deleteContents(nodes.data(2));
+        for (int node = 1; node <= 2; node++) {
+            var _ =
+                    nodes.start(
+                            "PATH=%s:$PATH tamada agent %s".formatted(newest, nodes.file(node)));
+        }
+        awaitStandbys();
+        assertRuns(15);
+
+        nodes.tamada(1, UPGRADE);
+        assertRuns(17);
+        rollBack(15);
+    }
+
+    @Test
+    @Thorough
+    void theHostFollowsTheVersionOfADedicatedCluster() {
+        var _ = TestBinaries.ofVersion(17);
+        nodes = new SetupNodes(TestBinaries.ofVersion(15));
+        nodes.first("");
+        nodes.tamada(1, "cluster create shop");
+
+        nodes.tamada(1, UPGRADE + " --cluster shop");
+
+        nodes.await(
+                "tamada -c db1.yml cluster info shop | grep -q 'PostgreSQL 17'", OPERATION_TIMEOUT);
+        nodes.tamada(1, "cluster fork shop copy");
+        assertThat(nodes.clusters(1).resolve("copy/PG_VERSION")).hasContent("17");
+        nodes.tamada(1, "cluster follow shop reports");
+        nodes.assertRefused(
+                1, "upgrade rollback --cluster shop --confirm shop", 1, "while it has followers");
+    }
+
+    /// Starts an operation, and returns its ID.
+    private String begin(String command) {
+        return nodes.tamada(1, command + " --no-wait")
                 .replaceFirst("(?s).*Started operation (\\w+).*", "$1");
     }
 
-    private void awaitStep(String operation, int step) {
+    /// Returns false if the operation has failed before it reached the step.
+    private boolean reaches(String operation, int step) {
         String line = "Operation %s, step %d of".formatted(operation, step);
+        awaitLog(line, "Operation %s has f".formatted(operation));
+        return isLogged(line);
+    }
+
+    private void awaitStep(String operation, int step) {
+        assertThat(reaches(operation, step)).as("%s reaches step %d", operation, step).isTrue();
+    }
+
+    private boolean isLogged(String text) {
+        return log(1).contains(text) || log(2).contains(text);
+    }
+
+    private void awaitLog(String... alternatives) {
         Await.until(
-                line,
+                alternatives[0],
                 OPERATION_TIMEOUT,
-                () -> log(1).contains(line) || log(2).contains(line),
-                () -> log(1));
+                () -> Stream.of(alternatives).anyMatch(this::isLogged),
+                () -> log(1).lines().toList().getLast());
+    }
+
+    /// Creates a cluster whose leader keeps its lock while its agent restarts on a busy machine.
+    ///
+    /// @return the password of the REST API.
+    private String startForInterruptions() {
+        var _ = TestBinaries.ofVersion(17);
+        start(15, 2);
+        nodes.tamada(1, "edit-config --force -s ttl=60");
+        return nodes.tamada(1, "rotate show api");
     }
 
     private String awaitResult(String operation) {
@@ -262,49 +368,109 @@ class InPlaceUpgradeTest {
                 .getLast();
     }
 
-    @Test
-    @Thorough
-    void anInterruptedUpgradeIsUndoneOrContinues() {
-        var _ = TestBinaries.ofVersion(17);
-        start(15, 2);
-        String password = nodes.tamada(1, "rotate show api");
-        for (int step = 1; step <= 3; step++) {
-            String operation = begin();
-            awaitStep(operation, step);
-            nodes.run(
-                    "curl -fsk --noproxy '*' -u tamada:%s -X POST https://127.0.0.1:%d/v1/operations/%s/cancel"
-                            .formatted(password, nodes.api, operation));
-            assertThat(awaitResult(operation)).contains("was cancelled");
-            assertRuns(15);
-            awaitStandbys();
-            assertNoFilesAreLeft();
-        }
-        assertThat(writer.output()).doesNotContain("failed");
+    /// Requests a cancellation, and returns the HTTP status. The command would start too slowly.
+    private String cancel(int node, String operation, String password) {
+        return nodes.run(
+                        "curl -sk --noproxy '*' -o /dev/null -w '%%{http_code}' -u tamada:%s -X POST https://127.0.0.%d:%d/v1/operations/%s/cancel"
+                                .formatted(password, node, nodes.api, operation))
+                .output()
+                .strip();
+    }
 
-        String undone = begin();
-        killLeadersAgentIn(undone, 1, 2, 3);
-        assertThat(awaitResult(undone)).contains("has failed");
+    private void assertUndone(String operation, String result) {
+        assertThat(awaitResult(operation)).contains(result);
         assertRuns(15);
         awaitStandbys();
         assertNoFilesAreLeft();
+    }
 
-        String continued = begin();
-        killLeadersAgentIn(continued, 4, 5, 6, 7, 8, 9);
+    @Test
+    @Thorough
+    void anInterruptedUpgradeIsUndoneOrContinues() {
+        String password = startForInterruptions();
+        for (int step = 1; step <= 3; step++) {
+            String operation = begin(UPGRADE);
+            awaitStep(operation, step);
+            assertThat(cancel(1, operation, password)).isEqualTo("202");
+            assertUndone(operation, "was cancelled");
+        }
+
+        // The switch waits for a standby that does not respond, after pg_upgrade has succeeded.
+        int leader = leader();
+        long standby = nodes.agentPid(leader % 2 + 1);
+        String linked = begin(UPGRADE);
+        awaitStep(linked, 3);
+        TestSignal.STOP.to(standby);
+        awaitStep(linked, SWITCH_STEP);
+        String status = cancel(leader, linked, password);
+        TestSignal.CONT.to(standby);
+        assertThat(status).isEqualTo("202");
+        assertUndone(linked, "was cancelled");
+        assertThat(writer.output()).doesNotContain("failed");
+
+        String undone = begin(UPGRADE);
+        for (int step = 1; step <= 3; step++) {
+            // A step that was interrupted is either repeated or undone.
+            if (!reaches(undone, step)) {
+                assertUndone(undone, "has failed");
+                leader = leader();
+                undone = begin(UPGRADE);
+                awaitStep(undone, step);
+            }
+            killAgent(leader);
+        }
+        assertUndone(undone, "has failed");
+
+        leader = leader();
+        String continued = begin(UPGRADE);
+        awaitLog("Passing the point of no return");
+        for (int step = SWITCH_STEP; step <= 9; step++) {
+            awaitStep(continued, step);
+            killAgent(leader);
+            assertThat(cancel(leader % 2 + 1, continued, password)).isEqualTo("409");
+        }
         assertThat(awaitResult(continued)).contains("has succeeded");
         assertRuns(17);
         awaitStandbys();
     }
 
-    private void killLeadersAgentIn(String operation, int... steps) {
-        int leader = leader();
-        for (int step : steps) {
-            awaitStep(operation, step);
-            Await.until(
-                    "an agent on db" + leader,
-                    SetupNodes.TIMEOUT,
-                    () -> nodes.hasAgent(leader),
-                    () -> log(leader));
-            TestSignal.KILL.to(nodes.agentPid(leader));
+    @Test
+    @Thorough
+    void anInterruptedRollbackIsUndoneOrContinues() {
+        String password = startForInterruptions();
+        List<String> beforeUpgrade = acknowledged();
+        nodes.tamada(1, UPGRADE);
+
+        String cancelled = begin(ROLLBACK);
+        awaitStep(cancelled, 2);
+        assertThat(cancel(1, cancelled, password)).isEqualTo("202");
+        assertThat(awaitResult(cancelled)).contains("was cancelled");
+        assertRuns(17);
+        awaitStandbys();
+
+        writer.kill();
+        String continued = begin(ROLLBACK);
+        
+        // From the switch on, the member that has kept the old version is the one that matters.
+        for (int step = 3; step <= 6; step++) {
+            awaitStep(continued, step);
+            killAgent(2);
         }
+        assertThat(awaitResult(continued)).contains("has succeeded");
+        writer = nodes.start("exec sh %s ./web.env".formatted(WRITER));
+        assertRuns(15);
+        assertThat(sql("SELECT id FROM orders").lines()).containsAll(beforeUpgrade);
+        awaitStandbys();
+        nodes.tamada(1, "upgrade confirm --confirm main");
+        assertNoFilesAreLeft();
+    }
+
+    private void killAgent(int node) {
+        Await.until(
+                "an agent on db" + node,
+                SetupNodes.TIMEOUT,
+                () -> nodes.hasAgent(node),
+                () -> log(node));
+        TestSignal.KILL.to(nodes.agentPid(node));
     }
 }
