@@ -99,6 +99,14 @@ final class DataCopyStep extends ClusterStep {
         if (own == null || !own.clusterIds().contains(cluster.id())) {
             return StepCheck.waiting("Waiting for %s.".formatted(host.name()));
         }
+        // A failover of the source must not use up the attempts of this step.
+        String source = Objects.requireNonNull(cluster.origin()).source();
+        if (!operation.parameters().hasNonNull("at")) {
+            ClusterInfo info = new ClusterInspector(host).find(host.registry().read(), source);
+            if (info != null && info.leader() == null) {
+                return StepCheck.waiting("Waiting for a primary in %s.".formatted(source));
+            }
+        }
         return StepCheck.execute("Copying to %s.".formatted(host.name()));
     }
 
