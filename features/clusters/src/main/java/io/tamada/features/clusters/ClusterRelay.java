@@ -22,8 +22,9 @@ final class ClusterRelay implements HostedClusters {
 
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(25);
 
-    /// Some extensions take minutes to install.
-    private static final Duration CHANGE_TIMEOUT = Duration.ofMinutes(5);
+    /// Some extensions take minutes to install. The first request for variables makes a follower
+    /// derive two keys, which is deliberately slow.
+    private static final Duration LONG_TIMEOUT = Duration.ofMinutes(5);
 
     private final HostMachine host;
 
@@ -49,7 +50,7 @@ final class ClusterRelay implements HostedClusters {
                         exchange(
                                 host.file(),
                                 member,
-                                request.method(),
+                                timeoutOf(request),
                                 RelayedRequest.of(
                                         "POST",
                                         "%s/%s/requests".formatted(ClusterInfo.PATH, cluster),
@@ -69,17 +70,21 @@ final class ClusterRelay implements HostedClusters {
         Path config = isHost(cluster) ? host.file() : host.files(cluster).config();
         return config == null
                 ? new ApiResult.Unanswered<>("no machine with a node of it is responding", false)
-                : exchange(config, null, request.method(), request);
+                : exchange(config, null, timeoutOf(request), request);
+    }
+
+    private static Duration timeoutOf(RelayedRequest request) {
+        return request.method().equals("GET") && !request.path().contains("/variables")
+                ? READ_TIMEOUT
+                : LONG_TIMEOUT;
     }
 
     /// @param member null for the node that the file configures.
-    /// @param method that of the original request, which determines the timeout.
     private static ApiResult<JsonNode> exchange(
-            Path config, @Nullable Member member, String method, RelayedRequest request) {
+            Path config, @Nullable Member member, Duration timeout, RelayedRequest request) {
         try {
             NodeAccess node = NodeAccess.of(config);
-            MemberApi api =
-                    node.api().withTimeout(method.equals("GET") ? READ_TIMEOUT : CHANGE_TIMEOUT);
+            MemberApi api = node.api().withTimeout(timeout);
             return new ApiClient(request.actor().isEmpty() ? api : api.onBehalfOf(request.actor()))
                     .send(
                             member == null ? MemberApi.of(node.agent()) : member,
