@@ -15,8 +15,7 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 
-/// Measures the creation of a dedicated cluster, and the pause in the writes of a pooled client
-/// during an upgrade from PostgreSQL 15 to 17.
+/// Measures the pause in the writes of a pooled client during an upgrade from PostgreSQL 15 to 17.
 final class UpgradeSpeed {
 
     private static final Duration TIMEOUT = Duration.ofHours(1);
@@ -45,11 +44,6 @@ final class UpgradeSpeed {
 
     private void measure(double gigabytes, int tables) throws SQLException {
         var _ = seconds("pooling on");
-        report(
-                "cluster create with three nodes (target: at most 30 s)",
-                seconds("cluster create shop"));
-        var _ = seconds("cluster destroy shop --confirm shop --no-backup");
-
         var _ = seconds("db create shop");
         String url =
                 nodes.run("tamada -c db1.yml db url shop --format jdbc 2>/dev/null")

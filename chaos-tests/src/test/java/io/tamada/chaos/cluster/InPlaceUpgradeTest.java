@@ -301,10 +301,11 @@ class InPlaceUpgradeTest {
 
     @Test
     @Thorough
-    void theHostFollowsTheVersionOfADedicatedCluster() {
+    void theHostFollowsTheVersionOfADedicatedCluster() throws IOException {
         var _ = TestBinaries.ofVersion(17);
         nodes = new SetupNodes(TestBinaries.ofVersion(15));
         nodes.first("");
+        nodes.allowClusters(1);
         nodes.tamada(1, "cluster create shop");
 
         nodes.tamada(1, UPGRADE + " --cluster shop");
