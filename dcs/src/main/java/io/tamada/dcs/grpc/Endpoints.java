@@ -228,6 +228,10 @@ final class Endpoints {
     /// Endpoints that were discovered through the former cluster, and a minority of the configured
     /// ones, may instead be unreachable, because the former cluster cannot run on them alone.
     synchronized EndpointState judge(Endpoint endpoint, Header header) {
+        if (header.clusterId() == 0) {
+            // etcd 3.4 answers a request about alarms without a header.
+            return EndpointState.CURRENT;
+        }
         endpoint.answeredFrom(header.clusterId(), header.raftTerm());
         if (header.clusterId() != clusterId) {
             if (clusterId != 0 && !allReport(known -> known.clusterId() == header.clusterId())) {

@@ -103,6 +103,14 @@ final class EndpointLogTest {
     }
 
     @Test
+    void aResponseWithoutAHeaderIsNotTakenForOneOfAnotherCluster() {
+        assertThat(first.verdict(0, 3)).isEqualTo(Endpoints.EndpointState.CURRENT);
+        assertThat(first.endpoints.judge(first.ring.getFirst(), new Header(0, 0, 0, 0)))
+                .isEqualTo(Endpoints.EndpointState.CURRENT);
+        assertThat(first.verdict(1, 2)).isEqualTo(Endpoints.EndpointState.STALE);
+    }
+
+    @Test
     void whatBothConnectionsMeetIsSaidOnce() {
         both().forEach(c -> c.answers(0, 7, 3));
         assertThat(said()).isEmpty();
