@@ -51,6 +51,9 @@ public final class DcsOptions {
     /// The name of the other cluster of this machine that the command has selected.
     @Nullable String selected;
 
+    /// The value of `-c` before a cluster's name has replaced it with a dedicated cluster's file.
+    private @Nullable Path hostFile;
+
     /// Aborts the command with an error message and an exit code.
     public static final class CommandException extends Exception {
 
@@ -118,9 +121,18 @@ public final class DcsOptions {
             selected = given.toString();
         } else if (named != null && DedicatedFiles.isName(named) && url() == null) {
             Path found = DedicatedFiles.find(this, named);
+            hostFile =
+                    found == null || (given != null && DedicatedFiles.isMarked(given))
+                            ? null
+                            : given;
             file = found == null ? given : found;
             selected = found == null ? null : named;
         }
+    }
+
+    /// Returns the options for the host cluster if these are for a dedicated one, and else these.
+    public DcsOptions host() {
+        return file != null && DedicatedFiles.isMarked(file) ? of(hostFile, null) : this;
     }
 
     /// Also finds the file of a second cluster that was set up by hand. If there is no such file,

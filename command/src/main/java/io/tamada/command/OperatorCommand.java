@@ -59,6 +59,11 @@ public abstract class OperatorCommand implements Callable<Integer> {
         }
     }
 
+    /// Omits the note about `-c`, for a command whose suggestions concern the host cluster.
+    protected void omitClusterNote(DcsOptions options) {
+        options.selected = null;
+    }
+
     private void printError(String line) {
         hasSuggested |= SUGGESTION.matcher(line).find();
         if (spec != null) {

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 public final class PoolerRole {
 
     public static final String NAME = "tamada_pooler";
+    /// This role exists while a changeover keeps applications out of a cluster.
+    public static final String LOCK = "tamada_locked_out";
+
     public static final String LOOK_UP = "SELECT * FROM pg_catalog.tamada_pooler_login($1)";
 
     /// No owner of a database can put another function in its place in `pg_catalog`, and no dump

@@ -24,10 +24,12 @@ public final class ServerWatch implements TargetWatch {
     private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(1);
     private static final String TOO_MANY_CONNECTIONS = "53300";
 
-    /// The function is missing after a major upgrade, until the leader has created it again.
+    /// The login function is missing after a major upgrade, until the leader has created it again.
     private static final String OBSTACLE =
             """
-            SELECT CASE WHEN pg_is_in_recovery() THEN 'the server is not a primary yet'
+            SELECT CASE WHEN to_regrole('%s') IS NOT NULL THEN 'a changeover has closed the server'
+                        WHEN NOT %s THEN NULL
+                        WHEN pg_is_in_recovery() THEN 'the server is not a primary yet'
                 WHEN to_regproc('pg_catalog.tamada_pooler_login') IS NULL THEN 'the server is not set up for the poolers yet' END
             """;
 
@@ -86,8 +88,9 @@ public final class ServerWatch implements TargetWatch {
                 session = open;
                 ServerProbe probe = new SessionProbe(open, hba);
                 inspect(() -> inspector.connected(probe));
-                while (!closed && needsPrimary) {
-                    String obstacle = Sessions.one(open, OBSTACLE);
+                while (!closed) {
+                    String obstacle =
+                            Sessions.one(open, OBSTACLE.formatted(PoolerRole.LOCK, needsPrimary));
                     if (obstacle == null) {
                         break;
                     }

@@ -291,13 +291,24 @@ public final class Sessions {
     public Connection remote(
             Upstream server, DatabaseRole role, SessionKind kind, Duration responseTimeout)
             throws SQLException {
+        return remote(server, role, kind, responseTimeout, null);
+    }
+
+    /// @param database null for the agent's own.
+    public Connection remote(
+            Upstream server,
+            DatabaseRole role,
+            SessionKind kind,
+            Duration responseTimeout,
+            @Nullable String database)
+            throws SQLException {
         Properties properties = properties(role, kind, responseTimeout);
         properties.putIfAbsent("sslmode", "prefer");
         if (server.isOneOfSeveral() && kind == SessionKind.ORDINARY) {
             // If there are several hosts, the primary is wanted.
             properties.setProperty("targetServerType", "primary");
         }
-        return open(server, properties, responseTimeout, null);
+        return open(server, properties, responseTimeout, database);
     }
 
     private Connection open(

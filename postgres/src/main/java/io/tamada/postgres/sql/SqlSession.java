@@ -16,7 +16,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import org.jspecify.annotations.Nullable;
+import org.postgresql.PGConnection;
 import org.postgresql.PGStatement;
 import org.postgresql.util.PasswordUtil;
 
@@ -68,6 +71,20 @@ public final class SqlSession implements AutoCloseable {
                 () -> sessions.remote(server, role, Sessions.SessionKind.ORDINARY, timeout));
     }
 
+    /// Connects to one database of another member's server.
+    public static SqlSession remote(
+            Sessions sessions,
+            Upstream server,
+            InstanceSettings.DatabaseRole role,
+            Duration timeout,
+            String database)
+            throws SqlFailure {
+        return new SqlSession(
+                () ->
+                        sessions.remote(
+                                server, role, Sessions.SessionKind.ORDINARY, timeout, database));
+    }
+
     /// Connects to a temporary server that trusts the clients of its Unix socket.
     public static SqlSession overSocket(
             Path directory, String port, String database, String user, Duration timeout)
@@ -113,6 +130,44 @@ public final class SqlSession implements AutoCloseable {
         } catch (SQLException failure) {
             throw new SqlFailure(failure);
         }
+    }
+
+    /// Runs statements that can take long. If the thread is interrupted, they are canceled, and the
+    /// session is closed.
+    ///
+    /// @return the first column of the first row; null if there is none.
+    public @Nullable String runInterruptibly(String sql) throws SqlFailure, InterruptedException {
+        FutureTask<Optional<String>> task =
+                new FutureTask<>(
+                        () -> {
+                            try (Statement statement = connection.createStatement()) {
+                                return statement.execute(sql) && statement.getResultSet().next()
+                                        ? Optional.ofNullable(statement.getResultSet().getString(1))
+                                        : Optional.empty();
+                            }
+                        });
+        Thread.ofPlatform().name("sql").daemon().start(task);
+        try {
+            return task.get().orElse(null);
+        } catch (ExecutionException failure) {
+            throw new SqlFailure(
+                    failure.getCause() instanceof SQLException cause
+                            ? cause
+                            : new SQLException(failure.getCause()));
+        } catch (InterruptedException interruption) {
+            try {
+                connection.unwrap(PGConnection.class).cancelQuery();
+                connection.abort(Runnable::run);
+            } catch (SQLException failure) {
+                interruption.addSuppressed(failure);
+            }
+            throw interruption;
+        }
+    }
+
+    /// Returns the first column of all rows, none of which may be NULL.
+    public List<String> column(String query, String... parameters) throws SqlFailure {
+        return rows(query, parameters).stream().map(row -> row.text(1)).toList();
     }
 
     /// Runs a query that always returns one row.

@@ -10,14 +10,23 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// What the dynamic configuration of a cluster says about a changeover from that cluster.
+/// What the dynamic configuration of a cluster says about a changeover.
 ///
+/// @param source the cluster that this one replaces; null unless that changeover is running or
+///     awaits its confirmation.
 /// @param target the new cluster; null unless a changeover is running or awaits its confirmation.
 /// @param servers the servers of the new cluster, its primary first. The list is empty until the
 ///     applications are shut out of the old cluster.
-public record ChangeoverSettings(@Nullable String target, List<HostPort> servers) {
+public record ChangeoverSettings(
+        @Nullable String source, @Nullable String target, List<HostPort> servers) {
 
     private static final int DEFAULT_PORT = 5432;
+
+    public static final SettingDefinition<String> SOURCE =
+            SettingDefinition.cluster("tamada.changeover.source", SettingType.NAME)
+                    .protect()
+                    .describedAs(
+                            "Names the cluster that this one replaces in a [changeover](../how-to/changeover.md). Only `tamada upgrade` should change this setting.");
 
     public static final SettingDefinition<String> TARGET =
             SettingDefinition.cluster("tamada.changeover.target", SettingType.NAME)
@@ -42,6 +51,7 @@ public record ChangeoverSettings(@Nullable String target, List<HostPort> servers
         SettingValues values = ClusterConfigCodec.values(config);
         List<String> servers = Objects.requireNonNullElse(values.find(SERVERS), List.of());
         return new ChangeoverSettings(
+                values.find(SOURCE),
                 values.find(TARGET),
                 servers.stream()
                         .map(text -> Objects.requireNonNull(HostPort.parse(text, DEFAULT_PORT)))

@@ -18,7 +18,7 @@ public final class FollowerSlots {
         return PREFIX + follower.replace('-', '_') + "_" + id;
     }
 
-    /// Whether the cluster has a follower, or is one.
+    /// Whether the cluster has a follower, or is one. The new cluster of a changeover counts too.
     public static boolean areUsedBy(ClusterConfig config) {
         return whyTied(config) != null;
     }
@@ -35,6 +35,10 @@ public final class FollowerSlots {
     }
 
     private static @Nullable String whyTied(ClusterConfig config) {
+        ChangeoverSettings changeover = ChangeoverSettings.of(config);
+        if (changeover.source() != null || changeover.target() != null) {
+            return "takes part in a changeover, which ends with tamada upgrade confirm";
+        }
         RemoteSource remote = config.remote();
         if (remote != null && String.valueOf(remote.slot()).startsWith(PREFIX)) {
             return "is a follower. Run tamada cluster unfollow first";

@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The host cluster, or one of its dedicated clusters.
 ///
-/// @param state `creating`; `running`; `degraded` if a node is missing or is not streaming; or
-///     `unavailable` if no leader is known.
+/// @param state `creating`; `running`; `degraded` if a node is missing or is not streaming;
+///     `unavailable` if no leader is known; or `replaced` after a changeover.
 /// @param plan absent for the host cluster.
 /// @param limitsEnforced whether systemd enforces the plan on the machine that has reported.
 /// @param port the port of PostgreSQL.

@@ -163,9 +163,10 @@ final class ClusterInspector {
             problem = failure.getMessage();
         }
         AgentSettings agent = node.agent();
+        String state = ChangeoverSettings.of(config).isReplaced() ? "replaced" : ClusterInfo.stateOf(members);
         return new ClusterInfo(
                 agent.scope(),
-                cluster == null || cluster.created() ? ClusterInfo.stateOf(members) : "creating",
+                cluster == null || cluster.created() ? state : "creating",
                 cluster == null ? host.version() : cluster.version(),
                 cluster == null ? null : cluster.plan(),
                 cluster != null && DedicatedFiles.isMarked(host.files(cluster.name()).unitConfig()),

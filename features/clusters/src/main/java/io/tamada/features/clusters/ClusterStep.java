@@ -17,7 +17,7 @@ abstract class ClusterStep implements StepAction {
     /// Each check makes several TLS connections, which would slow down the nodes that are starting.
     private static final Duration MIN_CHECK_INTERVAL = Duration.ofMillis(300);
 
-    abstract StepCheck inspect(DurableOperation operation) throws IOException;
+    abstract StepCheck inspect(DurableOperation operation) throws IOException, InterruptedException;
 
     abstract void apply(DurableOperation operation)
             throws IOException, SecretStoreException, InterruptedException;

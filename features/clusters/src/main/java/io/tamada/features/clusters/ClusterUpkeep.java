@@ -64,6 +64,7 @@ final class ClusterUpkeep {
         List<ClusterInventory.DestroyedCluster> kept = inventory.withKeptBackups();
         if (leader != null && leader.name().value().equals(host.name())) {
             replaceDepartedMachines(inventory);
+            lookAfterChangeover(host.context().settings().scope());
             for (DedicatedCluster cluster : inventory.clusters()) {
                 if (cluster.created() && cluster.followed() != null && !isBeingChanged(cluster)) {
                     attempt(
@@ -104,10 +105,17 @@ final class ClusterUpkeep {
                 attempt(
                         "Setting up the backups of " + cluster.name(),
                         () -> backups.setUp(cluster, config));
+                lookAfterChangeover(cluster.name());
             }
         }
         failures.keySet().retainAll(attempted);
         return !inventory.clusters().isEmpty() || !kept.isEmpty();
+    }
+
+    private void lookAfterChangeover(String cluster) throws InterruptedException {
+        attempt(
+                "Keeping applications out of " + cluster,
+                () -> ChangeoverUpkeep.run(host, cluster));
     }
 
     private boolean isBeingChanged(DedicatedCluster cluster) {

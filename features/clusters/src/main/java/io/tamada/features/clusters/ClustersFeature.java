@@ -91,6 +91,9 @@ final class ClustersFeature implements Feature, HostedClusters.ClusterHost {
                         new CreateClusterOperation(CreationKind.FOLLOW, now.machine(), now.local()),
                         new CreateClusterOperation(CreationKind.FORK, now.machine(), now.local()),
                         new UnfollowOperation(now.machine(), now.local()),
+                        new ChangeoverOperation(now.machine(), now.local()),
+                        new ChangeoverConfirmation(now.machine(), now.local()),
+                        new ChangeoverRollback(now.machine(), now.local()),
                         new DestroyClusterOperation(now.machine(), now.local()));
     }
 

@@ -24,7 +24,7 @@ final class DestroyClusterOperation implements OperationKind {
 
     static final String KIND = "destroy-cluster";
 
-    private static final String BACK_UP = "final-backup";
+    static final String BACK_UP = "final-backup";
     private static final String REMOVE = "remove";
 
     /// @param noBackup whether the cluster is destroyed without a final backup.

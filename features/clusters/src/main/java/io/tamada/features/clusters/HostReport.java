@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// @param hostVersion the major version of the host cluster.
 /// @param versions the major versions of PostgreSQL that are installed.
 /// @param memoryMb the memory of the machine.
+/// @param freeBytes the free space on the disk of the dedicated clusters.
 /// @param enforcesLimits whether a new node gets a systemd unit.
 /// @param freePort the first port of the first free block from the requested one; 0 if none is
 ///     free.
@@ -27,6 +28,7 @@ public record HostReport(
         int hostVersion,
         List<Integer> versions,
         long memoryMb,
+        long freeBytes,
         boolean enforcesLimits,
         int freePort,
         List<String> clusterIds,

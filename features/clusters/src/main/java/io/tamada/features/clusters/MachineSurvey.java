@@ -42,6 +42,7 @@ final class MachineSurvey {
                 host.version(),
                 List.copyOf(versions),
                 memoryMb(),
+                freeBytes(host),
                 host.hasService(),
                 name == null ? 0 : freePort(host, from),
                 local.clusterIds(),
@@ -73,6 +74,13 @@ final class MachineSurvey {
             return missing.getMessage();
         }
         return host.version() == 0 ? "the host's node is not ready yet" : null;
+    }
+
+    private static long freeBytes(HostMachine host) {
+        Path directory = host.directory();
+        return (Files.exists(directory) ? directory : directory.resolveSibling("."))
+                .toFile()
+                .getUsableSpace();
     }
 
     private static long memoryMb() {

@@ -12,6 +12,8 @@ import io.tamada.config.SettingsReader;
 import io.tamada.config.SettingsResult;
 import io.tamada.config.mapping.SettingsMapping;
 import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.core.member.Member;
+import io.tamada.core.member.MemberName;
 import io.tamada.core.postgres.Upstream;
 import io.tamada.dcs.codec.ClusterConfigCodec;
 import io.tamada.dcs.kv.Bytes;
@@ -186,6 +188,10 @@ record NodeAccess(AgentSettings agent, MemberApi api, DcsSettings settings) {
             throw new IOException("PostgreSQL is not installed for %s.".formatted(agent.scope()));
         }
         return SettingsMapping.postgres(() -> agent, binaries);
+    }
+
+    static Member addressOf(ClusterMember member) {
+        return Member.at(new MemberName(member.name()), member.apiUrl());
     }
 
     static Upstream serverOf(ClusterMember member) throws IOException {

@@ -4,6 +4,7 @@ import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.dcs.secret.SecretCipher;
 import io.tamada.dcs.secret.SecretStore;
 import io.tamada.dcs.secret.SecretStoreException;
+import io.tamada.features.api.ChangeoverSettings;
 import io.tamada.features.api.SecretStores;
 import io.tamada.features.clusters.ClusterRequest.Placement;
 import io.tamada.features.operations.model.DurableOperation;
@@ -93,9 +94,9 @@ final class PlacementStep extends ClusterStep {
         if (obstacle != null) {
             return new Proposal(null, obstacle);
         }
-        // A copy has the version of its source, and begins on one of the source's machines.
-        DedicatedCluster copied =
-                source == null || !kind.origin.copiesData() ? null : inventory.find(source);
+        // The cluster begins on one of its source's machines, and a copy also has its version.
+        DedicatedCluster anchor = source == null ? null : inventory.find(source);
+        DedicatedCluster copied = kind.origin.copiesData() ? anchor : null;
         List<String> preferred = inventory.leastLoadedFirst(machines());
         PortBlock ports = settings.firstPorts();
         while (true) {
@@ -126,18 +127,18 @@ final class PlacementStep extends ClusterStep {
                                 .formatted(usualVersion));
             }
             List<String> machines =
-                    copied == null
+                    anchor == null
                             ? preferred
-                            : beginningWithOneOf(copied.nodes(), preferred, reports);
+                            : beginningWithOneOf(anchor.nodes(), preferred, reports);
             switch (request.place(machines, reports, plan, usualVersion)) {
                 case Placement.Unplaceable(String reason) -> {
                     return new Proposal(null, reason);
                 }
                 case Placement.PlacedOn(int version, List<String> chosen) -> {
-                    if (copied != null && !copied.nodes().contains(chosen.getFirst())) {
+                    if (anchor != null && !anchor.nodes().contains(chosen.getFirst())) {
                         return new Proposal(
                                 null,
-                                "The first node of a copy needs one of the machines of %s, but none of them can run it."
+                                "The first node needs one of the machines of %s, but none of them can run it."
                                         .formatted(source));
                     }
                     int free =
@@ -195,7 +196,9 @@ final class PlacementStep extends ClusterStep {
         NodeAccess node = host.node(source);
         ClusterConfig config = LastKnownConfig.of(node.agent());
         if (kind.origin.copiesData()) {
-            if (config.standbyCluster()) {
+            if (ChangeoverSettings.of(config).target() != null) {
+                return "%s takes part in a changeover.".formatted(source);
+            } else if (config.standbyCluster()) {
                 return "%s follows another cluster. Use that one as the source.".formatted(source);
             } else if (DataCopyStep.hasTablespaces(node.agent().postgresql().dataDirectory())) {
                 return "%s has tablespaces, and a copy on the same machines would write to their directories."

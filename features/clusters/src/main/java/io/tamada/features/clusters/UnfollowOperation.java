@@ -17,11 +17,11 @@ import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.document.ClusterMember;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -47,26 +47,6 @@ final class UnfollowOperation implements OperationKind {
     private static final Duration STEP_TIMEOUT = Duration.ofMinutes(10);
 
     record UnfollowRequest(@Nullable String name) {}
-
-    private interface FollowerChange {
-        void apply() throws IOException, InterruptedException;
-    }
-
-    /// @param change is applied if the check asks for execution.
-    private record FollowerMove(StepCheck check, FollowerChange change) {
-
-        static FollowerMove of(StepCheck check) {
-            return new FollowerMove(check, () -> {});
-        }
-
-        static FollowerMove execute(String message, FollowerChange change) {
-            return new FollowerMove(StepCheck.execute(message), change);
-        }
-    }
-
-    private interface FollowerRule {
-        FollowerMove decide(DurableOperation operation) throws IOException;
-    }
 
     private final HostMachine host;
     private final LocalClusters local;
@@ -113,19 +93,21 @@ final class UnfollowOperation implements OperationKind {
 
     @Override
     public Map<String, StepAction> actions() {
+        Predicate<DurableOperation> hasNode =
+                operation -> local.mayHaveNodeOf(ClusterStep.nameOf(operation));
         return Map.of(
                 HOLD,
-                new FollowerStep(this::hold, new FollowerStep(this::restoreWorkers)),
+                new RuleStep(hasNode, this::hold, new RuleStep(hasNode, this::restoreWorkers)),
                 PROMOTE,
-                new FollowerStep(this::promote),
+                new RuleStep(hasNode, this::promote),
                 DISABLE,
-                new FollowerStep(this::disableSubscriptions),
+                new RuleStep(hasNode, this::disableSubscriptions),
                 ROTATE,
-                new FollowerStep(this::rotate),
+                new RuleStep(hasNode, this::rotate),
                 RELEASE,
-                new FollowerStep(this::release),
+                new RuleStep(hasNode, this::release),
                 REVOKE,
-                new FollowerStep(this::revokeLogins));
+                new RuleStep(hasNode, this::revokeLogins));
     }
 
     @Override
@@ -140,35 +122,34 @@ final class UnfollowOperation implements OperationKind {
 
     /// A subscription that started after the promotion would consume changes that are meant for the
     /// source. It cannot be disabled before, because the follower is read-only.
-    private FollowerMove hold(DurableOperation operation) throws IOException {
+    private StepMove hold(DurableOperation operation) throws IOException {
         String name = ClusterStep.nameOf(operation);
         DedicatedCluster cluster = host.registry().read().find(name);
         if (cluster == null || cluster.followed() == null) {
-            return FollowerMove.of(
-                    StepCheck.fail("There is no follower named %s.".formatted(name)));
+            return StepMove.of(StepCheck.fail("There is no follower named %s.".formatted(name)));
         }
         NodeAccess node = node(operation);
         ClusterConfig config = node.config();
         if (config.pause()) {
-            return FollowerMove.of(
+            return StepMove.of(
                     StepCheck.fail(
                             "The cluster is paused. Run tamada resume %s first.".formatted(name)));
         } else if (operation.notes().containsKey(PREVIOUS_WORKERS)) {
             return setWorkers(node, "0", "No subscription can start.");
         } else if (!node.finds(
                 node.leader(), "SELECT FROM pg_catalog.pg_subscription WHERE subenabled")) {
-            return FollowerMove.of(StepCheck.skip("The cluster has no enabled subscription."));
+            return StepMove.of(StepCheck.skip("The cluster has no enabled subscription."));
         }
         String previous = config.postgres().parameters().getOrDefault(WORKERS, "");
-        return FollowerMove.of(
+        return StepMove.of(
                 StepCheck.waiting("The cluster has subscriptions.")
                         .noting(Map.of(PREVIOUS_WORKERS, previous)));
     }
 
-    private FollowerMove restoreWorkers(DurableOperation operation) throws IOException {
+    private StepMove restoreWorkers(DurableOperation operation) throws IOException {
         String previous = operation.notes().get(PREVIOUS_WORKERS);
         return previous == null
-                ? FollowerMove.of(StepCheck.done("No subscription is enabled."))
+                ? StepMove.of(StepCheck.done("No subscription is enabled."))
                 : setWorkers(
                         node(operation),
                         previous,
@@ -178,50 +159,40 @@ final class UnfollowOperation implements OperationKind {
     /// Sets [#WORKERS], and restarts the servers that have to switch it on or off.
     ///
     /// @param value empty to remove the parameter.
-    private FollowerMove setWorkers(NodeAccess node, String value, String result)
-            throws IOException {
+    private StepMove setWorkers(NodeAccess node, String value, String result) throws IOException {
         if (!node.config().postgres().parameters().getOrDefault(WORKERS, "").equals(value)) {
             ObjectNode patch = ApiJson.MAPPER.createObjectNode();
             patch.putObject("postgresql")
                     .putObject("parameters")
                     .put(WORKERS, value.isEmpty() ? null : value);
-            return FollowerMove.execute(
+            return StepMove.execute(
                     "Changing %s.".formatted(WORKERS), () -> node.patchConfig(patch));
         }
-        String isOutdated =
-                "SELECT WHERE pg_catalog.current_setting(?) %s '0'"
-                        .formatted(value.equals("0") ? "<>" : "=");
-        List<String> restart = new ArrayList<>();
-        for (ClusterMember member : node.members()) {
-            if (node.finds(member, isOutdated, WORKERS)) {
-                restart.addAll(List.of("--member", member.name()));
-            }
-        }
-        if (restart.isEmpty()) {
-            return FollowerMove.of(StepCheck.done(result));
-        }
-        restart.addAll(0, List.of("restart", "--rolling", "--force"));
-        return command(node, "Restarting the servers.", restart);
+        return new ClusterCommands(host, node)
+                .restartWhere(
+                        "SELECT WHERE pg_catalog.current_setting('%s') %s '0'"
+                                .formatted(WORKERS, value.equals("0") ? "<>" : "="),
+                        result);
     }
 
-    private FollowerMove promote(DurableOperation operation) throws IOException {
+    private StepMove promote(DurableOperation operation) throws IOException {
         NodeAccess node = node(operation);
         if (node.config().standbyCluster()) {
-            return FollowerMove.execute(
+            return StepMove.execute(
                     "Ending the replication from the source.",
                     () ->
                             node.patchConfig(
                                     ApiJson.MAPPER.createObjectNode().putNull("standby_cluster")));
         }
         ClusterMember leader = node.leader();
-        return FollowerMove.of(
+        return StepMove.of(
                 node.finds(leader, "SELECT WHERE NOT pg_catalog.pg_is_in_recovery()")
                         ? StepCheck.done("%s is the primary.".formatted(leader.name()))
                         : StepCheck.waiting(
                                 "Waiting for %s to leave recovery.".formatted(leader.name())));
     }
 
-    private FollowerMove disableSubscriptions(DurableOperation operation) throws IOException {
+    private StepMove disableSubscriptions(DurableOperation operation) throws IOException {
         NodeAccess node = node(operation);
         ClusterMember primary = node.leader();
         if (!node.finds(
@@ -229,7 +200,7 @@ final class UnfollowOperation implements OperationKind {
                 "SELECT FROM pg_catalog.pg_subscription WHERE subenabled OR subslotname IS NOT NULL")) {
             return restoreWorkers(operation);
         }
-        return FollowerMove.execute(
+        return StepMove.execute(
                 "Disabling the subscriptions.",
                 () -> {
                     boolean _ =
@@ -240,7 +211,7 @@ final class UnfollowOperation implements OperationKind {
 
     /// A follower cannot rotate a password, so every successful rotation has come after the
     /// promotion.
-    private FollowerMove rotate(DurableOperation operation) throws IOException {
+    private StepMove rotate(DurableOperation operation) throws IOException {
         NodeAccess node = node(operation);
         Set<String> rotated =
                 node.operations().stream()
@@ -253,93 +224,42 @@ final class UnfollowOperation implements OperationKind {
                         .collect(Collectors.toSet());
         for (RotatedAccount account : RotatedAccount.values()) {
             if (!rotated.contains(account.label())) {
-                return command(
-                        node,
-                        "Changing the %s password.".formatted(account.label()),
-                        List.of("rotate", account.label()));
+                return new ClusterCommands(host, node)
+                        .run(
+                                "Changing the %s password.".formatted(account.label()),
+                                List.of("rotate", account.label()));
             }
         }
-        return FollowerMove.of(StepCheck.done("The cluster has its own passwords."));
+        return StepMove.of(StepCheck.done("The cluster has its own passwords."));
     }
 
-    /// Runs a command that starts an operation in the follower. An earlier runner of this step may
-    /// have left one, which has to finish first.
-    private FollowerMove command(NodeAccess node, String message, List<String> arguments)
-            throws IOException {
-        if (node.operations().stream()
-                .anyMatch(
-                        it ->
-                                it.currentStep() != null
-                                        && it.kind().matches("rolling-restart|rotate-.*"))) {
-            return FollowerMove.of(StepCheck.waiting(message));
-        }
-        return FollowerMove.execute(
-                message,
-                () -> host.run(host.requireConfig(node.agent().scope()), arguments, Map.of()));
-    }
-
-    private FollowerMove release(DurableOperation operation) throws IOException {
+    private StepMove release(DurableOperation operation) throws IOException {
         DedicatedCluster cluster = host.registry().read().find(ClusterStep.nameOf(operation));
         if (cluster == null) {
-            return FollowerMove.of(StepCheck.fail("The record of the cluster is gone."));
+            return StepMove.of(StepCheck.fail("The record of the cluster is gone."));
         } else if (cluster.followed() == null) {
-            return FollowerMove.of(
+            return StepMove.of(
                     SourceSlot.checkRemoval(
                             host, cluster.slot(), "The cluster is no longer a follower."));
         }
-        return FollowerMove.execute(
+        return StepMove.execute(
                 "Releasing the slot.",
                 () -> {
                     var _ = host.registry().update(all -> all.unfollowing(cluster.id()));
                 });
     }
 
-    private FollowerMove revokeLogins(DurableOperation operation) throws IOException {
+    private StepMove revokeLogins(DurableOperation operation) throws IOException {
         DedicatedCluster cluster = host.registry().read().find(ClusterStep.nameOf(operation));
         ClusterOrigin origin = cluster == null ? null : cluster.origin();
         if (origin == null) {
-            return FollowerMove.of(StepCheck.fail("The record of the cluster is gone."));
+            return StepMove.of(StepCheck.fail("The record of the cluster is gone."));
         }
         var attachments =
                 new FollowerAttachments(host, origin.source(), ClusterStep.nameOf(operation));
-        return new FollowerMove(
+        return new StepMove(
                 attachments.checkRevocation(
                         Objects.requireNonNull(operation.currentStep()).failures() > 1),
                 () -> attachments.revoke(operation.actor()));
-    }
-
-    private final class FollowerStep extends ClusterStep {
-
-        private final FollowerRule rule;
-        private final StepAction undo;
-
-        FollowerStep(FollowerRule rule) {
-            this(rule, NOTHING_TO_UNDO);
-        }
-
-        FollowerStep(FollowerRule rule, StepAction undo) {
-            this.rule = rule;
-            this.undo = undo;
-        }
-
-        @Override
-        public boolean canRunHere(DurableOperation operation, OperationStep step) {
-            return local.mayHaveNodeOf(nameOf(operation));
-        }
-
-        @Override
-        StepCheck inspect(DurableOperation operation) throws IOException {
-            return rule.decide(operation).check();
-        }
-
-        @Override
-        void apply(DurableOperation operation) throws IOException, InterruptedException {
-            rule.decide(operation).change().apply();
-        }
-
-        @Override
-        public StepAction undo() {
-            return undo;
-        }
     }
 }

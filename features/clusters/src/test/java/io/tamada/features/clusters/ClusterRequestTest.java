@@ -21,6 +21,7 @@ class ClusterRequestTest {
                 15,
                 List.of(versions),
                 memoryMb,
+                1L << 40,
                 true,
                 20_000,
                 List.of(),

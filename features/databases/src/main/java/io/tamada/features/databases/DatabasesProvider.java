@@ -28,6 +28,7 @@ public final class DatabasesProvider implements FeatureProvider {
                 DatabaseSettings.DATABASES,
                 DatabaseSettings.CLIENT_ADDRESS,
                 DatabaseSettings.READ_ADDRESS,
+                ChangeoverSettings.SOURCE,
                 ChangeoverSettings.TARGET,
                 ChangeoverSettings.SERVERS);
     }

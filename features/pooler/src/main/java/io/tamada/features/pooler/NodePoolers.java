@@ -1,16 +1,20 @@
 package io.tamada.features.pooler;
 
 import io.tamada.config.AgentSettings;
+import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.port.TimeSource;
+import io.tamada.core.postgres.Upstream;
 import io.tamada.core.time.Monotonic;
+import io.tamada.features.api.ChangeoverSettings;
 import io.tamada.features.api.FeatureThreads;
 import io.tamada.platform.runtime.Waker;
 import io.tamada.postgres.pooler.PooledServer;
 import io.tamada.postgres.pooler.PoolerRole;
+import io.tamada.postgres.pooler.ReplacementWatch;
 import io.tamada.postgres.pooler.ServerWatch;
 import io.tamada.postgres.server.Sessions;
 import io.tamada.postgres.settings.InstanceSettings;
@@ -45,7 +49,9 @@ final class NodePoolers {
     private final Waker setupWaker = new Waker();
     private final List<Follower> followers = new ArrayList<>();
     private final List<Thread> threads = new ArrayList<>();
+    private final Sessions sessions;
     private volatile @Nullable Snapshot snapshot;
+    private volatile @Nullable ReplacementWatch replacement;
 
     NodePoolers(
             Supplier<AgentSettings> settings,
@@ -58,6 +64,7 @@ final class NodePoolers {
         this.healthChecks = healthChecks;
         this.directory = server.settings().stateDirectory().resolve("pooler");
         this.clock = clock;
+        this.sessions = server.sessions();
         this.setup = new PoolerSetup(settings, server.settings(), local, directory);
         int port = settings.get().tamada().pooler().port();
         for (PoolerAccess access : PoolerAccess.values()) {
@@ -75,6 +82,9 @@ final class NodePoolers {
 
     private void follow(Snapshot now) {
         boolean isNew = snapshot == null || !snapshot.config().equals(now.config());
+        if (isNew) {
+            watchReplacement(now.config());
+        }
         boolean mayRun =
                 now.config().pooling().enabled() || (snapshot == null && Files.exists(directory));
         // pg_upgrade does not carry over the functions that the poolers need.
@@ -91,6 +101,31 @@ final class NodePoolers {
         wake();
         if (isNew || setup.config() == null) {
             setupWaker.wake();
+        }
+    }
+
+    private void watchReplacement(ClusterConfig config) {
+        List<Upstream> servers =
+                config.pooling().enabled()
+                        ? ChangeoverSettings.of(config).servers().stream()
+                                .map(it -> new Upstream(it.host(), it.port()))
+                                .toList()
+                        : List.of();
+        ReplacementWatch before = replacement;
+        if (servers.equals(before == null ? List.of() : before.servers())) {
+            return;
+        }
+        replacement =
+                servers.isEmpty()
+                        ? null
+                        : new ReplacementWatch(
+                                        sessions,
+                                        servers,
+                                        () -> followers.getFirst().role,
+                                        this::wake)
+                                .start();
+        if (before != null) {
+            before.close();
         }
     }
 
@@ -240,6 +275,8 @@ final class NodePoolers {
             }
             role = config.role();
             ClusterView view = Objects.requireNonNull(now.view());
+            ReplacementWatch watch = replacement;
+            pool.replaceWith(watch == null ? null : watch.roles());
             pool.follow(view, now.timing().ttl(), config);
             Map<String, Map<String, Long>> figures = status.databases();
             if (!status.takesClients() || clock.now().isAtOrAfter(statisticsDue)) {

@@ -5,6 +5,7 @@ import io.tamada.core.member.MemberName;
 import io.tamada.core.port.TimeSource;
 import io.tamada.core.time.Monotonic;
 import io.tamada.postgres.pooler.ClientRules;
+import io.tamada.postgres.pooler.ReplacementWatch;
 import io.tamada.postgres.pooler.TargetWatch;
 import java.io.IOException;
 import java.time.Duration;
@@ -62,6 +63,9 @@ final class Pool {
     /// The rules of the former target stay in effect until the next one has reported its own.
     private @Nullable ClientRules targetRules;
 
+    /// The servers that have replaced this cluster; null unless there has been a changeover.
+    private ReplacementWatch.@Nullable ReplacementRoles replacement;
+
     private CancelPeers peers = CancelPeers.NONE;
     private Monotonic pointedAt;
     private Monotonic bestAt;
@@ -94,6 +98,10 @@ final class Pool {
         return bouncer;
     }
 
+    synchronized void replaceWith(ReplacementWatch.@Nullable ReplacementRoles servers) {
+        replacement = servers;
+    }
+
     /// Takes one step to reconcile the pooler with the current state of the cluster.
     synchronized void follow(ClusterView view, Duration ttl, PoolerConfig config)
             throws IOException {
@@ -102,9 +110,11 @@ final class Pool {
             pause(ttl.plus(OUTAGE), false);
         }
         PoolTarget next =
-                access == PoolerAccess.READ_WRITE
-                        ? PoolTarget.of(access, view, self, Set.of())
-                        : forReaders(view, ended);
+                replacement != null
+                        ? PoolTarget.ofReplacement(access, replacement, view, self)
+                        : access == PoolerAccess.READ_WRITE
+                                ? PoolTarget.of(access, view, self, Set.of())
+                                : forReaders(view, ended);
         if (next != null && !next.equals(target)) {
             // Readers may finish their transactions on a server that is still a member.
             if (!bouncer.pointsAt(next.server())
@@ -147,10 +157,13 @@ final class Pool {
         peers = peers.updated(view.members(), self, access);
         // While nobody holds the leader lock, the former leader may still be a primary.
         boolean writable =
-                view.leader() == null
-                        ? writtenRoute == null || writtenRoute.writable()
-                        : view.leader().name().equals(target.member())
-                                && (view.config() == null || !view.config().standbyCluster());
+                replacement != null
+                        ? target.server().equals(replacement.primary())
+                        : view.leader() == null
+                                ? writtenRoute == null || writtenRoute.writable()
+                                : view.leader().name().equals(target.member())
+                                        && (view.config() == null
+                                                || !view.config().standbyCluster());
         PoolRoute route = new PoolRoute(target, writable, targetRules, peers);
         if (config.equals(written) && route.equals(writtenRoute)) {
             return;
@@ -170,6 +183,10 @@ final class Pool {
     }
 
     private boolean isGone(ClusterView view) {
+        if (target != null && replacement != null) {
+            return !target.server().equals(replacement.primary())
+                    && !replacement.standbys().contains(target.server());
+        }
         return target != null && view.member(target.member()) == null;
     }
 

@@ -6,6 +6,7 @@ import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberRole;
 import io.tamada.core.postgres.Upstream;
+import io.tamada.postgres.pooler.ReplacementWatch;
 import java.util.Comparator;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +15,29 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param primary whether the server must be a primary.
 record PoolTarget(MemberName member, Upstream server, boolean primary) {
+
+    /// Chooses among the servers that have replaced this cluster. Readers go to a standby, if
+    /// possible on this machine. The name is no member's, so no planned stop pauses the pooler.
+    static PoolTarget ofReplacement(
+            PoolerAccess access,
+            ReplacementWatch.ReplacementRoles roles,
+            ClusterView view,
+            MemberName self) {
+        Member own = view.member(self);
+        Upstream here = own == null ? null : Upstream.ofConnUrl(own.connUrl());
+        boolean writes = access == PoolerAccess.READ_WRITE;
+        Upstream server =
+                writes
+                        ? roles.primary()
+                        : roles.standbys().stream()
+                                .min(
+                                        Comparator.comparing(
+                                                it ->
+                                                        here == null
+                                                                || !it.host().equals(here.host())))
+                                .orElse(roles.primary());
+        return new PoolTarget(new MemberName(server.toString()), server, writes);
+    }
 
     /// Chooses the target. Writers go to the leader. Readers go to this node's own standby, or else
     /// to another standby, or else to the leader.

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.MemberName;
+import io.tamada.core.postgres.Upstream;
+import io.tamada.postgres.pooler.ReplacementWatch;
 import io.tamada.postgres.pooler.TargetWatch;
 import java.io.IOException;
 import java.time.Duration;
@@ -73,6 +75,23 @@ class PoolTest {
         assertThat(follow(cluster("b"))).containsExactly("resume", "drop");
         assertThat(pool.awaitResume(Duration.ZERO))
                 .isEqualTo(new Pool.Waited(Duration.ofSeconds(7), 3));
+    }
+
+    @Test
+    void afterAChangeoverClientsWaitForThePrimaryOfTheNewClusterAndIgnoreTheOldLeader()
+            throws IOException {
+        var first = new Upstream("10.0.0.1", 20_000);
+        var second = new Upstream("10.0.0.2", 20_000);
+        serve(cluster("a", "b"));
+        pool.replaceWith(new ReplacementWatch.ReplacementRoles(first, List.of(second)));
+        assertThat(follow(cluster("a", "b"))).containsExactly("pause", "configure 10.0.0.1:20000");
+        servers.getLast().problem = null;
+        assertThat(follow(cluster("a", "b"))).containsExactly("resume", "drop");
+        assertThat(follow(cluster("b"))).isEmpty();
+        assertThat(pool.pauseFor("a", Duration.ofSeconds(2))).isFalse();
+
+        pool.replaceWith(new ReplacementWatch.ReplacementRoles(second, List.of()));
+        assertThat(follow(cluster("b"))).containsExactly("pause", "configure 10.0.0.2:20000");
     }
 
     @Test

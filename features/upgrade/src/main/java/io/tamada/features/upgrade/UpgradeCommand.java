@@ -1,5 +1,6 @@
 package io.tamada.features.upgrade;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.command.CommandGroup;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
@@ -7,8 +8,10 @@ import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.DocumentFormatOption;
 import io.tamada.command.ExitCodes;
 import io.tamada.command.HelpGroup;
+import io.tamada.command.ShellWord;
 import io.tamada.config.DcsSettings;
 import io.tamada.core.cluster.ClusterView;
+import io.tamada.features.api.Changeover;
 import io.tamada.features.api.Diagnosis;
 import io.tamada.features.api.UpgradeBackups;
 import io.tamada.features.operations.command.NoWaitOption;
@@ -17,6 +20,7 @@ import io.tamada.features.operations.model.PlanResult;
 import io.tamada.rest.api.ApiJson;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -45,7 +49,7 @@ final class UpgradeCommand extends DcsCommand {
     private static final String VERSION_HELP =
             "Major version of PostgreSQL, which must be installed on every member.";
     private static final String CONFIRM_HELP =
-            "Name of the cluster, to confirm the command in a script. Default: the command prompts for the name.";
+            "Name of the cluster, or after a changeover of the replaced cluster, to confirm the command in a script. Default: the command prompts for the name.";
 
     /// Routine operations that end by themselves, and hold a lock that an upgrade needs.
     private static final Set<String> ROUTINE_OPERATIONS = Set.of("backup", "backup-proof");
@@ -58,11 +62,8 @@ final class UpgradeCommand extends DcsCommand {
     @Override
     public void run(DcsOptions options) throws CommandException {
         DcsSettings settings = options.settings();
-        var status =
-                UpgradeStatus.of(
-                        DcsOptions.read(settings, DcsOptions.scope(cluster, settings))
-                                .view()
-                                .versionChange());
+        String scope = DcsOptions.scope(cluster, settings);
+        var status = UpgradeStatus.of(scope, DcsOptions.read(settings, scope).view());
         print(output.write(status, status.text()));
     }
 
@@ -88,17 +89,44 @@ final class UpgradeCommand extends DcsCommand {
             return DcsOptions.read(options.settings(), scope(options)).view();
         }
 
-        /// Returns a client that shows the progress, unless the output is for a program.
+        /// Shows the progress, unless the output is for a program.
+        Consumer<String> progress() {
+            return output.isForPeople() ? this::print : _ -> {};
+        }
+
         OperationClient client(DcsOptions options) throws CommandException {
-            return new OperationClient(
-                    options.settings(),
-                    scope(options),
-                    output.isForPeople() ? this::print : _ -> {});
+            return new OperationClient(options.settings(), scope(options), progress());
+        }
+
+        /// Runs an operation of a changeover, which belongs to the host cluster.
+        void runOnHost(DcsOptions options, String kind, Object parameters, NoWaitOption noWait)
+                throws CommandException {
+            omitClusterNote(options);
+            print(
+                    output.write(
+                            new ChangeoverClient(options).run(kind, parameters, noWait, progress()),
+                            ""));
+        }
+
+        /// Requires the operator to give the name of the cluster whose data is discarded.
+        void requireName(String name, @Nullable String confirmation) throws CommandException {
+            if (confirmation != null && !confirmation.equals(name)) {
+                throw new CommandException(
+                        ExitCodes.BAD_CONFIGURATION,
+                        "--confirm: found '%.80s', expected the name of the cluster, %s"
+                                .formatted(confirmation, name));
+            } else if (confirmation == null
+                    && !dialogue()
+                            .prompt("Type %s to continue".formatted(name), null)
+                            .equals(name)) {
+                throw new CommandException(
+                        1, "That is not the name of the cluster. Nothing was changed.");
+            }
         }
 
         void printDocument(DcsOptions options) throws CommandException {
             if (!output.isForPeople()) {
-                print(output.write(UpgradeStatus.of(view(options).versionChange()), ""));
+                print(output.write(UpgradeStatus.of(scope(options), view(options)), ""));
             }
         }
 
@@ -110,23 +138,10 @@ final class UpgradeCommand extends DcsCommand {
                 @Nullable String confirmation,
                 NoWaitOption noWait)
                 throws CommandException {
-            String scope = scope(options);
-            if (confirmation != null && !confirmation.equals(scope)) {
-                throw new CommandException(
-                        ExitCodes.BAD_CONFIGURATION,
-                        "--confirm: found '%.80s', expected the name of the cluster, %s"
-                                .formatted(confirmation, scope));
-            }
             try (OperationClient client = client(options)) {
                 PlanResult.Planned planned = client.present(plan);
                 if (planned != null) {
-                    if (confirmation == null
-                            && !dialogue()
-                                    .prompt("Type the name of the cluster to continue", null)
-                                    .equals(scope)) {
-                        throw new CommandException(
-                                1, "That is not the name of the cluster. Nothing was changed.");
-                    }
+                    requireName(scope(options), confirmation);
                     if (planned.locks().contains(UpgradeBackups.LOCK)) {
                         client.awaitOthers(ROUTINE_OPERATIONS);
                     }
@@ -165,14 +180,34 @@ final class UpgradeCommand extends DcsCommand {
                                         ApiJson.MAPPER.valueToTree(request),
                                         plan));
             }
-            String verdict =
-                    assessment.inPlacePossible()
-                            ? "\nAn upgrade in place is possible: tamada upgrade run --to %d\n"
-                                    .formatted(major)
-                            : "";
-            print(output.write(assessment, assessment.text(Diagnosis.Grade.OK) + verdict));
-            if (!assessment.inPlacePossible()) {
-                throw new CommandException(1, "The cluster cannot be upgraded in place.");
+            Changeover.ChangeoverAssessment changeover =
+                    new ChangeoverClient(options)
+                            .assess(
+                                    new Changeover.ChangeoverRequest(
+                                            scope(options), major, null, null, null));
+            String run =
+                    "tamada upgrade run --to %d%s"
+                            .formatted(
+                                    major,
+                                    namedCluster() == null
+                                            ? ""
+                                            : " --cluster " + ShellWord.of(scope(options)));
+            ObjectNode document = ApiJson.MAPPER.valueToTree(assessment);
+            print(
+                    output.write(
+                            document.putPOJO("changeover", changeover),
+                            "In place:\n%s\nBy changeover:\n%s\nAn upgrade in place is %s\nA changeover is %s\n"
+                                    .formatted(
+                                            assessment.text(Diagnosis.Grade.OK),
+                                            changeover.text(Diagnosis.Grade.OK),
+                                            assessment.inPlacePossible()
+                                                    ? "possible: " + run
+                                                    : "not possible.",
+                                            changeover.possible()
+                                                    ? "possible: %s --changeover".formatted(run)
+                                                    : "not possible.")));
+            if (!assessment.inPlacePossible() && !changeover.possible()) {
+                throw new CommandException(1, "The cluster cannot be upgraded by either method.");
             }
         }
     }
@@ -180,31 +215,73 @@ final class UpgradeCommand extends DcsCommand {
     @Command(
             name = "run",
             description = {
-                "Upgrade the cluster in place with pg_upgrade. Pooled clients wait, and direct clients are disconnected.",
+                "Upgrade the cluster in place with pg_upgrade, or by changeover to a new cluster. Pooled clients wait, and direct clients are disconnected.",
                 "The data of the old version is kept until tamada upgrade confirm."
             },
             footerHeading = "%nExamples:%n",
-            footer = {"  tamada upgrade run --to 17"})
+            footer = {
+                "  tamada upgrade run --to 17",
+                "  tamada upgrade run --to 17 --changeover --cluster shop"
+            })
     static final class RunUpgrade extends UpgradeSubcommand {
 
         @Option(names = "--to", required = true, paramLabel = "MAJOR", description = VERSION_HELP)
         private int major;
 
+        @Option(
+                names = "--changeover",
+                description =
+                        "Copy the data to a new cluster by logical replication, and move the applications to it. Default: upgrade in place.")
+        private boolean changeover;
+
+        @Option(
+                names = "--name",
+                paramLabel = "NAME",
+                description =
+                        "With --changeover, the name of the new cluster. Default: the present name with the new version, such as shop-17.")
+        private @Nullable String name;
+
+        @Option(
+                names = "--plan",
+                paramLabel = "PLAN",
+                description =
+                        "With --changeover, the plan of the new cluster. Default: the present plan, or for the host cluster the largest that fits the machines.")
+        private @Nullable String plan;
+
+        @Option(
+                names = "--nodes",
+                paramLabel = "COUNT",
+                description =
+                        "With --changeover, the number of nodes of the new cluster. Default: the present number.")
+        private @Nullable Integer nodes;
+
         @Mixin private NoWaitOption noWait = new NoWaitOption();
 
         @Override
         public void run(DcsOptions options) throws CommandException {
+            if (changeover) {
+                runOnHost(
+                        options,
+                        Changeover.RUN,
+                        new Changeover.ChangeoverRequest(scope(options), major, name, plan, nodes),
+                        noWait);
+                return;
+            } else if (name != null || plan != null || nodes != null) {
+                throw new CommandException(
+                        ExitCodes.BAD_CONFIGURATION,
+                        "options: found --name, --plan or --nodes, expected --changeover with them");
+            }
             var request = new UpgradeRequest(major);
             try (OperationClient client = client(options)) {
                 client.awaitOthers(ROUTINE_OPERATIONS);
-                PlanResult.Planned plan =
+                PlanResult.Planned planned =
                         Objects.requireNonNull(
                                 client.present(
                                         InPlaceUpgradeOperation.plan(request, view(options))));
                 client.run(
                         InPlaceUpgradeOperation.KIND,
                         ApiJson.MAPPER.valueToTree(request),
-                        plan,
+                        planned,
                         noWait);
             }
             printDocument(options);
@@ -222,10 +299,32 @@ final class UpgradeCommand extends DcsCommand {
         @Option(names = "--confirm", paramLabel = "NAME", description = CONFIRM_HELP)
         private @Nullable String confirmation;
 
+        @Option(
+                names = "--force",
+                description =
+                        "After a changeover, continue even if clients still use the old poolers, or the new cluster has no backup. Default: refuse.")
+        private boolean force;
+
         @Mixin private NoWaitOption noWait = new NoWaitOption();
 
         @Override
         public void run(DcsOptions options) throws CommandException {
+            var changeover = UpgradeStatus.ChangeoverStatus.of(scope(options), view(options));
+            if (changeover != null) {
+                progress()
+                        .accept(
+                                "This deletes the data of the cluster %s, which %s has replaced. Its poolers then no longer serve the applications.\n"
+                                        .formatted(
+                                                changeover.replaced(), changeover.replacement()));
+                requireName(changeover.replaced(), confirmation);
+                runOnHost(
+                        options,
+                        Changeover.CONFIRM,
+                        new Changeover.ChangeoverEnding(
+                                changeover.replaced(), changeover.replacement(), force),
+                        noWait);
+                return;
+            }
             runConfirmed(
                     options,
                     UpgradeConfirmOperation.KIND,
@@ -250,6 +349,24 @@ final class UpgradeCommand extends DcsCommand {
 
         @Override
         public void run(DcsOptions options) throws CommandException {
+            var changeover = UpgradeStatus.ChangeoverStatus.of(scope(options), view(options));
+            if (changeover != null) {
+                progress()
+                        .accept(
+                                "The applications return to the cluster %s. Every change that they have made in %s is lost.\n"
+                                        .formatted(
+                                                changeover.replaced(), changeover.replacement()));
+                requireName(changeover.replaced(), confirmation);
+                runOnHost(
+                        options,
+                        Changeover.ROLL_BACK,
+                        new Changeover.ChangeoverEnding(
+                                changeover.replaced(),
+                                changeover.replacement(),
+                                /* force= */ false),
+                        noWait);
+                return;
+            }
             runConfirmed(
                     options,
                     UpgradeRollbackOperation.KIND,

@@ -185,7 +185,7 @@ final class TestPrimary
 
     @Override
     public ChangeoverSettings changeover() {
-        return new ChangeoverSettings(null, List.of());
+        return new ChangeoverSettings(null, null, List.of());
     }
 
     @Override

@@ -119,7 +119,10 @@ public final class OperationClient implements AutoCloseable {
 
     /// Returns the present state of the operation that [#run] has started last.
     public OperationDocument started() throws CommandException {
-        String id = Objects.requireNonNull(startedId);
+        return document(Objects.requireNonNull(startedId));
+    }
+
+    public OperationDocument document(String id) throws CommandException {
         return OperationDocument.of(existing(id, request(operations -> operations.find(id))));
     }
 

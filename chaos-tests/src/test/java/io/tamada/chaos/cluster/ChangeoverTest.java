@@ -1,0 +1,365 @@
+package io.tamada.chaos.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.chaos.Thorough;
+import io.tamada.command.ShellWord;
+import io.tamada.rest.api.ApiJson;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/// Upgrades clusters by logical replication to a new cluster, while an application writes through
+/// the poolers of the old one.
+@Tag("slow")
+@Thorough
+@Isolated("it starts two clusters")
+@Timeout(value = 20, unit = TimeUnit.MINUTES)
+class ChangeoverTest {
+
+    private static final Path WRITER =
+            AgentProgram.launcher().resolveSibling("compose/app/writer.sh");
+    private static final Duration OPERATION_TIMEOUT = Duration.ofMinutes(8);
+
+    /// The number of the step that opens the new cluster.
+    private static final int POINT_OF_NO_RETURN = 11;
+
+    private static final int STEPS = 12;
+
+    private static final String SCHEMA =
+            """
+            CREATE EXTENSION pg_trgm;
+            CREATE TABLE "odd ""name?" (id int GENERATED ALWAYS AS IDENTITY PRIMARY KEY, twice int GENERATED ALWAYS AS (id * 2) STORED);
+            INSERT INTO "odd ""name?" SELECT FROM generate_series(1, 1000);
+            ALTER TABLE "odd ""name?" ENABLE ROW LEVEL SECURITY;
+            CREATE TABLE parts (id int PRIMARY KEY) PARTITION BY HASH (id);
+            CREATE TABLE part PARTITION OF parts FOR VALUES WITH (MODULUS 1, REMAINDER 0);
+            INSERT INTO parts VALUES (7);
+            CREATE SEQUENCE restarted; ALTER SEQUENCE restarted RESTART WITH 500;
+            CREATE MATERIALIZED VIEW z_inner AS SELECT id FROM parts;
+            CREATE MATERIALIZED VIEW a_outer AS SELECT id + 1 AS id FROM z_inner;
+            """;
+
+    @SuppressWarnings("NullAway.Init")
+    private SetupNodes nodes;
+
+    @SuppressWarnings("NullAway.Init")
+    private Launched writer;
+
+    private int nodeCount;
+
+    @AfterEach
+    void close() throws IOException {
+        if (writer != null) {
+            writer.kill();
+        }
+        if (nodes != null) {
+            nodes.close();
+        }
+    }
+
+    private void startHost(int major, int count) throws IOException {
+        nodes = new SetupNodes(TestBinaries.ofVersion(major));
+        nodeCount = count;
+        String join = nodes.first(count > 1 ? "--synchronous on" : "").lastLine();
+        for (int node = 2; node <= count; node++) {
+            nodes.run(join + nodes.own(node));
+        }
+        nodes.allowClusters(IntStream.rangeClosed(1, count).toArray());
+        nodes.tamada(1, "pooling on");
+    }
+
+    /// The application opens a connection for each order, which has to wait in the pooler too.
+    private void startApplication() {
+        nodes.tamada(
+                1,
+                "db attach shop --app web | sed 's/connect_timeout=[0-9]*/connect_timeout=100/' >web.env");
+        restartWriter();
+    }
+
+    private void restartWriter() {
+        if (writer != null) {
+            writer.kill();
+        }
+        writer = nodes.start("exec sh %s ./web.env".formatted(WRITER));
+        awaitWrites();
+    }
+
+    private List<String> acknowledged() {
+        return writer.output()
+                .lines()
+                .filter(it -> it.startsWith("acknowledged"))
+                .map(it -> it.split(" ", -1)[1])
+                .toList();
+    }
+
+    private void awaitWrites() {
+        int before = acknowledged().size();
+        Await.until(
+                "three more orders",
+                SetupNodes.TIMEOUT,
+                () -> acknowledged().size() >= before + 3,
+                () -> writer.tail(10));
+    }
+
+    private SetupNodes.Result attemptSql(String query) {
+        return nodes.attempt(
+                ". ./web.env; psql -XAtq -c %s \"$DATABASE_URL\"".formatted(ShellWord.of(query)));
+    }
+
+    private String sql(String query) {
+        SetupNodes.Result result = attemptSql(query);
+        assertThat(result.code()).as(result.output()).isZero();
+        return result.output().strip();
+    }
+
+    /// Logs in to the servers on a port with the application's login, and tries to write.
+    private SetupNodes.Result writeDirectly(int port) {
+        return nodes.attempt(
+                ". ./web.env; psql -XAtq -c 'SET default_transaction_read_only = off' -c 'DELETE FROM orders WHERE false' \"$(echo \"$DATABASE_URL\" | sed -E 's/(127.0.0.[0-9]):[0-9]+/\\1:%d/g')&target_session_attrs=primary\""
+                        .formatted(port));
+    }
+
+    private void assertRuns(int major) {
+        awaitWrites();
+        List<String> acknowledged = acknowledged();
+        assertThat(sql("SHOW server_version_num")).startsWith(String.valueOf(major));
+        assertThat(sql("SELECT id FROM orders").lines()).containsAll(acknowledged);
+        assertThat(
+                        sql(
+                                "SELECT to_regnamespace('tamada_changeover') IS NULL, count(*) FROM pg_replication_slots WHERE slot_type = 'logical'"))
+                .isEqualTo("t|0");
+        sql("CREATE TABLE ddl_works (); DROP TABLE ddl_works");
+    }
+
+    private String operate(String arguments) {
+        Launched command = nodes.start("tamada -c db1.yml " + arguments);
+        assertThat(command.exitWithin(OPERATION_TIMEOUT)).as(command.output()).isZero();
+        return command.output();
+    }
+
+    private int port(String cluster) {
+        return ApiJson.parse(nodes.tamada(1, "cluster info %s --format json".formatted(cluster)))
+                .path("port")
+                .asInt();
+    }
+
+    @Test
+    void theHostIsReplacedAndItsPoolersFollowTheNewPrimary() throws IOException {
+        var _ = TestBinaries.ofVersion(17);
+        startHost(15, 2);
+        nodes.tamada(1, "db create shop");
+        startApplication();
+        sql(SCHEMA);
+        sql(
+                "CREATE TABLE keyless (n int); CREATE UNLOGGED TABLE volatile (n int PRIMARY KEY); SELECT lo_create(4711)");
+        assertThat(nodes.tamada(2, "upgrade check --to 17"))
+                .contains(
+                        "replica identity: public.keyless",
+                        "unlogged tables would be lost: public.volatile",
+                        "large objects would be lost: 4711")
+                .contains("An upgrade in place is possible", "A changeover is not possible");
+        nodes.assertRefused(2, "upgrade run --to 17 --changeover", 1, "public.keyless");
+        nodes.assertRefused(
+                2, "upgrade run --to 17 --changeover --name 'No name'", 2, "name: found");
+        nodes.assertRefused(2, "upgrade run --to 17 --plan small", 2, "expected --changeover");
+        sql(
+                "ALTER TABLE keyless REPLICA IDENTITY FULL; ALTER TABLE volatile SET LOGGED; SELECT lo_unlink(4711)");
+
+        System.out.println(operate("upgrade run --to 17 --changeover --plan small"));
+        assertRuns(17);
+        assertThat(writer.output()).doesNotContain("failed");
+        assertThat(
+                        sql(
+                                "INSERT INTO \"odd \"\"name?\" DEFAULT VALUES RETURNING twice > 2000, nextval('restarted'), (TABLE a_outer)"))
+                .isEqualTo("t|500|8");
+        assertThat(writeDirectly(nodes.postgres).output()).contains("is not permitted to log in");
+        assertThat(nodes.tamada(2, "cluster info main-17"))
+                .contains("Sync Standby", "attached to web");
+        assertThat(nodes.tamada(2, "cluster list")).containsPattern("main +. replaced");
+        nodes.assertRefused(1, "rotate replication", 1, "takes part in a changeover");
+        nodes.assertRefused(1, "db create blog", 1, "during its changeover");
+
+        nodes.tamada(1, "switchover main-17 --force");
+        assertRuns(17);
+
+        Launched client =
+                nodes.start(
+                        ". ./web.env; exec psql -X \"$DATABASE_URL\" -c 'SELECT pg_sleep(600)'");
+        nodes.await(
+                "for n in 1 2; do curl -sk --noproxy '*' https://127.0.0.$n:%d/pooler; done | grep -q 'pools_client_active\":[1-9]'"
+                        .formatted(nodes.api));
+        nodes.assertRefused(
+                1, "upgrade confirm --confirm main", 1, "Clients still reach the database shop");
+        client.kill();
+        nodes.tamada(2, "db env web >new.env && mv new.env web.env");
+        assertThat(nodes.run("cat web.env").output()).contains(":" + (port("main-17") + 4));
+        restartWriter();
+        nodes.await("tamada -c db1.yml upgrade confirm --confirm main", OPERATION_TIMEOUT);
+        assertRuns(17);
+        nodes.tamada(1, "db create blog");
+        assertThat(nodes.tamada(1, "db list"))
+                .containsPattern("shop +. main-17")
+                .containsPattern("blog +. main ")
+                .doesNotContain("replaced");
+        assertThat(nodes.tamada(1, "db psql blog -- -XAtc 'SHOW server_version_num'"))
+                .startsWith("15");
+    }
+
+    @Test
+    void aDedicatedClusterIsReplacedRolledBackAndReplacedAgain() throws IOException {
+        var _ = TestBinaries.ofVersion(18);
+        startHost(17, 1);
+        operate("db create shop --dedicated");
+        startApplication();
+        int oldPort = port("shop");
+        operate("upgrade run --cluster shop --to 18 --changeover");
+        assertRuns(18);
+        assertThat(writeDirectly(oldPort).output()).contains("is not permitted to log in");
+        assertThat(nodes.tamada(1, "upgrade --cluster shop")).contains("shop-18 has replaced shop");
+
+        sql("CREATE TABLE later ()");
+        assertThat(operate("upgrade rollback --cluster shop --confirm shop")).contains("is lost");
+        restartWriter();
+        assertRuns(17);
+        assertThat(sql("SELECT to_regclass('later') IS NULL")).isEqualTo("t");
+        assertThat(writeDirectly(port("shop-18")).output()).contains("is not permitted to log in");
+        assertThat(writeDirectly(oldPort).code()).isZero();
+        nodes.assertRefused(
+                1, "upgrade rollback --cluster shop --confirm shop-18", 1, "rolled back already");
+        assertThat(operate("upgrade confirm --cluster shop --confirm shop-18"))
+                .contains("shop-18 no longer exists");
+
+        operate("upgrade run --cluster shop --to 18 --changeover --name store");
+        assertRuns(18);
+        assertThat(writer.output()).doesNotContain("failed");
+        List<String> before = acknowledged();
+        nodes.tamada(1, "db env web >new.env && mv new.env web.env");
+        restartWriter();
+        operate("upgrade confirm --cluster store --confirm shop --force");
+        assertRuns(18);
+        assertThat(sql("SELECT id FROM orders").lines()).containsAll(before);
+        assertThat(nodes.tamada(1, "cluster list")).contains("store").doesNotContain("shop");
+    }
+
+    private String log() {
+        StringBuilder all = new StringBuilder();
+        try {
+            for (int node = 1; node <= nodeCount; node++) {
+                all.append(
+                        Files.readString(Path.of(nodes.data(node) + ".tamada/node/patroni.log")));
+            }
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+        return all.toString();
+    }
+
+    private String begin() {
+        return ApiJson.parse(
+                        nodes.tamada(
+                                1,
+                                "upgrade run --to 17 --changeover --plan small --no-wait --format json"))
+                .path("id")
+                .asText();
+    }
+
+    /// The agent logs a step when it has checked it for the first time.
+    private void awaitStep(String operation, int step) {
+        String line = "Operation %s, step %d of".formatted(operation, step);
+        Await.until(
+                line,
+                OPERATION_TIMEOUT,
+                () -> log().contains(line),
+                () -> nodes.tamada(1, "operation show " + operation));
+    }
+
+    private String awaitResult(String operation) {
+        Launched wait = nodes.start("tamada -c db1.yml operation wait " + operation);
+        var _ = wait.exitWithin(OPERATION_TIMEOUT);
+        return wait.output();
+    }
+
+    private void assertIsUndone() {
+        assertRuns(15);
+        assertThat(nodes.clusters(1)).isEmptyDirectory();
+        assertThat(nodes.tamada(1, "show-config")).doesNotContain("changeover", "ignore_slots");
+    }
+
+    @Test
+    void aCancellationInAnyStepLeavesTheOldClusterInService() throws IOException {
+        var _ = TestBinaries.ofVersion(17);
+        startHost(15, 1);
+        nodes.tamada(1, "db create shop");
+        startApplication();
+        String password = nodes.tamada(1, "rotate show api");
+        for (int step = 1; step < POINT_OF_NO_RETURN; step++) {
+            String operation = begin();
+            awaitStep(operation, step);
+            nodes.run(
+                    "curl -fsk --noproxy '*' -u tamada:%s -X POST https://127.0.0.1:%d/v1/operations/%s/cancel"
+                            .formatted(password, nodes.api, operation));
+            assertThat(awaitResult(operation)).contains("was cancelled");
+            assertIsUndone();
+        }
+    }
+
+    @Test
+    void changesThatCannotBeReplicatedAreBlockedOrUndoTheChangeover() throws IOException {
+        var _ = TestBinaries.ofVersion(17);
+        startHost(15, 1);
+        nodes.tamada(1, "db create shop");
+        startApplication();
+        // A long transaction keeps the changeover from shutting the applications out.
+        String operation = begin();
+        awaitStep(operation, 7);
+        Launched reader =
+                nodes.start(
+                        ". ./web.env; exec psql -X \"$DATABASE_URL\" -c 'SELECT pg_sleep(600)'");
+        assertThat(attemptSql("CREATE TABLE blocked ()").output())
+                .contains("CREATE TABLE is not allowed while");
+        assertThat(attemptSql("DROP TABLE orders").output())
+                .contains("DROP TABLE is not allowed while");
+        sql("CREATE TEMP TABLE scratch (n int PRIMARY KEY); DROP TABLE scratch");
+        Await.until(
+                "the wait for the transaction",
+                OPERATION_TIMEOUT,
+                () -> log().contains("10 of 12 (running): Waiting for the transaction"),
+                this::log);
+        assertThat(writeDirectly(port("main-17")).output()).contains("is not permitted to log in");
+        sql("SELECT lo_create(4711)");
+        sql(
+                "SET ROLE NONE; SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE query = 'SELECT pg_sleep(600)'");
+        reader.kill();
+        assertThat(awaitResult(operation))
+                .contains("has failed", "large objects would be lost: 4711");
+        assertIsUndone();
+    }
+
+    @Test
+    void theChangeoverContinuesWhenTheLeadersAgentIsKilledInEveryStep() throws IOException {
+        var _ = TestBinaries.ofVersion(17);
+        startHost(15, 1);
+        nodes.tamada(1, "db create shop");
+        startApplication();
+        String operation = begin();
+        for (int step = 1; step <= STEPS; step++) {
+            awaitStep(operation, step);
+            Await.until("the agent", SetupNodes.TIMEOUT, () -> nodes.hasAgent(1), this::log);
+            TestSignal.KILL.to(nodes.agentPid(1));
+        }
+        assertThat(awaitResult(operation)).contains("has succeeded");
+        assertRuns(17);
+        assertThat(writeDirectly(nodes.postgres).output()).contains("is not permitted to log in");
+    }
+}
