@@ -15,7 +15,8 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 
-/// Measures the pause in the writes of a pooled client during an upgrade from PostgreSQL 15 to 17.
+/// Measures the pause in the writes of a pooled client during an upgrade in place from PostgreSQL
+/// 15 to 17, and during a changeover from 17 to 18.
 final class UpgradeSpeed {
 
     private static final Duration TIMEOUT = Duration.ofHours(1);
@@ -32,10 +33,12 @@ final class UpgradeSpeed {
 
     static void run(double gigabytes, int tables) {
         var _ = TestBinaries.ofVersion(17);
+        var _ = TestBinaries.ofVersion(18);
         try (var nodes = new SetupNodes(TestBinaries.ofVersion(15))) {
             String join = nodes.first("--synchronous on").lastLine();
             var _ = nodes.run(join + nodes.own(2));
             var _ = nodes.run(join + nodes.own(3));
+            nodes.allowClusters(1, 2, 3);
             new UpgradeSpeed(nodes).measure(gigabytes, tables);
         } catch (IOException | SQLException failure) {
             throw new IllegalStateException(failure);
@@ -44,6 +47,7 @@ final class UpgradeSpeed {
 
     private void measure(double gigabytes, int tables) throws SQLException {
         var _ = seconds("pooling on");
+
         var _ = seconds("db create shop");
         String url =
                 nodes.run("tamada -c db1.yml db url shop --format jdbc 2>/dev/null")
@@ -62,6 +66,9 @@ final class UpgradeSpeed {
         }
         var _ = nodes.run("sync");
         measurePause(url, "upgrade run --to 17", "in place (target: at most 10 s)");
+        var _ = seconds("upgrade confirm --confirm main");
+        var _ = nodes.run("sync");
+        measurePause(url, "upgrade run --to 18 --changeover --plan small", "by changeover (target: at most 3 s)");
     }
 
     /// The client keeps one connection, and the benchmark fails with its first error.

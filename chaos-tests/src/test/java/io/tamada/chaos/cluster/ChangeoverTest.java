@@ -22,7 +22,6 @@ import org.junit.jupiter.api.parallel.Isolated;
 /// Upgrades clusters by logical replication to a new cluster, while an application writes through
 /// the poolers of the old one.
 @Tag("slow")
-@Thorough
 @Isolated("it starts two clusters")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 class ChangeoverTest {
@@ -155,6 +154,19 @@ class ChangeoverTest {
     }
 
     @Test
+    void noPooledTransactionFailsAndTheOldClusterIsClosed() throws IOException {
+        var _ = TestBinaries.ofVersion(17);
+        startHost(15, 1);
+        nodes.tamada(1, "db create shop");
+        startApplication();
+        operate("upgrade run --to 17 --changeover --plan small");
+        assertRuns(17);
+        assertThat(writer.output()).doesNotContain("failed");
+        assertThat(writeDirectly(nodes.postgres).output()).contains("is not permitted to log in");
+    }
+
+    @Test
+    @Thorough
     void theHostIsReplacedAndItsPoolersFollowTheNewPrimary() throws IOException {
         var _ = TestBinaries.ofVersion(17);
         startHost(15, 2);
@@ -217,6 +229,7 @@ class ChangeoverTest {
     }
 
     @Test
+    @Thorough
     void aDedicatedClusterIsReplacedRolledBackAndReplacedAgain() throws IOException {
         var _ = TestBinaries.ofVersion(18);
         startHost(17, 1);
@@ -297,6 +310,7 @@ class ChangeoverTest {
     }
 
     @Test
+    @Thorough
     void aCancellationInAnyStepLeavesTheOldClusterInService() throws IOException {
         var _ = TestBinaries.ofVersion(17);
         startHost(15, 1);
@@ -315,6 +329,7 @@ class ChangeoverTest {
     }
 
     @Test
+    @Thorough
     void changesThatCannotBeReplicatedAreBlockedOrUndoTheChangeover() throws IOException {
         var _ = TestBinaries.ofVersion(17);
         startHost(15, 1);
@@ -347,6 +362,7 @@ class ChangeoverTest {
     }
 
     @Test
+    @Thorough
     void theChangeoverContinuesWhenTheLeadersAgentIsKilledInEveryStep() throws IOException {
         var _ = TestBinaries.ofVersion(17);
         startHost(15, 1);

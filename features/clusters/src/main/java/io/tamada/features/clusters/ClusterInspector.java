@@ -9,6 +9,7 @@ import io.tamada.config.AgentSettings;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
+import io.tamada.features.api.ChangeoverSettings;
 import io.tamada.features.api.FollowerSlots;
 import io.tamada.features.clusters.ClusterInfo.ClusterBackupInfo;
 import io.tamada.features.clusters.ClusterInfo.ClusterDatabaseInfo;

@@ -2,7 +2,6 @@ package io.tamada.features.upgrade;
 
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
-import io.tamada.features.api.ChangeoverSettings;
 import io.tamada.features.api.FollowerSlots;
 import java.util.List;
 import java.util.Map;
@@ -22,12 +21,7 @@ final class UpgradeRules {
 
     /// Returns how a change of the version in place would break another cluster, or null.
     static @Nullable String tieToAnotherCluster(ClusterView view) {
-        ClusterConfig config = view.config();
-        String target = config == null ? null : ChangeoverSettings.of(config).target();
-        return target == null
-                ? FollowerSlots.obstacle(config, "change its major version in place")
-                : "The cluster cannot change its major version in place during the changeover to %s. Finish or cancel the changeover first."
-                        .formatted(target);
+        return FollowerSlots.obstacle(view.config(), "change its major version in place");
     }
 
     /// Returns why not even the checks can run, or null.
