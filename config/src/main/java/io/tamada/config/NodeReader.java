@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.snakeyaml.engine.v2.nodes.Node;
 
 /// Reads `tamada.node`, and derives the settings that the file omits: the passwords, which are the
 /// same on every node, and the endpoints of the managed etcd.

@@ -68,7 +68,10 @@ final class UpgradeSpeed {
         measurePause(url, "upgrade run --to 17", "in place (target: at most 10 s)");
         var _ = seconds("upgrade confirm --confirm main");
         var _ = nodes.run("sync");
-        measurePause(url, "upgrade run --to 18 --changeover --plan small", "by changeover (target: at most 3 s)");
+        measurePause(
+                url,
+                "upgrade run --to 18 --changeover --plan small",
+                "by changeover (target: at most 3 s)");
     }
 
     /// The client keeps one connection, and the benchmark fails with its first error.

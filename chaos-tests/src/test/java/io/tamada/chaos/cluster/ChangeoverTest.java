@@ -293,8 +293,12 @@ class ChangeoverTest {
         Await.until(
                 line,
                 OPERATION_TIMEOUT,
-                () -> log().contains(line),
-                () -> nodes.tamada(1, "operation show " + operation));
+                () -> {
+                    String log = log();
+                    assertThat(log).doesNotContain("Operation %s has failed".formatted(operation));
+                    return log.contains(line);
+                },
+                this::log);
     }
 
     private String awaitResult(String operation) {
@@ -368,6 +372,8 @@ class ChangeoverTest {
         startHost(15, 1);
         nodes.tamada(1, "db create shop");
         startApplication();
+        // A promotion would undo the changeover, so the agent must return before its lease expires.
+        nodes.tamada(1, "edit-config --force -s ttl=90");
         String operation = begin();
         for (int step = 1; step <= STEPS; step++) {
             awaitStep(operation, step);

@@ -1,6 +1,7 @@
 package io.tamada.features.clusters;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.EventKind;
 import io.tamada.features.api.Changeover;
@@ -253,7 +254,7 @@ final class ChangeoverOperation implements OperationKind {
                                                 ChangeoverParameters.release(old.node().config())));
     }
 
-    private StepMove configure(DurableOperation operation) throws IOException {
+    private StepMove configure(DurableOperation operation) throws IOException, SqlFailure {
         ChangeoverCluster old = old(operation);
         ChangeoverCluster target = target(operation);
         if (target.settings().source() != null) {
@@ -269,13 +270,9 @@ final class ChangeoverOperation implements OperationKind {
             return StepMove.fail("The record of the cluster is gone.");
         }
         boolean keepsMemory = before != null && before.plan().equals(after.plan());
+        ObjectNode patch = parameters(old).forNewCluster(old.name(), after, keepsMemory);
         return StepMove.execute(
-                "Changing the dynamic configuration.",
-                () ->
-                        target.node()
-                                .patchConfig(
-                                        parameters(old)
-                                                .forNewCluster(old.name(), after, keepsMemory)));
+                "Changing the dynamic configuration.", () -> target.node().patchConfig(patch));
     }
 
     private StepMove blockDdl(DurableOperation operation) throws IOException, SqlFailure {

@@ -164,7 +164,10 @@ final class ClusterInspector {
             problem = failure.getMessage();
         }
         AgentSettings agent = node.agent();
-        String state = ChangeoverSettings.of(config).isReplaced() ? "replaced" : ClusterInfo.stateOf(members);
+        String state =
+                ChangeoverSettings.of(config).isReplaced()
+                        ? "replaced"
+                        : ClusterInfo.stateOf(members);
         return new ClusterInfo(
                 agent.scope(),
                 cluster == null || cluster.created() ? state : "creating",
