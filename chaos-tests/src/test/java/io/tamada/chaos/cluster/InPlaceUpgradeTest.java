@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.chaos.Thorough;
 import io.tamada.command.ShellWord;
+import io.tamada.platform.files.DurableFiles;
 import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -26,6 +27,7 @@ class InPlaceUpgradeTest {
             AgentProgram.launcher().resolveSibling("compose/app/writer.sh");
     private static final Duration OPERATION_TIMEOUT = Duration.ofMinutes(4);
     private static final String UPGRADE = "upgrade run --to 17";
+    private static final String ROLLBACK = "upgrade rollback --confirm main";
     private static final int SWITCH_STEP = 4;
 
     @SuppressWarnings("NullAway.Init")
@@ -273,6 +275,30 @@ class InPlaceUpgradeTest {
         nodes.await("tamada -c db1.yml backup verify", OPERATION_TIMEOUT);
     }
 
+    /// A container has no `bin_dir`, and the new version comes first in its `PATH`.
+    @Test
+    @Thorough
+    void withoutBinDirTheDataSelectsTheBinaries() throws IOException {
+        Path newest = TestBinaries.ofVersion(17);
+        start(15, 2);
+        for (int node = 2; node >= 1; node--) {
+            nodes.stop(node);
+            nodes.edit(node, text -> text.replaceFirst(" *bin_dir:.*\\n", ""));
+        }
+        DurableFiles.deleteContents(nodes.data(2));
+        for (int node = 1; node <= 2; node++) {
+            var _ =
+                    nodes.start(
+                            "PATH=%s:$PATH tamada agent %s".formatted(newest, nodes.file(node)));
+        }
+        awaitStandbys();
+        assertRuns(15);
+
+        nodes.tamada(1, UPGRADE);
+        assertRuns(17);
+        rollBack(15);
+    }
+
     @Test
     @Thorough
     void theHostFollowsTheVersionOfADedicatedCluster() throws IOException {
@@ -407,6 +433,37 @@ class InPlaceUpgradeTest {
         assertThat(awaitResult(continued)).contains("has succeeded");
         assertRuns(17);
         awaitStandbys();
+    }
+
+    @Test
+    @Thorough
+    void anInterruptedRollbackIsUndoneOrContinues() {
+        String password = startForInterruptions();
+        List<String> beforeUpgrade = acknowledged();
+        nodes.tamada(1, UPGRADE);
+
+        String cancelled = begin(ROLLBACK);
+        awaitStep(cancelled, 2);
+        assertThat(cancel(1, cancelled, password)).isEqualTo("202");
+        assertThat(awaitResult(cancelled)).contains("was cancelled");
+        assertRuns(17);
+        awaitStandbys();
+
+        writer.kill();
+        String continued = begin(ROLLBACK);
+
+        // From the switch on, the member that has kept the old version is the one that matters.
+        for (int step = 3; step <= 6; step++) {
+            awaitStep(continued, step);
+            killAgent(2);
+        }
+        assertThat(awaitResult(continued)).contains("has succeeded");
+        writer = nodes.start("exec sh %s ./web.env".formatted(WRITER));
+        assertRuns(15);
+        assertThat(sql("SELECT id FROM orders").lines()).containsAll(beforeUpgrade);
+        awaitStandbys();
+        nodes.tamada(1, "upgrade confirm --confirm main");
+        assertNoFilesAreLeft();
     }
 
     private void killAgent(int node) {

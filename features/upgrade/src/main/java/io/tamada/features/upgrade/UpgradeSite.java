@@ -65,7 +65,13 @@ final class UpgradeSite {
     }
 
     SortedMap<Integer, Path> installedVersions() {
-        return PostgresBinDirectory.installed(settings().binaries().directory());
+        // The binaries that the data has selected may be in another place than those in PATH.
+        Path configured = context.settings().postgresql().binaryDirectory();
+        SortedMap<Integer, Path> all =
+                PostgresBinDirectory.installed(
+                        PostgresBinDirectory.directory(configured, System.getenv("PATH")));
+        all.putAll(PostgresBinDirectory.installed(settings().binaries().directory()));
+        return all;
     }
 
     /// Reads the cluster from etcd.
