@@ -65,7 +65,9 @@ class ClusterInterruptionsTest {
             nodes.tamada(1, "db undrop shop");
             assertThat(nodes.tamada(1, "db psql shop -- -XAtc 'TABLE kept'")).isEqualTo("42");
             nodes.await(
-                    "! tamada -c db1.yml operation list --cluster shop | grep running", TIMEOUT);
+                    "tamada -c '%s/shop.yml' operation list >operations && ! grep running operations"
+                            .formatted(nodes.clusters(1)),
+                    TIMEOUT);
         }
         assertThat(killAgent(drop, 1, 2, 3)).contains("Its backups are kept in");
         assertThat(nodes.clusters(1)).isEmptyDirectory();

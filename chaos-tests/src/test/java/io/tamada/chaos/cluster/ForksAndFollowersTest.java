@@ -452,7 +452,9 @@ class ForksAndFollowersTest {
 
         checkpointer = stopCheckpointer(nodes.firstClusterPort(), password);
         String unfollow = startOperation(1, "cluster unfollow reports");
-        nodes.await("tamada -c db1.yml operation list --cluster reports | grep rolling-restart");
+        nodes.await(
+                "tamada -c '%s/reports.yml' operation list | grep rolling-restart"
+                        .formatted(nodes.clusters(1)));
         nodes.tamada(1, "operation cancel --no-wait " + unfollow);
         TestSignal.CONT.to(checkpointer);
         nodes.await(
