@@ -9,6 +9,7 @@ import io.tamada.core.member.MemberState;
 import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
 import io.tamada.core.wal.TimelineHistory;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -126,7 +127,7 @@ public record ClusterView(
     /// Returns the names of the members whose servers have not stopped.
     public List<String> runningServers() {
         Set<MemberState> down =
-                Set.of(MemberState.STOPPED, MemberState.CRASHED, MemberState.START_FAILED);
+                EnumSet.of(MemberState.STOPPED, MemberState.CRASHED, MemberState.START_FAILED);
         return memberNames(member -> !down.contains(member.state()));
     }
 

@@ -39,7 +39,8 @@ class ChangeoverRulesTest {
                 true,
                 20_000,
                 List.of(),
-                Map.of());
+                Map.of(),
+                ClusterInventory.FORMAT);
     }
 
     private static String findings(int major, int databases, HostReport machine, String extension) {
