@@ -177,7 +177,15 @@ class LauncherStagesTest {
             throws Exception {
         fake("bin/rclone", "echo rclone v" + installed);
         fake("new-rclone", "echo rclone v1.73.3");
-        fake("bin/micromamba", "mkdir -p \"$4/bin\" && mv \"$HOME/new-rclone\" \"$4/bin/rclone\"");
+        fake(
+                "bin/micromamba",
+                """
+                mkdir -p "$4/bin"
+                case $* in
+                *postgresql=*) cp /bin/true "$4/bin/pg_upgrade" ;;
+                *) mv "$HOME/new-rclone" "$4/bin/rclone" ;;
+                esac
+                """);
 
         for (int round = 0; round < 2; round++) {
             StageRun slow = run("./tamada test --slow");
