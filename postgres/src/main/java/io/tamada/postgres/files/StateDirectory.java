@@ -6,6 +6,7 @@ import io.tamada.core.cluster.SystemIdentifier;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.wal.Timeline;
 import io.tamada.platform.files.DurableFiles;
+import io.tamada.postgres.settings.PostgresBinDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -329,15 +330,9 @@ public final class StateDirectory {
         return directory.resolve("owed-wal");
     }
 
-    /// The major version to which an upgrade or a rollback has changed the cluster; null if none
-    /// has.
-    public @Nullable String clusterMajor() throws IOException {
-        String text = DurableFiles.readOrNull(directory.resolve("postgres-version"));
-        return text == null ? null : text.strip();
-    }
-
+    /// Records the major version to which an upgrade or a rollback has changed the cluster.
     public void clusterMajor(int major) throws IOException {
-        DurableFiles.replace(directory.resolve("postgres-version"), major + "\n");
+        DurableFiles.replace(directory.resolve(PostgresBinDirectory.VERSION_FILE), major + "\n");
     }
 
     /// What the server prints before its own logging begins.

@@ -25,13 +25,15 @@ public final class ServerWatch implements TargetWatch {
     private static final String TOO_MANY_CONNECTIONS = "53300";
 
     /// The login function is missing after a major upgrade, until the leader has created it again.
-    private static final String OBSTACLE =
-            """
+    private static String obstacleQuery(boolean needsPrimary) {
+        return """
             SELECT CASE WHEN to_regrole('%s') IS NOT NULL THEN 'a changeover has closed the server'
                         WHEN NOT %s THEN NULL
                         WHEN pg_is_in_recovery() THEN 'the server is not a primary yet'
                 WHEN to_regproc('pg_catalog.tamada_pooler_login') IS NULL THEN 'the server is not set up for the poolers yet' END
-            """;
+            """
+                .formatted(PoolerRole.LOCK, needsPrimary);
+    }
 
     private final Sessions sessions;
     private final Upstream server;
@@ -89,8 +91,7 @@ public final class ServerWatch implements TargetWatch {
                 ServerProbe probe = new SessionProbe(open, hba);
                 inspect(() -> inspector.connected(probe));
                 while (!closed) {
-                    String obstacle =
-                            Sessions.one(open, OBSTACLE.formatted(PoolerRole.LOCK, needsPrimary));
+                    String obstacle = Sessions.one(open, obstacleQuery(needsPrimary));
                     if (obstacle == null) {
                         break;
                     }

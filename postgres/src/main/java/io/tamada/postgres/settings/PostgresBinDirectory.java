@@ -1,11 +1,11 @@
 package io.tamada.postgres.settings;
 
 import io.tamada.platform.files.DurableFiles;
-import io.tamada.postgres.files.StateDirectory;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Locates PostgreSQL's binary directory.
 public final class PostgresBinDirectory {
+
+    /// The file in the state directory that names the major version after an upgrade.
+    public static final String VERSION_FILE = "postgres-version";
 
     private static final Path PACKAGED = Path.of("/usr/lib/postgresql");
     private static final Pattern VERSIONED_NAME = Pattern.compile("([A-Za-z_-]*)\\d{1,3}");
@@ -43,13 +46,15 @@ public final class PostgresBinDirectory {
             @Nullable Path configured, @Nullable String path, Path data) {
         Path usual = directory(configured, path);
         try {
-            String ofCluster = new StateDirectory(StateLocation.of(data)).clusterMajor();
+            String ofCluster =
+                    DurableFiles.readOrNull(StateLocation.of(data).resolve(VERSION_FILE));
             if (ofCluster == null && configured != null) {
                 return usual;
             }
             String ofData = DurableFiles.readOrNull(data.resolve("PG_VERSION"));
-            String needed = ofData == null ? ofCluster : ofData.strip();
-            if (needed == null || !needed.matches("\\d{1,3}")) {
+            String needed =
+                    Objects.requireNonNullElse(ofData == null ? ofCluster : ofData, "").strip();
+            if (!needed.matches("\\d{1,3}")) {
                 return usual;
             }
             SortedMap<Integer, Path> installed = installed(configured == null ? usual : configured);

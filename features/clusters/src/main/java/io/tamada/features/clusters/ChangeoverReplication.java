@@ -40,17 +40,21 @@ record ChangeoverReplication(ChangeoverCluster old, ChangeoverCluster target) {
             "pg_replication_slots WHERE slot_type = 'logical' AND slot_name ~ '^(tamada_changeover_|pg_\\d+_sync_)'";
 
     /// The subscriptions log in as the replication role, whose password every node has in a file.
-    private static final String GRANTS =
-            """
+    private static String grants(String database) {
+        return """
             GRANT pg_read_all_data TO %1$s; ALTER ROLE %1$s BYPASSRLS; GRANT CONNECT ON DATABASE %2$s TO %1$s;
             ALTER ROLE %1$s SET statement_timeout = 0; ALTER ROLE %1$s SET idle_in_transaction_session_timeout = 0
-            """;
-
-    private static final String REVOCATIONS =
             """
+                .formatted(SourceIdentity.REPLICATOR, SqlSession.identifier(database));
+    }
+
+    private static String revocations() {
+        return """
             REVOKE pg_read_all_data FROM %1$s; ALTER ROLE %1$s NOBYPASSRLS;
             ALTER ROLE %1$s RESET statement_timeout; ALTER ROLE %1$s RESET idle_in_transaction_session_timeout
-            """;
+            """
+                .formatted(SourceIdentity.REPLICATOR);
+    }
 
     static List<String> subscribedDatabases(SqlSession target) throws SqlFailure {
         return target.column(
@@ -75,8 +79,7 @@ record ChangeoverReplication(ChangeoverCluster old, ChangeoverCluster target) {
                                 target.node().leader(), database, ChangeoverCluster.LONG_TIMEOUT)) {
             List<String> tables = new ArrayList<>(tables(publisher));
             tables.add("tamada_changeover.marks");
-            publisher.execute(
-                    GRANTS.formatted(SourceIdentity.REPLICATOR, SqlSession.identifier(database)));
+            publisher.execute(grants(database));
             var _ =
                     publisher.runInterruptibly(
                             "CREATE PUBLICATION tamada_changeover FOR TABLE ONLY "
@@ -275,7 +278,7 @@ record ChangeoverReplication(ChangeoverCluster old, ChangeoverCluster target) {
             throws IOException, SqlFailure {
         try (SqlSession cluster = old.connect()) {
             dropSlots(cluster, "true");
-            cluster.execute(REVOCATIONS.formatted(SourceIdentity.REPLICATOR));
+            cluster.execute(revocations());
         }
         for (String database : databases) {
             try (SqlSession session = old.connect(database)) {

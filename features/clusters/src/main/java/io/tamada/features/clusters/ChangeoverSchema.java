@@ -24,8 +24,8 @@ record ChangeoverSchema(ChangeoverCluster old, ChangeoverCluster target) {
 
     /// The dump takes these objects along, so they block DDL in the new cluster too. A row in
     /// `marks` shows how far the replication has come. `progress` is used in the new cluster only.
-    private static final String OBJECTS =
-            """
+    private static String objects(String superuser) {
+        return """
             BEGIN;
             CREATE SCHEMA tamada_changeover;
             CREATE TABLE tamada_changeover.marks (id bigint PRIMARY KEY);
@@ -50,7 +50,9 @@ record ChangeoverSchema(ChangeoverCluster old, ChangeoverCluster target) {
             ALTER EVENT TRIGGER tamada_changeover_ddl ENABLE ALWAYS;
             ALTER EVENT TRIGGER tamada_changeover_drop ENABLE ALWAYS;
             COMMIT
-            """;
+            """
+                .formatted(SqlSession.literal(superuser));
+    }
 
     /// A transaction that began before the block may still commit DDL.
     private static final String OLDER_TRANSACTIONS =
@@ -100,7 +102,7 @@ record ChangeoverSchema(ChangeoverCluster old, ChangeoverCluster target) {
         for (String database : databases) {
             try (SqlSession session = old.connect(database)) {
                 if (!isBlocked(session)) {
-                    session.execute(OBJECTS.formatted(SqlSession.literal(old.superuser())));
+                    session.execute(objects(old.superuser()));
                 }
             }
         }

@@ -29,8 +29,8 @@ record ChangeoverVerification(ChangeoverCluster old, ChangeoverCluster target) {
     private static final String NOT_POPULATED = "55000";
 
     /// Describes the objects that belong to no database. No event trigger can block their changes.
-    private static final String SHARED_OBJECTS =
-            """
+    private static String sharedObjectsQuery(String ownRoles) {
+        return """
             WITH users AS (SELECT *, rolcanlogin OR %s AS may_log_in FROM pg_authid AS r
                            WHERE rolname !~ '^pg_' AND rolname NOT IN %s AND rolname <> '%s'),
                  databases AS (SELECT * FROM pg_database WHERE datname NOT IN ('template0', 'template1'))
@@ -45,7 +45,9 @@ record ChangeoverVerification(ChangeoverCluster old, ChangeoverCluster target) {
               FROM pg_db_role_setting LEFT JOIN users AS u ON u.oid = setrole LEFT JOIN databases AS d ON d.oid = setdatabase,
                 unnest(setconfig) AS setting
               WHERE (setrole = 0) = (rolname IS NULL) AND (setdatabase = 0) = (datname IS NULL) AND coalesce(rolname, datname) IS NOT NULL
-            """;
+            """
+                .formatted(LoginLock.IS_LOCKED_OUT, ownRoles, PoolerRole.LOCK);
+    }
 
     /// The database `postgres` is created by `initdb`, and may have got another locale.
     private static final String LOCALE =
@@ -74,11 +76,7 @@ record ChangeoverVerification(ChangeoverCluster old, ChangeoverCluster target) {
     }
 
     private Set<List<String>> sharedObjects(SqlSession session) throws SqlFailure {
-        return session
-                .rows(
-                        SHARED_OBJECTS.formatted(
-                                LoginLock.IS_LOCKED_OUT, old.ownRoles(), PoolerRole.LOCK))
-                .stream()
+        return session.rows(sharedObjectsQuery(old.ownRoles())).stream()
                 .map(row -> List.of(row.text(1), row.text(2)))
                 .collect(Collectors.toSet());
     }

@@ -53,9 +53,9 @@ final class SecretRotation implements OperationKind {
     }
 
     /// @param change is applied if the check asks for execution.
-    private record StepMove(StepCheck check, StoreChange change) {
-        static StepMove of(StepCheck check) {
-            return new StepMove(check, _ -> {});
+    private record SecretMove(StepCheck check, StoreChange change) {
+        static SecretMove of(StepCheck check) {
+            return new SecretMove(check, _ -> {});
         }
     }
 
@@ -97,7 +97,7 @@ final class SecretRotation implements OperationKind {
         return SecretRotationPlan.of(operation).summary();
     }
 
-    private StepMove announce(RotationState state) {
+    private SecretMove announce(RotationState state) {
         SecretEntry entry = state.entry();
         if (entry != null && entry.phase() == SecretPhase.ANNOUNCED) {
             return awaitNodes(state, entry);
@@ -125,16 +125,16 @@ final class SecretRotation implements OperationKind {
     }
 
     /// The undo action does not wait for the nodes, because one that is down may be its cause.
-    private StepMove undoAnnouncement(RotationState state) {
+    private SecretMove undoAnnouncement(RotationState state) {
         SecretEntry entry = state.entry();
         return entry != null && entry.phase() == SecretPhase.ANNOUNCED
                 ? store(
                         "Withdrawing the new secret.",
                         entry.inPhase(SecretPhase.WITHDRAWN, Instant.now()))
-                : StepMove.of(StepCheck.done("The cluster secret is unchanged."));
+                : SecretMove.of(StepCheck.done("The cluster secret is unchanged."));
     }
 
-    private StepMove confirm(RotationState state) {
+    private SecretMove confirm(RotationState state) {
         SecretEntry entry = state.entry();
         if (entry == null || entry.phase() == SecretPhase.WITHDRAWN) {
             return failure(NOT_STARTED);
@@ -146,7 +146,7 @@ final class SecretRotation implements OperationKind {
         return obstacle == null ? awaitNodes(state, entry) : failure(obstacle);
     }
 
-    private StepMove advance(RotationState state, SecretPhase phase) {
+    private SecretMove advance(RotationState state, SecretPhase phase) {
         SecretEntry entry = state.entry();
         if (entry == null || entry.phase() == SecretPhase.WITHDRAWN) {
             return failure(NOT_STARTED);
@@ -157,10 +157,10 @@ final class SecretRotation implements OperationKind {
         String lag = state.members().lagBehind(entry);
         return lag == null
                 ? store("Updating the secret store.", entry.inPhase(phase, Instant.now()))
-                : StepMove.of(StepCheck.waiting(lag));
+                : SecretMove.of(StepCheck.waiting(lag));
     }
 
-    private StepMove withdraw(RotationState state) {
+    private SecretMove withdraw(RotationState state) {
         SecretEntry entry = state.entry();
         if (entry == null) {
             return failure(NOT_STARTED);
@@ -173,21 +173,21 @@ final class SecretRotation implements OperationKind {
         };
     }
 
-    private StepMove restartEtcd(RotationState state) {
+    private SecretMove restartEtcd(RotationState state) {
         SecretEntry entry = state.entry();
         return entry == null
                 ? failure(NOT_STARTED)
-                : new StepMove(
+                : new SecretMove(
                         state.members().restartCheck(entry),
                         _ -> keeper.store(entry.restarting(state.members().nextToRestart())));
     }
 
-    private StepMove complete(RotationState state) {
+    private SecretMove complete(RotationState state) {
         SecretEntry entry = state.entry();
         if (entry == null) {
-            return StepMove.of(StepCheck.done("The secret store has a new key."));
+            return SecretMove.of(StepCheck.done("The secret store has a new key."));
         }
-        return new StepMove(
+        return new SecretMove(
                 StepCheck.execute("Replacing the key of the secret store."),
                 operation -> {
                     keeper.complete();
@@ -203,38 +203,38 @@ final class SecretRotation implements OperationKind {
                 });
     }
 
-    private StepMove awaitNodes(RotationState state, SecretEntry entry) {
+    private SecretMove awaitNodes(RotationState state, SecretEntry entry) {
         if (!state.isStored()) {
             return store("Restoring the entry in the secret store.", entry);
         }
         String lag = state.members().lagBehind(entry);
-        return StepMove.of(
+        return SecretMove.of(
                 lag == null ? StepCheck.done("All nodes are up to date.") : StepCheck.waiting(lag));
     }
 
-    private StepMove store(String message, SecretEntry entry) {
-        return new StepMove(StepCheck.execute(message), _ -> keeper.store(entry));
+    private SecretMove store(String message, SecretEntry entry) {
+        return new SecretMove(StepCheck.execute(message), _ -> keeper.store(entry));
     }
 
-    private static StepMove failure(String reason) {
-        return StepMove.of(StepCheck.fail(reason));
+    private static SecretMove failure(String reason) {
+        return SecretMove.of(StepCheck.fail(reason));
     }
 
     private final class SecretStep implements StepAction {
 
-        private final Function<RotationState, StepMove> rule;
+        private final Function<RotationState, SecretMove> rule;
         private final StepAction undo;
 
-        SecretStep(Function<RotationState, StepMove> rule) {
+        SecretStep(Function<RotationState, SecretMove> rule) {
             this(rule, NOTHING_TO_UNDO);
         }
 
-        SecretStep(Function<RotationState, StepMove> rule, StepAction undo) {
+        SecretStep(Function<RotationState, SecretMove> rule, StepAction undo) {
             this.rule = rule;
             this.undo = undo;
         }
 
-        private StepMove decide() {
+        private SecretMove decide() {
             NodeSecret secret = context.clusterSecret();
             Snapshot snapshot = context.snapshot();
             ClusterView view = snapshot == null ? null : snapshot.view();
@@ -243,7 +243,7 @@ final class SecretRotation implements OperationKind {
                         "%s has no cluster secret. To change the secret in tamada.secret_file, replace that file on every node."
                                 .formatted(context.settings().name()));
             } else if (view == null) {
-                return StepMove.of(StepCheck.waiting("etcd is not responding."));
+                return SecretMove.of(StepCheck.waiting("etcd is not responding."));
             }
             try {
                 // The copy is read first. It could otherwise seem more recent than the entry.
@@ -256,7 +256,7 @@ final class SecretRotation implements OperationKind {
                                 context.http(), view, etcd == null ? List.of() : etcd.nodeNames());
                 return rule.apply(new RotationState(entry, Objects.equals(entry, stored), members));
             } catch (SecretStoreException failure) {
-                return StepMove.of(StepCheck.waiting(String.valueOf(failure.getMessage())));
+                return SecretMove.of(StepCheck.waiting(String.valueOf(failure.getMessage())));
             }
         }
 
@@ -267,7 +267,7 @@ final class SecretRotation implements OperationKind {
 
         @Override
         public ExecutionResult execute(DurableOperation operation, OperationStep step) {
-            StepMove move = decide();
+            SecretMove move = decide();
             try {
                 if (move.check().finding() == StepCheck.StepFinding.EXECUTE) {
                     move.change().apply(operation);

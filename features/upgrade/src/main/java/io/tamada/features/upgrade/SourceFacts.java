@@ -29,7 +29,7 @@ record SourceFacts(
         SortedSet<String> extensions,
         List<String> staleCollations,
         List<String> icuDatabases,
-        List<SourceSlot> slots,
+        List<PresentSlot> slots,
         long subscriptions) {
 
     /// The parameters that the data or the standbys depend on. The servers that `pg_upgrade` starts
@@ -64,7 +64,7 @@ record SourceFacts(
 
     private static final int FIRST_WITH_COLLATION_VERSION = 15;
 
-    record SourceSlot(String name, boolean isLogical, boolean isActive) {}
+    record PresentSlot(String name, boolean isLogical, boolean isActive) {}
 
     static SourceFacts read(UpgradeSite site) throws SqlFailure {
         SortedSet<String> extensions = new TreeSet<>();
@@ -111,12 +111,12 @@ record SourceFacts(
                 .toList();
     }
 
-    private static List<SourceSlot> slots(SqlSession session) throws SqlFailure {
+    private static List<PresentSlot> slots(SqlSession session) throws SqlFailure {
         return session
                 .rows(
                         "SELECT slot_name, slot_type = 'logical', active FROM pg_catalog.pg_replication_slots WHERE NOT temporary ORDER BY 1")
                 .stream()
-                .map(row -> new SourceSlot(row.text(1), row.isTrue(2), row.isTrue(3)))
+                .map(row -> new PresentSlot(row.text(1), row.isTrue(2), row.isTrue(3)))
                 .filter(slot -> !slot.name().equals(ArchiveSlot.NAME))
                 .toList();
     }

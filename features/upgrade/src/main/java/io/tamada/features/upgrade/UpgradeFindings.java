@@ -152,9 +152,9 @@ record UpgradeFindings(
                 view.members().stream()
                         .map(member -> SlotName.of(member.name().value()))
                         .collect(Collectors.toSet());
-        List<SourceFacts.SourceSlot> others =
+        List<SourceFacts.PresentSlot> others =
                 source.slots().stream().filter(slot -> !ofMembers.contains(slot.name())).toList();
-        for (SourceFacts.SourceSlot slot : others) {
+        for (SourceFacts.PresentSlot slot : others) {
             String subject = "slot " + slot.name();
             if (slot.isLogical() && source.major() >= FIRST_THAT_MIGRATES_SLOTS) {
                 diagnosis.warn(

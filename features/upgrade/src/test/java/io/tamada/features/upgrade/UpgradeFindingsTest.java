@@ -48,7 +48,7 @@ class UpgradeFindingsTest {
     private static UpgradeFindings of(
             MemberUpgradeReport primary,
             @Nullable MemberUpgradeReport standby,
-            SourceFacts.SourceSlot... slots) {
+            SourceFacts.PresentSlot... slots) {
         ClusterView view =
                 ClusterView.EMPTY
                         .withLeader(new LeaderKey(new MemberName("db1"), 1, 1, 1))
@@ -77,8 +77,8 @@ class UpgradeFindingsTest {
         return new UpgradeFindings(view, source, reports, 17);
     }
 
-    private static SourceFacts.SourceSlot slot(String name, String kind) {
-        return new SourceFacts.SourceSlot(name, kind.equals("logical"), !kind.equals("idle"));
+    private static SourceFacts.PresentSlot slot(String name, String kind) {
+        return new SourceFacts.PresentSlot(name, kind.equals("logical"), !kind.equals("idle"));
     }
 
     static Stream<Arguments> clusters() {
