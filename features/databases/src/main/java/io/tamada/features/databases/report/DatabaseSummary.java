@@ -48,7 +48,7 @@ public record DatabaseSummary(
 
     /// Returns this database with other attachments, and with their applications.
     public DatabaseSummary attachedTo(List<Attachment> all) {
-        return withAttachments(all)
+        return this.withAttachments(all)
                 .withApplications(
                         all.stream().map(Attachment::application).distinct().sorted().toList());
     }
