@@ -158,13 +158,7 @@ class ApplicationDatabaseTest {
                         + " | grep -q sync_standby && [ $("
                         + cluster
                         + " | grep -o '\"streaming\"' | wc -l) -ge 2 ]");
-        return ApiJson.parse(nodes.run(cluster).output())
-                .path("members")
-                .valueStream()
-                .filter(member -> member.path("role").asText().equals("leader"))
-                .mapToInt(member -> Integer.parseInt(member.path("name").asText().substring(2)))
-                .findFirst()
-                .orElseThrow();
+        return nodes.leader();
     }
 
     @Test

@@ -3,15 +3,12 @@ package io.tamada.chaos.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.chaos.Thorough;
-import io.tamada.command.ShellWord;
 import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -26,8 +23,6 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 class ChangeoverTest {
 
-    private static final Path WRITER =
-            AgentProgram.launcher().resolveSibling("compose/app/writer.sh");
     private static final Duration OPERATION_TIMEOUT = Duration.ofMinutes(8);
 
     /// The number of the step that opens the new cluster.
@@ -53,14 +48,14 @@ class ChangeoverTest {
     private SetupNodes nodes;
 
     @SuppressWarnings("NullAway.Init")
-    private Launched writer;
+    private PooledApplication application;
 
     private int nodeCount;
 
     @AfterEach
     void close() throws IOException {
-        if (writer != null) {
-            writer.kill();
+        if (application != null) {
+            application.stop();
         }
         if (nodes != null) {
             nodes.close();
@@ -70,56 +65,20 @@ class ChangeoverTest {
     private void startHost(int major, int count) throws IOException {
         nodes = new SetupNodes(TestBinaries.ofVersion(major));
         nodeCount = count;
-        String join = nodes.first(count > 1 ? "--synchronous on" : "").lastLine();
-        for (int node = 2; node <= count; node++) {
-            nodes.run(join + nodes.own(node));
-        }
+        nodes.createCluster(count);
         nodes.allowClusters(IntStream.rangeClosed(1, count).toArray());
         nodes.tamada(1, "pooling on");
     }
 
-    /// The application opens a connection for each order, which has to wait in the pooler too.
+    private void startWithApplication(int major, int count) throws IOException {
+        startHost(major, count);
+        nodes.tamada(1, "db create shop");
+        startApplication();
+    }
+
     private void startApplication() {
-        nodes.tamada(
-                1,
-                "db attach shop --app web | sed 's/connect_timeout=[0-9]*/connect_timeout=100/' >web.env");
-        restartWriter();
-    }
-
-    private void restartWriter() {
-        if (writer != null) {
-            writer.kill();
-        }
-        writer = nodes.start("exec sh %s ./web.env".formatted(WRITER));
-        awaitWrites();
-    }
-
-    private List<String> acknowledged() {
-        return writer.output()
-                .lines()
-                .filter(it -> it.startsWith("acknowledged"))
-                .map(it -> it.split(" ", -1)[1])
-                .toList();
-    }
-
-    private void awaitWrites() {
-        int before = acknowledged().size();
-        Await.until(
-                "three more orders",
-                SetupNodes.TIMEOUT,
-                () -> acknowledged().size() >= before + 3,
-                () -> writer.tail(10));
-    }
-
-    private SetupNodes.Result attemptSql(String query) {
-        return nodes.attempt(
-                ". ./web.env; psql -XAtq -c %s \"$DATABASE_URL\"".formatted(ShellWord.of(query)));
-    }
-
-    private String sql(String query) {
-        SetupNodes.Result result = attemptSql(query);
-        assertThat(result.code()).as(result.output()).isZero();
-        return result.output().strip();
+        application = new PooledApplication(nodes);
+        application.awaitWrites();
     }
 
     /// Logs in to the servers on a port with the application's login, and tries to write.
@@ -130,21 +89,16 @@ class ChangeoverTest {
     }
 
     private void assertRuns(int major) {
-        awaitWrites();
-        List<String> acknowledged = acknowledged();
-        assertThat(sql("SHOW server_version_num")).startsWith(String.valueOf(major));
-        assertThat(sql("SELECT id FROM orders").lines()).containsAll(acknowledged);
+        application.assertRuns(major);
         assertThat(
-                        sql(
+                        application.sql(
                                 "SELECT to_regnamespace('tamada_changeover') IS NULL, count(*) FROM pg_replication_slots WHERE slot_type = 'logical'"))
                 .isEqualTo("t|0");
-        sql("CREATE TABLE ddl_works (); DROP TABLE ddl_works");
+        application.sql("CREATE TABLE ddl_works (); DROP TABLE ddl_works");
     }
 
     private String operate(String arguments) {
-        Launched command = nodes.start("tamada -c db1.yml " + arguments);
-        assertThat(command.exitWithin(OPERATION_TIMEOUT)).as(command.output()).isZero();
-        return command.output();
+        return nodes.operate(1, arguments, OPERATION_TIMEOUT);
     }
 
     private int port(String cluster) {
@@ -156,12 +110,10 @@ class ChangeoverTest {
     @Test
     void noPooledTransactionFailsAndTheOldClusterIsClosed() throws IOException {
         var _ = TestBinaries.ofVersion(17);
-        startHost(15, 1);
-        nodes.tamada(1, "db create shop");
-        startApplication();
+        startWithApplication(15, 1);
         operate("upgrade run --to 17 --changeover --plan small");
         assertRuns(17);
-        assertThat(writer.output()).doesNotContain("failed");
+        assertThat(application.output()).doesNotContain("failed");
         assertThat(writeDirectly(nodes.postgres).output()).contains("is not permitted to log in");
     }
 
@@ -169,11 +121,9 @@ class ChangeoverTest {
     @Thorough
     void theHostIsReplacedAndItsPoolersFollowTheNewPrimary() throws IOException {
         var _ = TestBinaries.ofVersion(17);
-        startHost(15, 2);
-        nodes.tamada(1, "db create shop");
-        startApplication();
-        sql(SCHEMA);
-        sql(
+        startWithApplication(15, 2);
+        application.sql(SCHEMA);
+        application.sql(
                 "CREATE TABLE keyless (n int); CREATE UNLOGGED TABLE volatile (n int PRIMARY KEY); SELECT lo_create(4711)");
         assertThat(nodes.tamada(2, "upgrade check --to 17"))
                 .contains(
@@ -185,14 +135,14 @@ class ChangeoverTest {
         nodes.assertRefused(
                 2, "upgrade run --to 17 --changeover --name 'No name'", 2, "name: found");
         nodes.assertRefused(2, "upgrade run --to 17 --plan small", 2, "expected --changeover");
-        sql(
+        application.sql(
                 "ALTER TABLE keyless REPLICA IDENTITY FULL; ALTER TABLE volatile SET LOGGED; SELECT lo_unlink(4711)");
 
-        System.out.println(operate("upgrade run --to 17 --changeover --plan small"));
+        operate("upgrade run --to 17 --changeover --plan small");
         assertRuns(17);
-        assertThat(writer.output()).doesNotContain("failed");
+        assertThat(application.output()).doesNotContain("failed");
         assertThat(
-                        sql(
+                        application.sql(
                                 "INSERT INTO \"odd \"\"name?\" DEFAULT VALUES RETURNING twice > 2000, nextval('restarted'), (TABLE a_outer)"))
                 .isEqualTo("t|500|8");
         assertThat(writeDirectly(nodes.postgres).output()).contains("is not permitted to log in");
@@ -216,7 +166,7 @@ class ChangeoverTest {
         client.kill();
         nodes.tamada(2, "db env web >new.env && mv new.env web.env");
         assertThat(nodes.run("cat web.env").output()).contains(":" + (port("main-17") + 4));
-        restartWriter();
+        application.restart();
         nodes.await("tamada -c db1.yml upgrade confirm --confirm main", OPERATION_TIMEOUT);
         assertRuns(17);
         nodes.tamada(1, "db create blog");
@@ -241,11 +191,11 @@ class ChangeoverTest {
         assertThat(writeDirectly(oldPort).output()).contains("is not permitted to log in");
         assertThat(nodes.tamada(1, "upgrade --cluster shop")).contains("shop-18 has replaced shop");
 
-        sql("CREATE TABLE later ()");
+        application.sql("CREATE TABLE later ()");
         assertThat(operate("upgrade rollback --cluster shop --confirm shop")).contains("is lost");
-        restartWriter();
+        application.restart();
         assertRuns(17);
-        assertThat(sql("SELECT to_regclass('later') IS NULL")).isEqualTo("t");
+        assertThat(application.sql("SELECT to_regclass('later') IS NULL")).isEqualTo("t");
         assertThat(writeDirectly(port("shop-18")).output()).contains("is not permitted to log in");
         assertThat(writeDirectly(oldPort).code()).isZero();
         nodes.assertRefused(
@@ -255,27 +205,20 @@ class ChangeoverTest {
 
         operate("upgrade run --cluster shop --to 18 --changeover --name store");
         assertRuns(18);
-        assertThat(writer.output()).doesNotContain("failed");
-        List<String> before = acknowledged();
+        assertThat(application.output()).doesNotContain("failed");
+        List<String> before = application.acknowledged();
         nodes.tamada(1, "db env web >new.env && mv new.env web.env");
-        restartWriter();
+        application.restart();
         operate("upgrade confirm --cluster store --confirm shop --force");
         assertRuns(18);
-        assertThat(sql("SELECT id FROM orders").lines()).containsAll(before);
+        assertThat(application.sql("SELECT id FROM orders").lines()).containsAll(before);
         assertThat(nodes.tamada(1, "cluster list")).contains("store").doesNotContain("shop");
     }
 
     private String log() {
-        StringBuilder all = new StringBuilder();
-        try {
-            for (int node = 1; node <= nodeCount; node++) {
-                all.append(
-                        Files.readString(Path.of(nodes.data(node) + ".tamada/node/patroni.log")));
-            }
-        } catch (IOException failure) {
-            throw new UncheckedIOException(failure);
-        }
-        return all.toString();
+        return IntStream.rangeClosed(1, nodeCount)
+                .mapToObj(nodes::agentLog)
+                .collect(Collectors.joining());
     }
 
     private String begin() {
@@ -317,9 +260,7 @@ class ChangeoverTest {
     @Thorough
     void aCancellationInAnyStepLeavesTheOldClusterInService() throws IOException {
         var _ = TestBinaries.ofVersion(17);
-        startHost(15, 1);
-        nodes.tamada(1, "db create shop");
-        startApplication();
+        startWithApplication(15, 1);
         String password = nodes.tamada(1, "rotate show api");
         for (int step = 1; step < POINT_OF_NO_RETURN; step++) {
             String operation = begin();
@@ -336,28 +277,26 @@ class ChangeoverTest {
     @Thorough
     void changesThatCannotBeReplicatedAreBlockedOrUndoTheChangeover() throws IOException {
         var _ = TestBinaries.ofVersion(17);
-        startHost(15, 1);
-        nodes.tamada(1, "db create shop");
-        startApplication();
-        // A long transaction keeps the changeover from shutting the applications out.
+        startWithApplication(15, 1);
         String operation = begin();
         awaitStep(operation, 7);
+        // A long transaction keeps the changeover from shutting the applications out.
         Launched reader =
                 nodes.start(
                         ". ./web.env; exec psql -X \"$DATABASE_URL\" -c 'SELECT pg_sleep(600)'");
-        assertThat(attemptSql("CREATE TABLE blocked ()").output())
+        assertThat(application.attemptSql("CREATE TABLE blocked ()").output())
                 .contains("CREATE TABLE is not allowed while");
-        assertThat(attemptSql("DROP TABLE orders").output())
+        assertThat(application.attemptSql("DROP TABLE orders").output())
                 .contains("DROP TABLE is not allowed while");
-        sql("CREATE TEMP TABLE scratch (n int PRIMARY KEY); DROP TABLE scratch");
+        application.sql("CREATE TEMP TABLE scratch (n int PRIMARY KEY); DROP TABLE scratch");
         Await.until(
                 "the wait for the transaction",
                 OPERATION_TIMEOUT,
                 () -> log().contains("10 of 12 (running): Waiting for the transaction"),
                 this::log);
         assertThat(writeDirectly(port("main-17")).output()).contains("is not permitted to log in");
-        sql("SELECT lo_create(4711)");
-        sql(
+        application.sql("SELECT lo_create(4711)");
+        application.sql(
                 "SET ROLE NONE; SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE query = 'SELECT pg_sleep(600)'");
         reader.kill();
         assertThat(awaitResult(operation))
@@ -369,9 +308,7 @@ class ChangeoverTest {
     @Thorough
     void theChangeoverContinuesWhenTheLeadersAgentIsKilledInEveryStep() throws IOException {
         var _ = TestBinaries.ofVersion(17);
-        startHost(15, 1);
-        nodes.tamada(1, "db create shop");
-        startApplication();
+        startWithApplication(15, 1);
         // A promotion would undo the changeover, so the agent must return before its lease expires.
         nodes.tamada(1, "edit-config --force -s ttl=90");
         String operation = begin();

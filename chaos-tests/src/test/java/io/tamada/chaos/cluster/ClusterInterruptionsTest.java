@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.chaos.Thorough;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -136,7 +135,7 @@ class ClusterInterruptionsTest {
 
     /// The request is sent with curl, because a short step would end before `tamada` has started.
     private void cancel(String command, int step) {
-        int offset = log().length();
+        int offset = nodes.agentLog(1).length();
         Launched running = nodes.start("tamada -c db1.yml " + command);
         String id = awaitStep(running, offset, step);
         nodes.run(
@@ -148,7 +147,7 @@ class ClusterInterruptionsTest {
 
     /// Returns the output of the command, which must succeed.
     private String killAgent(String command, int... steps) {
-        int offset = log().length();
+        int offset = nodes.agentLog(1).length();
         Launched running = nodes.start("tamada -c db1.yml " + command);
         for (int step : steps) {
             Await.until("the agent to run", TIMEOUT, () -> nodes.hasAgent(1), running::output);
@@ -174,20 +173,12 @@ class ClusterInterruptionsTest {
                 TIMEOUT,
                 () -> {
                     boolean isAlive = command.isAlive();
-                    Matcher line = begun.matcher(log().substring(offset));
+                    Matcher line = begun.matcher(nodes.agentLog(1).substring(offset));
                     if (line.find()) {
                         return new Await.Seen.Yes<>(line.group(1));
                     }
                     assertThat(isAlive).as(command::output).isTrue();
                     return new Await.Seen.NotYet<>(command.output());
                 });
-    }
-
-    private String log() {
-        try {
-            return Files.readString(Path.of(nodes.data(1) + ".tamada", "node/patroni.log"));
-        } catch (IOException failure) {
-            throw new UncheckedIOException(failure);
-        }
     }
 }

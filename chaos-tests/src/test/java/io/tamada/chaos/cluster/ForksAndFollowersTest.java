@@ -35,9 +35,7 @@ class ForksAndFollowersTest {
 
     /// Runs a command that may take longer than most, and returns its output.
     private String operate(int node, String arguments) {
-        Launched command = nodes.start("tamada -c db%d.yml %s".formatted(node, arguments));
-        assertThat(command.exitWithin(TIMEOUT)).as(command.output()).isZero();
-        return command.output();
+        return nodes.operate(node, arguments, TIMEOUT);
     }
 
     /// Returns a command line that runs SQL on one server, and verifies it with the host's CA

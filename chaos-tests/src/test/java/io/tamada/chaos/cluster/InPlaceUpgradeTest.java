@@ -4,11 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.chaos.Thorough;
-import io.tamada.command.ShellWord;
 import io.tamada.platform.files.DurableFiles;
-import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,8 +20,6 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class InPlaceUpgradeTest {
 
-    private static final Path WRITER =
-            AgentProgram.launcher().resolveSibling("compose/app/writer.sh");
     private static final Duration OPERATION_TIMEOUT = Duration.ofMinutes(4);
     private static final String UPGRADE = "upgrade run --to 17";
     private static final String ROLLBACK = "upgrade rollback --confirm main";
@@ -34,14 +29,14 @@ class InPlaceUpgradeTest {
     private SetupNodes nodes;
 
     @SuppressWarnings("NullAway.Init")
-    private Launched writer;
+    private PooledApplication application;
 
     private int nodeCount;
 
     @AfterEach
     void close() throws IOException {
-        if (writer != null) {
-            writer.kill();
+        if (application != null) {
+            application.stop();
         }
         if (nodes != null) {
             nodes.close();
@@ -52,56 +47,11 @@ class InPlaceUpgradeTest {
     private void start(int major, int count) {
         nodes = new SetupNodes(TestBinaries.ofVersion(major));
         nodeCount = count;
-        String join = nodes.first(count > 1 ? "--synchronous on" : "").lastLine();
-        for (int node = 2; node <= count; node++) {
-            nodes.run(join + nodes.own(node));
-        }
+        nodes.createCluster(count);
         nodes.tamada(1, "pooling on");
         nodes.tamada(1, "db create shop");
-        // The application opens a connection for each order, which has to wait in the pooler too.
-        nodes.tamada(
-                1,
-                "db attach shop --app web | sed 's/connect_timeout=[0-9]*/connect_timeout=100/' >web.env");
-        writer = nodes.start("exec sh %s ./web.env".formatted(WRITER));
-        awaitWrites();
-    }
-
-    private List<String> acknowledged() {
-        return writer.output()
-                .lines()
-                .filter(it -> it.startsWith("acknowledged"))
-                .map(it -> it.split(" ", -1)[1])
-                .toList();
-    }
-
-    private void awaitWrites() {
-        int before = acknowledged().size();
-        Await.until(
-                "three more orders",
-                SetupNodes.TIMEOUT,
-                () -> acknowledged().size() >= before + 3,
-                () -> writer.tail(10));
-    }
-
-    private String sql(String query) {
-        return nodes.run(
-                        ". ./web.env; psql -XAtc %s \"$DATABASE_URL\""
-                                .formatted(ShellWord.of(query)))
-                .output()
-                .strip();
-    }
-
-    private void assertRuns(int major) {
-        awaitWrites();
-        List<String> acknowledged = acknowledged();
-        assertThat(sql("SHOW server_version_num")).startsWith(String.valueOf(major));
-        assertThat(sql("SELECT id FROM orders").lines()).containsAll(acknowledged);
-    }
-
-    /// Returns the members as node 1 sees them.
-    private JsonNode members() {
-        String request = "curl -sk --noproxy '*' https://127.0.0.1:%d/cluster".formatted(nodes.api);
-        return ApiJson.parse(nodes.attempt(request).output()).path("members");
+        application = new PooledApplication(nodes);
+        application.awaitWrites();
     }
 
     private void awaitStandbys() {
@@ -110,7 +60,7 @@ class InPlaceUpgradeTest {
                         "the standbys to stream",
                         SetupNodes.TIMEOUT,
                         () -> {
-                            JsonNode members = members();
+                            JsonNode members = nodes.members();
                             if (Collections.frequency(
                                                     members.findValuesAsText("state"), "streaming")
                                             == nodeCount - 1
@@ -123,21 +73,9 @@ class InPlaceUpgradeTest {
                         });
     }
 
-    private Path state(int node) {
-        return Path.of(nodes.data(node) + ".tamada");
-    }
-
-    private String log(int node) {
-        try {
-            return Files.readString(state(node).resolve("node/patroni.log"));
-        } catch (IOException failure) {
-            throw new UncheckedIOException(failure);
-        }
-    }
-
     private void assertNoFilesAreLeft() {
         for (int node = 1; node <= nodeCount; node++) {
-            Path files = state(node).resolve("upgrade");
+            Path files = Path.of(nodes.data(node) + ".tamada", "upgrade");
             Await.until(
                     files + " to be removed",
                     SetupNodes.TIMEOUT,
@@ -148,11 +86,11 @@ class InPlaceUpgradeTest {
 
     /// Rolls back, and forgets the orders that are lost by that.
     private void rollBack(int major) {
-        writer.kill();
+        application.stop();
         assertThat(nodes.tamada(1, "upgrade rollback --confirm main"))
                 .contains("Every change since", "rolled back");
-        writer = nodes.start("exec sh %s ./web.env".formatted(WRITER));
-        assertRuns(major);
+        application.restart();
+        application.assertRuns(major);
     }
 
     @Test
@@ -163,9 +101,9 @@ class InPlaceUpgradeTest {
         assertThat(nodes.tamada(2, "upgrade run --to 17"))
                 .contains("db2 keeps the data of PostgreSQL 15");
 
-        assertRuns(17);
-        assertThat(writer.output()).doesNotContain("failed");
-        assertThat(sql("SELECT count(*) > 0 FROM pg_stats WHERE tablename = 'orders'"))
+        application.assertRuns(17);
+        assertThat(application.output()).doesNotContain("failed");
+        assertThat(application.sql("SELECT count(*) > 0 FROM pg_stats WHERE tablename = 'orders'"))
                 .isEqualTo("t");
         assertThat(nodes.data(2).resolve("PG_VERSION")).hasContent("17");
         nodes.assertRefused(1, "upgrade run --to 18", 1, "Run tamada upgrade confirm first");
@@ -186,27 +124,27 @@ class InPlaceUpgradeTest {
         nodes.assertRefused(2, "upgrade run --to 99", 1, "PostgreSQL 99 is not installed");
         nodes.assertRefused(2, "upgrade run --to 0", 2, "to: found 0");
         nodes.assertRefused(2, "upgrade rollback --confirm main", 1, "no unconfirmed upgrade");
-        sql("DROP TABLE odd");
-        System.out.println(nodes.tamada(2, "upgrade check --to 17"));
+        application.sql("DROP TABLE odd");
+        nodes.tamada(2, "upgrade check --to 17");
         assertNoFilesAreLeft();
 
-        List<String> beforeUpgrade = acknowledged();
-        System.out.println(nodes.tamada(2, "upgrade run --to 17"));
-        assertRuns(17);
-        assertThat(writer.output()).doesNotContain("failed");
+        List<String> beforeUpgrade = application.acknowledged();
+        nodes.tamada(2, "upgrade run --to 17");
+        application.assertRuns(17);
+        assertThat(application.output()).doesNotContain("failed");
         assertThat(
-                        sql(
+                        application.sql(
                                 "SELECT installed_version = default_version FROM pg_available_extensions WHERE name = 'ltree'"))
                 .isEqualTo("t");
-        sql("CREATE TABLE later ()");
+        application.sql("CREATE TABLE later ()");
 
         rollBack(15);
-        assertThat(sql("SELECT id FROM orders").lines()).containsAll(beforeUpgrade);
-        assertThat(sql("SELECT to_regclass('later') IS NULL")).isEqualTo("t");
+        assertThat(application.sql("SELECT id FROM orders").lines()).containsAll(beforeUpgrade);
+        assertThat(application.sql("SELECT to_regclass('later') IS NULL")).isEqualTo("t");
         nodes.tamada(1, "upgrade confirm --confirm main");
 
         // A member that is down keeps its old data until it returns.
-        int standby = leader() % 3 + 1;
+        int standby = nodes.leader() % 3 + 1;
         int other = standby % 3 + 1;
         nodes.stop(standby);
         nodes.tamada(other, "upgrade run --to 17");
@@ -215,23 +153,14 @@ class InPlaceUpgradeTest {
         assertThat(nodes.data(standby).resolve("PG_VERSION")).hasContent("17");
         nodes.tamada(1, "upgrade confirm --confirm main");
 
-        int failures = writer.output().split("failed", -1).length;
+        int failures = application.output().split("failed", -1).length;
         nodes.tamada(1, "upgrade run --to 18");
-        assertRuns(18);
-        assertThat(writer.output().split("failed", -1)).hasSize(failures);
+        application.assertRuns(18);
+        assertThat(application.output().split("failed", -1)).hasSize(failures);
         awaitStandbys();
-        nodes.destroy(leader());
-        assertRuns(18);
+        nodes.destroy(nodes.leader());
+        application.assertRuns(18);
         returned.kill();
-    }
-
-    private int leader() {
-        return members()
-                .valueStream()
-                .filter(member -> member.path("role").asText().equals("leader"))
-                .mapToInt(member -> Integer.parseInt(member.path("name").asText().substring(2)))
-                .findFirst()
-                .orElseThrow();
     }
 
     /// Debian 12 has no pgBackRest that supports a later version than 15.
@@ -247,7 +176,7 @@ class InPlaceUpgradeTest {
 
         assertThat(nodes.tamada(1, "upgrade run --to 15"))
                 .contains("db1 keeps the data of PostgreSQL 14");
-        assertRuns(15);
+        application.assertRuns(15);
         awaitProvenBackup();
 
         rollBack(14);
@@ -292,10 +221,10 @@ class InPlaceUpgradeTest {
                             "PATH=%s:$PATH tamada agent %s".formatted(newest, nodes.file(node)));
         }
         awaitStandbys();
-        assertRuns(15);
+        application.assertRuns(15);
 
         nodes.tamada(1, UPGRADE);
-        assertRuns(17);
+        application.assertRuns(17);
         rollBack(15);
     }
 
@@ -337,7 +266,7 @@ class InPlaceUpgradeTest {
     }
 
     private boolean isLogged(String text) {
-        return log(1).contains(text) || log(2).contains(text);
+        return nodes.agentLog(1).contains(text) || nodes.agentLog(2).contains(text);
     }
 
     private void awaitLog(String... alternatives) {
@@ -345,7 +274,7 @@ class InPlaceUpgradeTest {
                 alternatives[0],
                 OPERATION_TIMEOUT,
                 () -> Stream.of(alternatives).anyMatch(this::isLogged),
-                () -> log(1).lines().toList().getLast());
+                () -> nodes.agentLog(1).lines().toList().getLast());
     }
 
     /// Creates a cluster whose leader keeps its lock while its agent restarts on a busy machine.
@@ -380,7 +309,7 @@ class InPlaceUpgradeTest {
 
     private void assertUndone(String operation, String result) {
         assertThat(awaitResult(operation)).contains(result);
-        assertRuns(15);
+        application.assertRuns(15);
         awaitStandbys();
         assertNoFilesAreLeft();
     }
@@ -397,7 +326,7 @@ class InPlaceUpgradeTest {
         }
 
         // The switch waits for a standby that does not respond, after pg_upgrade has succeeded.
-        int leader = leader();
+        int leader = nodes.leader();
         long standby = nodes.agentPid(leader % 2 + 1);
         String linked = begin(UPGRADE);
         awaitStep(linked, 3);
@@ -407,14 +336,14 @@ class InPlaceUpgradeTest {
         TestSignal.CONT.to(standby);
         assertThat(status).isEqualTo("202");
         assertUndone(linked, "was cancelled");
-        assertThat(writer.output()).doesNotContain("failed");
+        assertThat(application.output()).doesNotContain("failed");
 
         String undone = begin(UPGRADE);
         for (int step = 1; step <= 3; step++) {
             // A step that was interrupted is either repeated or undone.
             if (!reaches(undone, step)) {
                 assertUndone(undone, "has failed");
-                leader = leader();
+                leader = nodes.leader();
                 undone = begin(UPGRADE);
                 awaitStep(undone, step);
             }
@@ -422,7 +351,7 @@ class InPlaceUpgradeTest {
         }
         assertUndone(undone, "has failed");
 
-        leader = leader();
+        leader = nodes.leader();
         String continued = begin(UPGRADE);
         awaitLog("Passing the point of no return");
         for (int step = SWITCH_STEP; step <= 9; step++) {
@@ -431,7 +360,7 @@ class InPlaceUpgradeTest {
             assertThat(cancel(leader % 2 + 1, continued, password)).isEqualTo("409");
         }
         assertThat(awaitResult(continued)).contains("has succeeded");
-        assertRuns(17);
+        application.assertRuns(17);
         awaitStandbys();
     }
 
@@ -439,17 +368,17 @@ class InPlaceUpgradeTest {
     @Thorough
     void anInterruptedRollbackIsUndoneOrContinues() {
         String password = startForInterruptions();
-        List<String> beforeUpgrade = acknowledged();
+        List<String> beforeUpgrade = application.acknowledged();
         nodes.tamada(1, UPGRADE);
 
         String cancelled = begin(ROLLBACK);
         awaitStep(cancelled, 2);
         assertThat(cancel(1, cancelled, password)).isEqualTo("202");
         assertThat(awaitResult(cancelled)).contains("was cancelled");
-        assertRuns(17);
+        application.assertRuns(17);
         awaitStandbys();
 
-        writer.kill();
+        application.stop();
         String continued = begin(ROLLBACK);
 
         // From the switch on, the member that has kept the old version is the one that matters.
@@ -458,9 +387,9 @@ class InPlaceUpgradeTest {
             killAgent(2);
         }
         assertThat(awaitResult(continued)).contains("has succeeded");
-        writer = nodes.start("exec sh %s ./web.env".formatted(WRITER));
-        assertRuns(15);
-        assertThat(sql("SELECT id FROM orders").lines()).containsAll(beforeUpgrade);
+        application.restart();
+        application.assertRuns(15);
+        assertThat(application.sql("SELECT id FROM orders").lines()).containsAll(beforeUpgrade);
         awaitStandbys();
         nodes.tamada(1, "upgrade confirm --confirm main");
         assertNoFilesAreLeft();
@@ -471,7 +400,7 @@ class InPlaceUpgradeTest {
                 "an agent on db" + node,
                 SetupNodes.TIMEOUT,
                 () -> nodes.hasAgent(node),
-                () -> log(node));
+                () -> nodes.agentLog(node));
         TestSignal.KILL.to(nodes.agentPid(node));
     }
 }

@@ -2,7 +2,9 @@ package io.tamada.chaos.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.platform.files.DurableFiles;
+import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -72,6 +74,14 @@ public final class SetupNodes implements AutoCloseable {
                         + own(1));
     }
 
+    /// Creates a cluster of `count` nodes, in synchronous mode if it has a standby.
+    void createCluster(int count) {
+        String join = first(count > 1 ? "--synchronous on" : "").lastLine();
+        for (int node = 2; node <= count; node++) {
+            run(join + own(node));
+        }
+    }
+
     public Launched start(String line) {
         String functions =
                 "tamada() { '%s' \"$@\"; }; PATH=%s:$PATH; "
@@ -101,6 +111,37 @@ public final class SetupNodes implements AutoCloseable {
     /// Runs a command with the configuration file of a node, and returns its output.
     String tamada(int node, String arguments) {
         return run(commandLine(node, arguments)).output().strip();
+    }
+
+    /// Runs a command that takes longer than [#TIMEOUT], and returns its output.
+    String operate(int node, String arguments, Duration timeout) {
+        Launched command = start(commandLine(node, arguments));
+        assertThat(command.exitWithin(timeout)).as(command.output()).isZero();
+        return command.output();
+    }
+
+    /// Returns the members as node 1 sees them, or a missing node if it does not respond.
+    JsonNode members() {
+        String request = "curl -sk --noproxy '*' https://127.0.0.1:%d/cluster".formatted(api);
+        return ApiJson.parse(attempt(request).output()).path("members");
+    }
+
+    /// Returns the number of the node that is the leader.
+    int leader() {
+        return members()
+                .valueStream()
+                .filter(member -> member.path("role").asText().equals("leader"))
+                .mapToInt(member -> Integer.parseInt(member.path("name").asText().substring(2)))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    String agentLog(int node) {
+        try {
+            return Files.readString(Path.of(data(node) + ".tamada", "node/patroni.log"));
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
     }
 
     void assertRefused(int node, String arguments, int code, String reason) {

@@ -81,7 +81,7 @@ final class RestoreRules {
             return Plans.stop(seen, RuleId.RESTORE_STOPS_SERVER, because);
         } else if (leads && postgres.directory() instanceof DataDirectory.Empty empty) {
             return BootstrapRules.withoutData(seen, view, empty);
-        } else if (leads && isAnotherMembersTurn(seen, view)) {
+        } else if (leads && blocksSourceMember(seen, view)) {
             return new Decision(
                     RuleId.RESTORE_WAITS,
                     because,
@@ -102,7 +102,7 @@ final class RestoreRules {
     }
 
     /// Whether this member's leader lock would keep the only member with valid data from starting.
-    private static boolean isAnotherMembersTurn(Observation seen, ClusterView view) {
+    private static boolean blocksSourceMember(Observation seen, ClusterView view) {
         VersionChange change = view.versionChange();
         return change != null
                 && isSuperseded(seen, view)

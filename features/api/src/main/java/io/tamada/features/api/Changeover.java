@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -96,10 +95,7 @@ public final class Changeover {
     public record ChangeoverAssessment(boolean possible, List<Diagnosis.DoctorFinding> findings) {
 
         public String text(Diagnosis.Grade least) {
-            return findings.stream()
-                    .filter(finding -> finding.grade().compareTo(least) >= 0)
-                    .map(Diagnosis.DoctorFinding::line)
-                    .collect(Collectors.joining());
+            return Diagnosis.text(findings, least);
         }
     }
 }

@@ -2,6 +2,7 @@ package io.tamada.features.api;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /// Collects the findings of `tamada doctor`. Each finding is printed as one line.
 public final class Diagnosis {
@@ -52,8 +53,14 @@ public final class Diagnosis {
     }
 
     public String text() {
-        StringBuilder text = new StringBuilder();
-        findings.forEach(finding -> text.append(finding.line()));
-        return text.toString();
+        return text(findings, Grade.OK);
+    }
+
+    /// Returns the lines of the findings that have at least the given severity.
+    public static String text(List<DoctorFinding> findings, Grade least) {
+        return findings.stream()
+                .filter(finding -> finding.grade().compareTo(least) >= 0)
+                .map(DoctorFinding::line)
+                .collect(Collectors.joining());
     }
 }

@@ -23,8 +23,8 @@ public final class FollowerSlots {
         return whyTied(config) != null;
     }
 
-    /// Returns why the cluster cannot make a change alone, or null if it neither has a follower nor
-    /// is one.
+    /// Returns why the cluster cannot make a change alone, or null if it has no follower, is not
+    /// a follower, and takes no part in a changeover.
     ///
     /// @param change a verb phrase, such as `rotate its secret`.
     public static @Nullable String obstacle(@Nullable ClusterConfig config, String change) {

@@ -143,13 +143,9 @@ final class ChangeoverConfirmation implements OperationKind {
         return OperationParameters.of(operation, Changeover.ChangeoverEnding.class);
     }
 
-    static boolean exists(HostMachine host, String name) throws IOException {
-        return host.isHost(name) || host.registry().read().find(name) != null;
-    }
-
     private StepMove check(DurableOperation operation) throws IOException {
         Changeover.ChangeoverEnding request = request(operation);
-        if (!exists(host, request.replacement())) {
+        if (!host.hasCluster(request.replacement())) {
             return StepMove.fail(
                     "The cluster %s no longer exists. Run tamada upgrade rollback."
                             .formatted(request.replacement()));
@@ -160,7 +156,7 @@ final class ChangeoverConfirmation implements OperationKind {
             return StepMove.fail(
                     "The cluster %s has not replaced %s, or the changeover is not complete."
                             .formatted(request.replacement(), request.replaced()));
-        } else if (!exists(host, request.replaced())) {
+        } else if (!host.hasCluster(request.replaced())) {
             return StepMove.done("The cluster has been destroyed already.");
         }
         var replaced = ChangeoverCluster.of(host, request.replaced());
@@ -209,7 +205,7 @@ final class ChangeoverConfirmation implements OperationKind {
     private StepMove moveDeclarations(DurableOperation operation) throws IOException {
         Changeover.ChangeoverEnding request = request(operation);
         var replacement = ChangeoverCluster.of(host, request.replacement());
-        if (!exists(host, request.replaced()) || !declarations(replacement).isEmpty()) {
+        if (!host.hasCluster(request.replaced()) || !declarations(replacement).isEmpty()) {
             return StepMove.done("The cluster %s has its own list.".formatted(replacement.name()));
         }
         JsonNode declared = declarations(ChangeoverCluster.of(host, request.replaced()));
@@ -224,7 +220,8 @@ final class ChangeoverConfirmation implements OperationKind {
     /// Unlike `tamada cluster destroy`, this needs no repository, because the data lives on.
     private StepMove backUp(DurableOperation operation) throws IOException, InterruptedException {
         String name = request(operation).replaced();
-        if (!exists(host, name) || host.backups().repositoryOf(host.node(name).config()) == null) {
+        if (!host.hasCluster(name)
+                || host.backups().repositoryOf(host.node(name).config()) == null) {
             return StepMove.of(StepCheck.skip("The cluster has no backup repository."));
         }
         StepAction backup = Objects.requireNonNull(actions().get(DestroyClusterOperation.BACK_UP));

@@ -18,9 +18,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
-/// Stops the writes in the old cluster, and completes the data of the new one. The last act is a
-/// commit in the new cluster, the seal, which names the [LoginLock] of the old cluster. The new
-/// cluster may be opened only while that very lock is in place.
+/// Stops the writes in the old cluster, and completes the data of the new one. The handover ends
+/// with a commit in the new cluster, called the seal, which names the [LoginLock] of the old
+/// cluster. The new cluster may be opened only while that same lock is in place.
 final class ChangeoverHandover implements AutoCloseable {
 
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(10);

@@ -232,9 +232,9 @@ final class ChangeoverOperation implements OperationKind {
                                     .patchConfig(
                                             parameters.reservation(request(operation).newName())));
         }
-        return new ClusterCommands(host, old.node())
+        return new OperationLauncher(host, old.node())
                 .restartWhere(
-                        parameters.isOldServerOutdated(),
+                        parameters.oldServerRestartQuery(),
                         "All servers support logical replication.");
     }
 
@@ -258,9 +258,9 @@ final class ChangeoverOperation implements OperationKind {
         ChangeoverCluster old = old(operation);
         ChangeoverCluster target = target(operation);
         if (target.settings().source() != null) {
-            return new ClusterCommands(host, target.node())
+            return new OperationLauncher(host, target.node())
                     .restartWhere(
-                            ChangeoverParameters.isNewServerOutdated(),
+                            ChangeoverParameters.newServerRestartQuery(),
                             "The settings are in effect.");
         }
         ClusterInventory inventory = host.registry().read();

@@ -15,7 +15,7 @@ import java.util.List;
 /// @param members the number of its members.
 record ChangeoverParameters(ClusterConfig old, int members, int databases) {
 
-    /// This many tables are copied at the same time.
+    /// The number of tables that are copied at the same time.
     private static final int COPY_WORKERS = 3;
 
     private static final int DEFAULT_SLOTS = 10;
@@ -81,7 +81,7 @@ record ChangeoverParameters(ClusterConfig old, int members, int databases) {
     }
 
     /// Returns a query that finds a row on a server of the old cluster that has to be restarted.
-    String isOldServerOutdated() {
+    String oldServerRestartQuery() {
         return "SELECT WHERE current_setting('wal_level') <> 'logical' OR least(current_setting('max_replication_slots')::int, current_setting('max_wal_senders')::int) < "
                 + slots();
     }
@@ -127,7 +127,7 @@ record ChangeoverParameters(ClusterConfig old, int members, int databases) {
 
     /// Returns a query that finds a row on a server that has not been restarted since the patch of
     /// [#forNewCluster].
-    static String isNewServerOutdated() {
+    static String newServerRestartQuery() {
         return "SELECT WHERE current_setting('max_worker_processes')::int <= "
                 + DEFAULT_WORKER_PROCESSES;
     }

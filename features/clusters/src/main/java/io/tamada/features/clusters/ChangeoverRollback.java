@@ -99,7 +99,7 @@ final class ChangeoverRollback implements OperationKind {
 
     private StepMove shutOut(DurableOperation operation) throws IOException, SqlFailure {
         Changeover.ChangeoverEnding request = request(operation);
-        if (!ChangeoverConfirmation.exists(host, request.replaced())) {
+        if (!host.hasCluster(request.replaced())) {
             return StepMove.fail("The cluster %s no longer exists.".formatted(request.replaced()));
         }
         var old = ChangeoverCluster.of(host, request.replaced());
@@ -163,7 +163,7 @@ final class ChangeoverRollback implements OperationKind {
                     old.transferCatalog(
                             host, request.replacement(), old.name(), /* forget= */ false);
                     ObjectNode patch = ChangeoverParameters.release(old.node().config());
-                    if (ChangeoverConfirmation.exists(host, request.replacement())) {
+                    if (host.hasCluster(request.replacement())) {
                         patch.setAll(ChangeoverCluster.patch(request.replacement(), null, null));
                     }
                     old.node().patchConfig(patch);

@@ -156,7 +156,7 @@ record ChangeoverSurvey(HostMachine host, Changeover.ChangeoverRequest request) 
                     extensions,
                     !cluster.rows(
                                     ChangeoverParameters.of(old, databases.size())
-                                            .isOldServerOutdated())
+                                            .oldServerRestartQuery())
                             .isEmpty(),
                     old.node().config().pooling().pauses(),
                     cluster.column(SUPERUSER_CLIENTS),

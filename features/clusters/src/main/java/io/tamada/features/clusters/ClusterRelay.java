@@ -67,7 +67,7 @@ final class ClusterRelay implements HostedClusters {
     }
 
     private ApiResult<JsonNode> sendLocally(String cluster, RelayedRequest request) {
-        Path config = isHost(cluster) ? host.file() : host.files(cluster).config();
+        Path config = host.configOf(cluster);
         return config == null
                 ? new ApiResult.Unanswered<>("no machine with a node of it is responding", false)
                 : exchange(config, null, timeoutOf(request), request);
@@ -122,12 +122,8 @@ final class ClusterRelay implements HostedClusters {
         };
     }
 
-    private boolean isHost(String cluster) {
-        return cluster.equals(host.context().settings().scope());
-    }
-
     private List<Member> otherMachines(String name) {
-        DedicatedCluster cluster = isHost(name) ? null : inventory().find(name);
+        DedicatedCluster cluster = host.isHost(name) ? null : inventory().find(name);
         try {
             return host.view().members().stream()
                     .filter(it -> cluster != null && cluster.nodes().contains(it.name().value()))

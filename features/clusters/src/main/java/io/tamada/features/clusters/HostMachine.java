@@ -76,6 +76,11 @@ final class HostMachine {
         return cluster.equals(context.settings().scope());
     }
 
+    /// Whether the host cluster or a dedicated cluster, on any machine, has this name.
+    boolean hasCluster(String name) throws IOException {
+        return isHost(name) || registry.read().find(name) != null;
+    }
+
     /// Returns the configuration file of this machine's node of the host cluster or of a dedicated
     /// cluster, or null if it has none.
     @Nullable Path configOf(String cluster) {

@@ -35,7 +35,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Sends requests to the members of one cluster, with the credentials of its node on this machine.
-record NodeAccess(AgentSettings agent, MemberApi api, DcsSettings settings) {
+record NodeAccess(AgentSettings agent, MemberApi api) {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -90,7 +90,7 @@ record NodeAccess(AgentSettings agent, MemberApi api, DcsSettings settings) {
                 && DcsSettings.read(configFile, null, environment)
                         instanceof DcsSettings.DcsSettingsResult.Loaded(var settings)) {
             try {
-                return new NodeAccess(agent, new MemberApi(settings, TIMEOUT), settings);
+                return new NodeAccess(agent, new MemberApi(settings, TIMEOUT));
             } catch (CommandException _) {
                 throw new IOException(
                         "The node of %s on %s has not started yet."
@@ -109,18 +109,14 @@ record NodeAccess(AgentSettings agent, MemberApi api, DcsSettings settings) {
     ///
     /// @param body a record or a JSON tree; null for none.
     void send(String method, String path, @Nullable Object body) throws IOException {
-        try {
-            var _ =
-                    document(
-                            new MemberApi(settings, CHANGE_TIMEOUT)
-                                    .send(
-                                            MemberApi.of(agent),
-                                            method,
-                                            path,
-                                            body == null ? "" : ApiJson.text(body)));
-        } catch (CommandException failure) {
-            throw new IOException(failure.getMessage(), failure);
-        }
+        var _ =
+                document(
+                        api.withTimeout(CHANGE_TIMEOUT)
+                                .send(
+                                        MemberApi.of(agent),
+                                        method,
+                                        path,
+                                        body == null ? "" : ApiJson.text(body)));
     }
 
     /// Merges a patch into the dynamic configuration. A null value removes a setting.

@@ -126,14 +126,13 @@ final class UnfollowOperation implements OperationKind {
         String name = ClusterStep.nameOf(operation);
         DedicatedCluster cluster = host.registry().read().find(name);
         if (cluster == null || cluster.followed() == null) {
-            return StepMove.of(StepCheck.fail("There is no follower named %s.".formatted(name)));
+            return StepMove.fail("There is no follower named %s.".formatted(name));
         }
         NodeAccess node = node(operation);
         ClusterConfig config = node.config();
         if (config.pause()) {
-            return StepMove.of(
-                    StepCheck.fail(
-                            "The cluster is paused. Run tamada resume %s first.".formatted(name)));
+            return StepMove.fail(
+                    "The cluster is paused. Run tamada resume %s first.".formatted(name));
         } else if (operation.notes().containsKey(PREVIOUS_WORKERS)) {
             return setWorkers(node, "0", "No subscription can start.");
         } else if (!node.finds(
@@ -149,7 +148,7 @@ final class UnfollowOperation implements OperationKind {
     private StepMove restoreWorkers(DurableOperation operation) throws IOException {
         String previous = operation.notes().get(PREVIOUS_WORKERS);
         return previous == null
-                ? StepMove.of(StepCheck.done("No subscription is enabled."))
+                ? StepMove.done("No subscription is enabled.")
                 : setWorkers(
                         node(operation),
                         previous,
@@ -168,7 +167,7 @@ final class UnfollowOperation implements OperationKind {
             return StepMove.execute(
                     "Changing %s.".formatted(WORKERS), () -> node.patchConfig(patch));
         }
-        return new ClusterCommands(host, node)
+        return new OperationLauncher(host, node)
                 .restartWhere(
                         "SELECT WHERE pg_catalog.current_setting('%s') %s '0'"
                                 .formatted(WORKERS, value.equals("0") ? "<>" : "="),
@@ -224,19 +223,19 @@ final class UnfollowOperation implements OperationKind {
                         .collect(Collectors.toSet());
         for (RotatedAccount account : RotatedAccount.values()) {
             if (!rotated.contains(account.label())) {
-                return new ClusterCommands(host, node)
+                return new OperationLauncher(host, node)
                         .run(
                                 "Changing the %s password.".formatted(account.label()),
                                 List.of("rotate", account.label()));
             }
         }
-        return StepMove.of(StepCheck.done("The cluster has its own passwords."));
+        return StepMove.done("The cluster has its own passwords.");
     }
 
     private StepMove release(DurableOperation operation) throws IOException {
         DedicatedCluster cluster = host.registry().read().find(ClusterStep.nameOf(operation));
         if (cluster == null) {
-            return StepMove.of(StepCheck.fail("The record of the cluster is gone."));
+            return StepMove.fail("The record of the cluster is gone.");
         } else if (cluster.followed() == null) {
             return StepMove.of(
                     SourceSlot.checkRemoval(
@@ -253,7 +252,7 @@ final class UnfollowOperation implements OperationKind {
         DedicatedCluster cluster = host.registry().read().find(ClusterStep.nameOf(operation));
         ClusterOrigin origin = cluster == null ? null : cluster.origin();
         if (origin == null) {
-            return StepMove.of(StepCheck.fail("The record of the cluster is gone."));
+            return StepMove.fail("The record of the cluster is gone.");
         }
         var attachments =
                 new FollowerAttachments(host, origin.source(), ClusterStep.nameOf(operation));

@@ -71,8 +71,7 @@ record SourceFacts(
         List<String> icu = new ArrayList<>();
         for (String database : site.databases()) {
             try (SqlSession session = site.connect(database)) {
-                session.rows("SELECT extname FROM pg_catalog.pg_extension")
-                        .forEach(row -> extensions.add(row.text(1)));
+                extensions.addAll(session.column("SELECT extname FROM pg_catalog.pg_extension"));
                 if (session.row(USES_ICU).isTrue(1)) {
                     icu.add(database);
                 }
@@ -103,12 +102,8 @@ record SourceFacts(
     }
 
     private static List<String> staleCollations(SqlSession session) throws SqlFailure {
-        return session
-                .rows(
-                        "SELECT datname FROM pg_catalog.pg_database WHERE datcollversion <> pg_catalog.pg_database_collation_actual_version(oid) ORDER BY 1")
-                .stream()
-                .map(row -> row.text(1))
-                .toList();
+        return session.column(
+                "SELECT datname FROM pg_catalog.pg_database WHERE datcollversion <> pg_catalog.pg_database_collation_actual_version(oid) ORDER BY 1");
     }
 
     private static List<PresentSlot> slots(SqlSession session) throws SqlFailure {

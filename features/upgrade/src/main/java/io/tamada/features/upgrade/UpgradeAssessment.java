@@ -5,7 +5,6 @@ import io.tamada.rest.api.ApiJson;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Collectors;
 
 /// The result of the checks before an upgrade in place.
 ///
@@ -29,9 +28,6 @@ record UpgradeAssessment(
     }
 
     String text(Diagnosis.Grade least) {
-        return findings.stream()
-                .filter(finding -> finding.grade().compareTo(least) >= 0)
-                .map(Diagnosis.DoctorFinding::line)
-                .collect(Collectors.joining());
+        return Diagnosis.text(findings, least);
     }
 }

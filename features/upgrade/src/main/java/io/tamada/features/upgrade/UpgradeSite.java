@@ -169,12 +169,8 @@ final class UpgradeSite {
 
     List<String> databases() throws SqlFailure {
         try (SqlSession session = connect()) {
-            return session
-                    .rows(
-                            "SELECT datname FROM pg_catalog.pg_database WHERE datallowconn ORDER BY 1")
-                    .stream()
-                    .map(row -> row.text(1))
-                    .toList();
+            return session.column(
+                    "SELECT datname FROM pg_catalog.pg_database WHERE datallowconn ORDER BY 1");
         }
     }
 

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// The result of the latest change of the major version, as `tamada upgrade` shows it.
 ///
 /// @param version null if Tamada has never changed the version of the cluster.
-/// @param changeover null unless the cluster takes part in a changeover.
 /// @param keptOn the member that keeps the data of the former version; null if none does.
+/// @param changeover null unless the cluster takes part in a changeover.
 record UpgradeStatus(
         @Nullable Integer version,
         @Nullable Integer formerVersion,

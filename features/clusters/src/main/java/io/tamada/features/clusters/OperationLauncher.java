@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 
 /// Runs commands that start an operation in another cluster of this machine.
-record ClusterCommands(HostMachine host, NodeAccess node) {
+record OperationLauncher(HostMachine host, NodeAccess node) {
 
     /// Runs a command. An earlier runner of the step may have left an operation, which has to
     /// finish first.
