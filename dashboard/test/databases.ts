@@ -14,10 +14,15 @@ const SHOP: Database = {
   size_bytes: 2 ** 30,
   connections: 4,
   applications: ["web"],
+  cluster: "main",
+  attachments: [{ application: "web", database: "shop", cluster: "main", prefix: "DATABASE", read_only: false }],
+  other_attachments: [],
+  dedicated: false,
+  copy: false,
 };
 const DATABASES: Database[] = [
-  { ...SHOP, name: HOSTILE, state: "unmanaged", applications: [] },
-  { ...SHOP, name: "old", state: "disabled", applications: [], drop_at: "2027-02-10T14:30:00Z" },
+  { ...SHOP, name: HOSTILE, state: "unmanaged", applications: [], attachments: [] },
+  { ...SHOP, name: "old", state: "disabled", applications: [], attachments: [], drop_at: "2027-02-10T14:30:00Z" },
   SHOP,
 ];
 const CA = "-----BEGIN CERTIFICATE-----\nMIIB+/==\n-----END CERTIFICATE-----\n";
