@@ -3,9 +3,12 @@ package io.tamada.chaos.simulation;
 import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
 import io.tamada.core.wal.TimelineHistory;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.function.IntConsumer;
 
 /// One timeline as it really is: written by one instance, from where it left its parent.
 ///
@@ -88,11 +91,20 @@ final class Branch {
 
     /// Marks every transaction on this line up to the position.
     void collect(long upToLsn, boolean[] present) {
+        forEachTransaction(upToLsn, transaction -> present[transaction] = true);
+    }
+
+    /// Begins with the transactions that another line has up to the position.
+    void inherit(Branch other, long upToLsn) {
+        other.forEachTransaction(upToLsn, transaction -> commit(0, transaction));
+    }
+
+    private void forEachTransaction(long upToLsn, IntConsumer action) {
         long limit = upToLsn;
         for (Branch line = this; line != null; line = line.parent) {
             for (Commit commit : line.commits) {
                 if (commit.endLsn <= limit) {
-                    present[commit.transaction] = true;
+                    action.accept(commit.transaction);
                 }
             }
             limit = Math.min(limit, line.forkLsn);

@@ -5,8 +5,10 @@ import io.tamada.core.decision.RuleId;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberTags;
 import io.tamada.dcs.kv.Bytes;
-import java.util.SplittableRandom;
+
 import org.jspecify.annotations.Nullable;
+
+import java.util.SplittableRandom;
 
 /// A node: its machine, its clock, its instance, and the agent's present life.
 final class Node {
@@ -29,6 +31,7 @@ final class Node {
     private long guardStartedAtNanos;
     private boolean guardIsBroken;
     private boolean deaf;
+    private boolean refusedData;
     private @Nullable ClusterRecord record;
     private long agentResumedAtNanos = Long.MIN_VALUE;
     private @Nullable Bytes lastSync;
@@ -240,6 +243,11 @@ final class Node {
         }
     }
 
+    /// Whether the agent has exited because the data directory belongs to another cluster.
+    boolean hasRefusedData() {
+        return refusedData;
+    }
+
     /// The agent has ended by itself: its supervisor starts it again. Where it refuses a
     /// directory of another cluster, an operator has to clear it away first.
     void agentExited(int code, @Nullable RuleId rule) {
@@ -248,12 +256,14 @@ final class Node {
         world.touch();
         world.report().agentExits++;
         if (rule == RuleId.FOREIGN_SYSTEM && ended != null) {
+            refusedData = true;
             machine.after(
                     OPERATOR_PAUSE,
                     () -> {
                         world.report().operatorWipes++;
                         instance.crash();
                         instance.wipe();
+                        refusedData = false;
                         startAgent();
                     });
         } else {

@@ -27,10 +27,12 @@ import io.tamada.dcs.PatroniClusterStore;
 import io.tamada.dcs.codec.ClusterConfigCodec;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.dcs.kv.EtcdKv;
+
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.util.Objects;
 import java.util.SplittableRandom;
-import org.jspecify.annotations.Nullable;
 
 /// One life of a node's agent: the real loop and the real store on simulated ports.
 final class SimAgent {
@@ -334,6 +336,12 @@ final class SimAgent {
     long seenRevision() {
         Snapshot latest = snapshots.latest();
         return latest == null || latest.view() == null ? 0 : latest.view().revision();
+    }
+
+    /// Whether the latest cycle has kept the server stopped for a restore or an upgrade.
+    boolean isWaitingForRestore() {
+        Snapshot latest = snapshots.latest();
+        return latest != null && latest.decision().rule() == RuleId.RESTORE_WAITS;
     }
 
     /// The key that is released should this agent die now, and its server too.

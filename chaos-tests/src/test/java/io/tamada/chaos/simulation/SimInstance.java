@@ -15,6 +15,9 @@ import io.tamada.core.slot.SlotName;
 import io.tamada.core.time.Monotonic;
 import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
+
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +25,6 @@ import java.util.Locale;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /// A PostgreSQL instance: its directory and its server. Both outlive the agent.
 ///
@@ -72,6 +74,10 @@ final class SimInstance {
     private Directory directory = Directory.EMPTY;
     private String interruptedOperation = "";
     private @Nullable SystemIdentifier system;
+
+    /// The system whose commits this one has taken over in an upgrade.
+    private @Nullable SystemIdentifier upgradedFrom;
+
     private ControlState controlState = ControlState.SHUT_DOWN;
     private Branch branch;
     private Branch checkpointBranch;
@@ -215,9 +221,11 @@ final class SimInstance {
         return checkpointBranch == branch;
     }
 
-    /// Whether it has a whole directory of the same system.
+    /// Whether it has a whole directory of the same system, or of its successor.
     boolean holdsCopyOf(SimInstance other) {
-        return directory == Directory.READY && system != null && system.equals(other.system);
+        return directory == Directory.READY
+                && other.system != null
+                && (other.system.equals(system) || other.system.equals(upgradedFrom));
     }
 
     /// Whether the other's WAL is a beginning of its own.
@@ -460,6 +468,25 @@ final class SimInstance {
         slots.clear();
     }
 
+    /// Replaces the data as `pg_upgrade` does: a new system begins with the same commits.
+    void upgrade(SystemIdentifier upgraded) {
+        Branch former = branch;
+        long end = flushedLsn;
+        upgradedFrom = system;
+        initialize();
+        branch.inherit(former, end);
+        system = upgraded;
+        unused = false;
+        flushedLsn = end;
+        writtenLsn = end;
+        checkpointLsn = end - CHECKPOINT_RECORD_BYTES;
+    }
+
+    /// Makes data that was marked as interrupted, but has not changed, usable again.
+    void unmark() {
+        directory = Directory.READY;
+    }
+
     /// Half a copy, or half a rewind, is no data either.
     boolean hasNoData() {
         return directory != Directory.READY;
@@ -486,6 +513,7 @@ final class SimInstance {
     void becomeCloneOf(SimInstance other) {
         directory = Directory.READY;
         system = other.system;
+        upgradedFrom = other.upgradedFrom;
         takeWalOf(other);
         controlState =
                 other.server == Server.PRIMARY

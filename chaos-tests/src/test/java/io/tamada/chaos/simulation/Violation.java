@@ -38,6 +38,10 @@ record Violation(long atNanos, Kind kind, String details) {
         PRIMARY_ANSWER_IN_RECOVERY("I6"),
         /// A data directory was given up though the settings do not allow it.
         WIPED_WITHOUT_LEAVE("I9"),
+        /// A leader accepted writes with the former data after an upgrade had switched the version.
+        FORMER_VERSION_WRITES("I1"),
+        /// An agent has exited because its data is from before an upgrade.
+        FORMER_VERSION_REFUSED("I7"),
         /// A data directory was given up though nobody has another copy.
         LAST_COPY_WIPED("I9");
 
