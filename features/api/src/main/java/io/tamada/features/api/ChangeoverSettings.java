@@ -45,7 +45,7 @@ public record ChangeoverSettings(
                                                     && HostPort.parse(text, DEFAULT_PORT) != null))
                     .protect()
                     .describedAs(
-                            "Lists the servers of the new cluster of a [changeover](../how-to/changeover.md). The poolers route all clients to the primary among them. Only `tamada upgrade` should change this setting.");
+                            "Lists the servers of the new cluster of a [changeover](../how-to/changeover.md). The poolers route writers to the primary among them, and readers to a standby. Only `tamada upgrade` should change this setting.");
 
     public static ChangeoverSettings of(ClusterConfig config) {
         SettingValues values = ClusterConfigCodec.values(config);

@@ -184,7 +184,7 @@ final class RotationFeature implements Feature {
                 && FollowerSlots.areUsedBy(config)) {
             diagnosis.warn(
                     "passwords",
-                    "the replication and superuser passwords are not rotated while the cluster has followers",
+                    "the replication and superuser passwords are not rotated while the cluster has followers or takes part in a changeover",
                     "run tamada cluster list");
         }
     }
