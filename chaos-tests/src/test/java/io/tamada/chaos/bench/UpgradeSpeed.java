@@ -6,12 +6,15 @@ import io.tamada.chaos.cluster.Await;
 import io.tamada.chaos.cluster.Launched;
 import io.tamada.chaos.cluster.SetupNodes;
 import io.tamada.chaos.cluster.TestBinaries;
+
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.time.LocalTime;
+import java.time.ZoneId;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 
@@ -21,6 +24,8 @@ final class UpgradeSpeed {
 
     private static final Duration TIMEOUT = Duration.ofHours(1);
     private static final Duration WRITE_INTERVAL = Duration.ofMillis(10);
+
+    private static final Duration NOTABLE_WAIT = Duration.ofMillis(500);
 
     /// A row of the generated tables takes about this many bytes.
     private static final int ROW_BYTES = 1100;
@@ -84,7 +89,14 @@ final class UpgradeSpeed {
             while (!upgrade.isDone()) {
                 long sentNanos = System.nanoTime();
                 statement.execute("INSERT INTO writes DEFAULT VALUES");
-                longestNanos = Math.max(longestNanos, System.nanoTime() - sentNanos);
+                long waitNanos = System.nanoTime() - sentNanos;
+                longestNanos = Math.max(longestNanos, waitNanos);
+                if (waitNanos > NOTABLE_WAIT.toNanos()) {
+                    // The time of day locates the wait in the agents' logs.
+                    report(
+                            "wait that ended at " + LocalTime.now(ZoneId.systemDefault()),
+                            waitNanos / 1e9);
+                }
                 Await.pause(WRITE_INTERVAL);
             }
             report(command, upgrade.join());
