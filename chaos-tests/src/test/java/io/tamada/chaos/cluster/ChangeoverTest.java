@@ -3,18 +3,21 @@ package io.tamada.chaos.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.chaos.Thorough;
+import io.tamada.command.ShellWord;
 import io.tamada.rest.api.ApiJson;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /// Upgrades clusters by logical replication to a new cluster, while an application writes through
 /// the poolers of the old one.
@@ -29,6 +32,10 @@ class ChangeoverTest {
     private static final int POINT_OF_NO_RETURN = 11;
 
     private static final int STEPS = 12;
+    private static final String CHANGEOVER = "upgrade run --to 17 --changeover --plan small";
+
+    private static final String REPLICATION_ROLE =
+            "SELECT rolbypassrls, rolconfig, pg_has_role(oid, 'pg_read_all_data', 'USAGE'), has_database_privilege(oid, 'shop', 'CONNECT') FROM pg_roles WHERE rolname = 'tamada_replicator'";
 
     private static final String SCHEMA =
             """
@@ -111,7 +118,7 @@ class ChangeoverTest {
     void noPooledTransactionFailsAndTheOldClusterIsClosed() throws IOException {
         var _ = TestBinaries.ofVersion(17);
         startWithApplication(15, 1);
-        operate("upgrade run --to 17 --changeover --plan small");
+        operate(CHANGEOVER);
         assertRuns(17);
         assertThat(application.output()).doesNotContain("failed");
         assertThat(writeDirectly(nodes.postgres).output()).contains("is not permitted to log in");
@@ -138,7 +145,7 @@ class ChangeoverTest {
         application.sql(
                 "ALTER TABLE keyless REPLICA IDENTITY FULL; ALTER TABLE volatile SET LOGGED; SELECT lo_unlink(4711)");
 
-        operate("upgrade run --to 17 --changeover --plan small");
+        operate(CHANGEOVER);
         assertRuns(17);
         assertThat(application.output()).doesNotContain("failed");
         assertThat(
@@ -221,15 +228,6 @@ class ChangeoverTest {
                 .collect(Collectors.joining());
     }
 
-    private String begin() {
-        return ApiJson.parse(
-                        nodes.tamada(
-                                1,
-                                "upgrade run --to 17 --changeover --plan small --no-wait --format json"))
-                .path("id")
-                .asText();
-    }
-
     /// The agent logs a step when it has checked it for the first time.
     private void awaitStep(String operation, int step) {
         String line = "Operation %s, step %d of".formatted(operation, step);
@@ -263,7 +261,7 @@ class ChangeoverTest {
         startWithApplication(15, 1);
         String password = nodes.tamada(1, "rotate show api");
         for (int step = 1; step < POINT_OF_NO_RETURN; step++) {
-            String operation = begin();
+            String operation = begin(CHANGEOVER);
             awaitStep(operation, step);
             nodes.run(
                     "curl -fsk --noproxy '*' -u tamada:%s -X POST https://127.0.0.1:%d/v1/operations/%s/cancel"
@@ -278,7 +276,7 @@ class ChangeoverTest {
     void changesThatCannotBeReplicatedAreBlockedOrUndoTheChangeover() throws IOException {
         var _ = TestBinaries.ofVersion(17);
         startWithApplication(15, 1);
-        String operation = begin();
+        String operation = begin(CHANGEOVER);
         awaitStep(operation, 7);
         // A long transaction keeps the changeover from shutting the applications out.
         Launched reader =
@@ -311,14 +309,60 @@ class ChangeoverTest {
         startWithApplication(15, 1);
         // A promotion would undo the changeover, so the agent must return before its lease expires.
         nodes.tamada(1, "edit-config --force -s ttl=90");
-        String operation = begin();
-        for (int step = 1; step <= STEPS; step++) {
+        killAgentInEveryStep(begin(CHANGEOVER), STEPS);
+        assertRuns(17);
+        assertThat(writeDirectly(nodes.postgres).output()).contains("is not permitted to log in");
+    }
+
+    private String begin(String command) {
+        return ApiJson.parse(nodes.tamada(1, command + " --no-wait --format json"))
+                .path("id")
+                .asText();
+    }
+
+    private void killAgentInEveryStep(String operation, int steps) {
+        for (int step = 1; step <= steps; step++) {
             awaitStep(operation, step);
             Await.until("the agent", SetupNodes.TIMEOUT, () -> nodes.hasAgent(1), this::log);
             TestSignal.KILL.to(nodes.agentPid(1));
         }
         assertThat(awaitResult(operation)).contains("has succeeded");
+    }
+
+    @Test
+    @Thorough
+    void theRollbackAndTheConfirmationContinueWhenTheAgentIsKilledInEveryStep() throws IOException {
+        var _ = TestBinaries.ofVersion(17);
+        startWithApplication(15, 1);
+        nodes.tamada(1, "edit-config --force -s ttl=90");
+        superuserSql(
+                "ALTER ROLE tamada_replicator BYPASSRLS; ALTER ROLE tamada_replicator SET statement_timeout = 3600000");
+        String replicationRole = superuserSql(REPLICATION_ROLE);
+        operate(CHANGEOVER);
+        int newPort = port("main-17");
+
+        application.stop();
+        killAgentInEveryStep(begin("upgrade rollback --confirm main"), 2);
+        application.restart();
+        assertRuns(15);
+        assertThat(writeDirectly(newPort).output()).contains("is not permitted to log in");
+        assertThat(superuserSql(REPLICATION_ROLE)).isEqualTo(replicationRole);
+
+        killAgentInEveryStep(begin("upgrade confirm --confirm main-17"), 5);
+        assertIsUndone();
+
+        operate(CHANGEOVER);
+        nodes.tamada(1, "db env web >new.env && mv new.env web.env");
+        application.restart();
+        killAgentInEveryStep(begin("upgrade confirm --confirm main --force"), 4);
         assertRuns(17);
-        assertThat(writeDirectly(nodes.postgres).output()).contains("is not permitted to log in");
+        assertThat(nodes.tamada(1, "cluster list")).doesNotContain("replaced");
+    }
+
+    private String superuserSql(String query) {
+        return nodes.run(
+                        "PGPASSWORD=$(tamada -c db1.yml rotate show superuser) psql -XAt -h 127.0.0.1 -p %d -U postgres -c %s"
+                                .formatted(nodes.postgres, ShellWord.of(query)))
+                .output();
     }
 }

@@ -9,6 +9,9 @@ import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlRow;
 import io.tamada.postgres.sql.SqlSession;
 import io.tamada.rest.document.ClusterMember;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +21,6 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /// Sets up, watches and removes the logical replication from the old cluster to the new one. Each
 /// database has one publication, one slot and one subscription.
@@ -40,20 +42,38 @@ record ChangeoverReplication(ChangeoverCluster old, ChangeoverCluster target) {
             "pg_replication_slots WHERE slot_type = 'logical' AND slot_name ~ '^(tamada_changeover_|pg_\\d+_sync_)'";
 
     /// The subscriptions log in as the replication role, whose password every node has in a file.
-    private static String grants(String database) {
-        return """
-            GRANT pg_read_all_data TO %1$s; ALTER ROLE %1$s BYPASSRLS; GRANT CONNECT ON DATABASE %2$s TO %1$s;
-            ALTER ROLE %1$s SET statement_timeout = 0; ALTER ROLE %1$s SET idle_in_transaction_session_timeout = 0
+    /// Each row has a statement that gives the role something it lacks, and one that reverses it.
+    private static final String MISSING_PRIVILEGES =
             """
-                .formatted(SourceIdentity.REPLICATOR, SqlSession.identifier(database));
+            SELECT 'GRANT pg_read_all_data TO %1$s', 'REVOKE pg_read_all_data FROM %1$s'
+              WHERE NOT pg_has_role('%1$s', 'pg_read_all_data', 'USAGE')
+            UNION ALL SELECT 'ALTER ROLE %1$s BYPASSRLS', 'ALTER ROLE %1$s NOBYPASSRLS'
+              FROM pg_roles WHERE rolname = '%1$s' AND NOT rolbypassrls
+            UNION ALL SELECT format('GRANT CONNECT ON DATABASE %%I TO %1$s', current_database()),
+                format('REVOKE CONNECT ON DATABASE %%I FROM %1$s', current_database())
+              WHERE NOT has_database_privilege('%1$s', current_database(), 'CONNECT')
+            UNION ALL SELECT format('ALTER ROLE %1$s SET %%s = 0', name),
+                format('ALTER ROLE %1$s SET %%s = %%s', name, coalesce(quote_literal(option_value), 'DEFAULT'))
+              FROM unnest(ARRAY['statement_timeout', 'idle_in_transaction_session_timeout']) AS name
+                LEFT JOIN pg_options_to_table((SELECT rolconfig FROM pg_roles WHERE rolname = '%1$s')) ON option_name = name
+              WHERE option_value IS DISTINCT FROM '0'
+            """
+                    .formatted(SourceIdentity.REPLICATOR);
+
+    /// Records each revocation in the transaction of its grant, so that the role later keeps
+    /// exactly what it had before the changeover.
+    private static void grantPrivileges(SqlSession publisher) throws SqlFailure {
+        for (SqlRow missing : publisher.rows(MISSING_PRIVILEGES)) {
+            publisher.execute(
+                    "%s; INSERT INTO tamada_changeover.revocations VALUES (%s)"
+                            .formatted(missing.text(1), SqlSession.literal(missing.text(2))));
+        }
     }
 
-    private static String revocations() {
-        return """
-            REVOKE pg_read_all_data FROM %1$s; ALTER ROLE %1$s NOBYPASSRLS;
-            ALTER ROLE %1$s RESET statement_timeout; ALTER ROLE %1$s RESET idle_in_transaction_session_timeout
-            """
-                .formatted(SourceIdentity.REPLICATOR);
+    private static void revokePrivileges(SqlSession publisher) throws SqlFailure {
+        for (String statement : publisher.column("TABLE tamada_changeover.revocations")) {
+            publisher.execute(statement);
+        }
     }
 
     static List<String> subscribedDatabases(SqlSession target) throws SqlFailure {
@@ -79,7 +99,7 @@ record ChangeoverReplication(ChangeoverCluster old, ChangeoverCluster target) {
                                 target.node().leader(), database, ChangeoverCluster.LONG_TIMEOUT)) {
             List<String> tables = new ArrayList<>(tables(publisher));
             tables.add("tamada_changeover.marks");
-            publisher.execute(grants(database));
+            grantPrivileges(publisher);
             var _ =
                     publisher.runInterruptibly(
                             "CREATE PUBLICATION tamada_changeover FOR TABLE ONLY "
@@ -278,16 +298,13 @@ record ChangeoverReplication(ChangeoverCluster old, ChangeoverCluster target) {
             throws IOException, SqlFailure {
         try (SqlSession cluster = old.connect()) {
             dropSlots(cluster, "true");
-            cluster.execute(revocations());
         }
         for (String database : databases) {
             try (SqlSession session = old.connect(database)) {
-                session.execute(
-                        "REVOKE CONNECT ON DATABASE %s FROM %s"
-                                .formatted(
-                                        SqlSession.identifier(database),
-                                        SourceIdentity.REPLICATOR));
-                ChangeoverSchema.unblock(session);
+                if (ChangeoverSchema.isBlocked(session)) {
+                    revokePrivileges(session);
+                    ChangeoverSchema.unblock(session);
+                }
             }
         }
     }

@@ -10,6 +10,7 @@ import io.tamada.postgres.server.SessionSettings;
 import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlSession;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,13 +24,15 @@ import java.util.Map;
 record ChangeoverSchema(ChangeoverCluster old, ChangeoverCluster target) {
 
     /// The dump takes these objects along, so they block DDL in the new cluster too. A row in
-    /// `marks` shows how far the replication has come. `progress` is used in the new cluster only.
+    /// `marks` shows how far the replication has come. `progress` is used only in the new cluster,
+    /// and `revocations` only in the old one.
     private static String objects(String superuser) {
         return """
             BEGIN;
             CREATE SCHEMA tamada_changeover;
             CREATE TABLE tamada_changeover.marks (id bigint PRIMARY KEY);
             CREATE TABLE tamada_changeover.progress (step text PRIMARY KEY);
+            CREATE TABLE tamada_changeover.revocations (statement text PRIMARY KEY);
             CREATE FUNCTION tamada_changeover.block_ddl() RETURNS event_trigger LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
             BEGIN
               IF tg_tag IN ('REFRESH MATERIALIZED VIEW', 'REINDEX')
