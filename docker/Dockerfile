@@ -28,7 +28,7 @@ RUN printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d && chmod 755 /usr/sbin
     && mkdir -p /etc/postgresql-common/createcluster.d \
     && echo 'create_main_cluster = false' >/etc/postgresql-common/createcluster.d/none.conf \
     && apt-get update \
-    && if ! apt-cache show "postgresql-$PG_MAJOR" >/dev/null 2>&1 || [ -n "$PG_PREVIOUS" ]; then \
+    && if ! { apt-cache show "postgresql-$PG_MAJOR" && apt-cache show "postgresql-${PG_PREVIOUS:-$PG_MAJOR}"; } >/dev/null 2>&1; then \
         apt-get install -y --no-install-recommends postgresql-common ca-certificates \
         && /usr/share/postgresql-common/pgdg/apt.postgresql.org.sh -y; \
     fi \

@@ -3,6 +3,9 @@ package io.tamada.chaos.containers;
 import io.tamada.chaos.cluster.AgentProgram;
 import io.tamada.chaos.cluster.Await;
 import io.tamada.chaos.cluster.Launched;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -12,7 +15,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// A container that runs until it is closed: a minimal Debian without Java, PostgreSQL and etcd,
 /// unless it is made of another image.
@@ -53,16 +55,7 @@ final class BareMachine implements AutoCloseable {
                     apt-get -qq install --no-install-recommends systemd dbus %s
                 """
                         .formatted(suite, packages);
-        Launched.run(
-                Launched.As.CALLER,
-                Path.of("/"),
-                TIMEOUT.multipliedBy(2),
-                List.of(
-                        "sh",
-                        "-c",
-                        "echo \"$0\" | docker build --quiet --tag $1 -",
-                        recipe,
-                        image));
+        buildImage(image, recipe);
         BareMachine machine = new BareMachine("tamadatest-" + host);
         machine.close();
         docker(
@@ -83,6 +76,19 @@ final class BareMachine implements AutoCloseable {
                 "mount -o remount,rw /sys/fs/cgroup; exec /lib/systemd/systemd");
         machine.await("systemctl is-system-running", "running|degraded");
         return machine;
+    }
+
+    static void buildImage(String image, String dockerfile) {
+        Launched.run(
+                Launched.As.CALLER,
+                Path.of("/"),
+                TIMEOUT.multipliedBy(2),
+                List.of(
+                        "sh",
+                        "-c",
+                        "echo \"$0\" | docker build --quiet --tag $1 -",
+                        dockerfile,
+                        image));
     }
 
     /// Installs a Debian package, or upgrades to it.

@@ -2,12 +2,13 @@ package io.tamada.chaos.containers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.extension.AfterEachCallback;
-import org.junit.jupiter.api.extension.ExtensionContext;
 
 /// The machines of one test, `db1` and so on, which end with it. They share `/mnt/backup`.
 final class Machines implements AfterEachCallback {
@@ -23,13 +24,24 @@ final class Machines implements AfterEachCallback {
 
     private final List<BareMachine> all = new ArrayList<>();
 
+    private final String suite;
+
     /// `-Dtamada.suite=bookworm` chooses another Debian.
+    Machines() {
+        this(System.getProperty("tamada.suite", "trixie"));
+    }
+
+    /// @param suite names the base image, `debian:SUITE-slim`.
+    Machines(String suite) {
+        this.suite = suite;
+    }
+
     List<BareMachine> boot(int count, String packages) {
         while (all.size() < count) {
             all.add(
                     BareMachine.boot(
                             "db" + (all.size() + 1),
-                            System.getProperty("tamada.suite", "trixie"),
+                            suite,
                             packages,
                             all.isEmpty() ? null : all.getFirst()));
         }
