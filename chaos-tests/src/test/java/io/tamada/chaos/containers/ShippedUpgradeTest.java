@@ -34,6 +34,7 @@ class ShippedUpgradeTest {
 
     @RegisterExtension final Machines machines = new Machines(SUITE);
 
+    /// The later systemd is left out, because it does not start on a host with cgroup v1.
     @BeforeAll
     static void buildBaseImage() {
         BareMachine.buildImage(
@@ -41,6 +42,7 @@ class ShippedUpgradeTest {
                 """
                 FROM debian:trixie-slim
                 RUN echo deb http://deb.debian.org/debian forky main >/etc/apt/sources.list.d/forky.list
+                RUN { echo Package: src:systemd; echo Pin: release n=forky; echo Pin-Priority: -1; } >/etc/apt/preferences.d/systemd
                 """);
     }
 
