@@ -1,11 +1,12 @@
 package io.tamada.features.backup.repository;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /// The location of a repository and the way to reach it. It contains no secret.
 ///
@@ -101,7 +102,7 @@ public record Repository(
         }
         Map<String, String> options = new TreeMap<>();
         options.put("repo1-type", "s3");
-        options.put("repo1-path", s3.group(2).isEmpty() ? "/" : s3.group(2));
+        options.put("repo1-path", path());
         options.put("repo1-s3-bucket", s3.group(1));
         options.put("repo1-s3-region", s3Region);
         options.put("repo1-s3-uri-style", s3UriStyle);
@@ -139,5 +140,14 @@ public record Repository(
                                 ? "a value that contains @"
                                 : "'" + found.replaceAll("\\p{Cntrl}", "?") + "'";
         return "%s: found %s, expected %s".formatted(where, shown, expected);
+    }
+
+    /// Returns the absolute path of the directory, or the path within the bucket.
+    public String path() {
+        Matcher s3 = S3.matcher(location);
+        if (!s3.matches()) {
+            return location;
+        }
+        return s3.group(2).isEmpty() ? "/" : s3.group(2);
     }
 }

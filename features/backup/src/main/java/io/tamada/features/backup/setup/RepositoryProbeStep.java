@@ -10,8 +10,11 @@ import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
 import io.tamada.features.operations.model.StepState;
-import java.util.List;
+
 import org.slf4j.LoggerFactory;
+
+import java.nio.file.Path;
+import java.util.List;
 
 /// Checks on one member that it can write to the repository, and that it sees what the members
 /// before it have written. A directory that is not mounted on every node fails this check.
@@ -77,13 +80,9 @@ final class RepositoryProbeStep extends BackupStep {
     @Override
     protected void perform(DurableOperation operation, OperationStep step)
             throws BackupException, InterruptedException {
-        String file = directory(operation) + "/" + operation.currentIndex();
+        String name = directory(operation) + "/" + operation.currentIndex();
         try {
-            var _ =
-                    CandidateRepository.use(
-                            services,
-                            operation,
-                            it -> it.run(PgBackRest.SHORT_TIMEOUT, "repo-put", file));
+            var _ = CandidateRepository.use(services, operation, it -> write(it, name));
         } catch (BackupException failure) {
             Repository repository = CandidateRepository.of(operation);
             throw repository.isS3()
@@ -97,7 +96,26 @@ final class RepositoryProbeStep extends BackupStep {
         }
     }
 
-    /// The test files are empty, so a repository that is unreachable may keep them.
+    /// pgBackRest 2.60 has no command that writes a single file. It creates a stanza in a directory
+    /// of that name instead, for which the member must have data.
+    private static String write(PgBackRest pgBackRest, String name)
+            throws BackupException, InterruptedException {
+        try {
+            return pgBackRest.run(PgBackRest.SHORT_TIMEOUT, "repo-put", name);
+        } catch (BackupException failure) {
+            if (!failure.reason().contains("invalid command 'repo-put'")) {
+                throw failure;
+            }
+            Path path = Path.of(pgBackRest.config().repository().path(), name);
+            return pgBackRest.run(
+                    PgBackRest.SHORT_TIMEOUT,
+                    "stanza-create",
+                    "--no-online",
+                    "--repo1-path=" + path);
+        }
+    }
+
+    /// The test files are small, so a repository that is unreachable may keep them.
     @Override
     public StepAction undo() {
         return new BackupStep(services) {
