@@ -35,12 +35,7 @@ import io.tamada.command.CommandGroup;
 import io.tamada.command.HelpGroup;
 import io.tamada.command.RootCommand;
 import io.tamada.features.api.InstalledFeatures;
-import java.util.ArrayList;
-import java.util.EnumMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
+
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;
@@ -50,6 +45,13 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
+
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 
 /// Assembles the command line from the built-in commands and those of the features.
 public final class CommandLines {
@@ -171,6 +173,7 @@ public final class CommandLines {
         line.setExecutionStrategy(
                 given -> {
                     refuseEmpty(given);
+                    refuseVersionOfSetup(given);
                     return new CommandLine.RunLast().execute(given);
                 });
         return line;
@@ -251,6 +254,19 @@ public final class CommandLines {
                                     .formatted(name(argument), argument.paramLabel()));
                 }
             }
+        }
+    }
+
+    /// `cluster create --version 17` selects PostgreSQL, so users try the same with `setup`.
+    private static void refuseVersionOfSetup(ParseResult given) {
+        ParseResult command = given.subcommand();
+        if (command != null
+                && command.commandSpec().name().equals("setup")
+                && command.isVersionHelpRequested()
+                && !command.unmatched().isEmpty()) {
+            throw new ParameterException(
+                    command.commandSpec().commandLine(),
+                    "--version: found a value, but this option only prints the version of Tamada; to choose the version of PostgreSQL, use --bin-dir, such as --bin-dir /usr/lib/postgresql/17/bin");
         }
     }
 

@@ -4,6 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.cli.change.ReinitCommand;
 import io.tamada.command.MemberApi;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import picocli.CommandLine;
+
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -12,13 +22,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Objects;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Isolated;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-import picocli.CommandLine;
 
 @Isolated("it takes the standard streams of the whole process")
 class CommandLinesTest {
@@ -119,6 +122,15 @@ class CommandLinesTest {
 
         assertThat(ran.code()).isEqualTo(2);
         assertThat(ran.err()).contains(": found nothing, expected ").doesNotContain("\tat ");
+    }
+
+    @Test
+    void setupDoesNotIgnoreAVersionOfPostgres() {
+        Ran ran = run("setup", "--version", "17", "--yes");
+
+        assertThat(ran.code()).isEqualTo(2);
+        assertThat(ran.err()).contains("use --bin-dir");
+        assertThat(run("setup", "--version").code()).isZero();
     }
 
     @Test

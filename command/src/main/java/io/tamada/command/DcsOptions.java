@@ -10,6 +10,11 @@ import io.tamada.core.port.ClusterStore.WriteResult;
 import io.tamada.core.port.ControlStore;
 import io.tamada.dcs.PatroniControlStore;
 import io.tamada.dcs.grpc.EtcdConnection;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Option;
+
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,8 +23,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Option;
 
 /// The options that locate the cluster, shared by all commands that read the DCS.
 public final class DcsOptions {
@@ -275,6 +278,18 @@ public final class DcsOptions {
     /// Reads one cluster with a linearizable read.
     public static Cluster read(DcsSettings settings, String scope) throws CommandException {
         return read(settings, List.of(scope)).getFirst();
+    }
+
+    /// Refuses a name other than the configured one if etcd has no trace of that cluster.
+    public static ClusterView readExisting(DcsSettings settings, String scope)
+            throws CommandException {
+        ClusterView view = read(settings, scope).view();
+        if (!scope.equals(settings.scope()) && view.config() == null && view.members().isEmpty()) {
+            throw new CommandException(
+                    ExitCodes.BAD_CONFIGURATION,
+                    "There is no cluster named %.80s. Run tamada cluster list.".formatted(scope));
+        }
+        return view;
     }
 
     /// Connects to the DCS, runs a request for one cluster and closes the connection.

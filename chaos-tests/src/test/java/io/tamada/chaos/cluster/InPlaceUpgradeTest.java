@@ -3,8 +3,14 @@ package io.tamada.chaos.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+
 import io.tamada.chaos.Thorough;
 import io.tamada.platform.files.DurableFiles;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,9 +18,6 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 
 /// Upgrades clusters that `tamada setup` has created to another major version, with `pg_upgrade`.
 @Tag("slow")
@@ -123,6 +126,8 @@ class InPlaceUpgradeTest {
         nodes.assertRefused(2, "upgrade check --to 17", 1, "reg*");
         nodes.assertRefused(2, "upgrade run --to 99", 1, "PostgreSQL 99 is not installed");
         nodes.assertRefused(2, "upgrade run --to 0", 2, "to: found 0");
+        nodes.assertRefused(2, "upgrade check --to 17 --cluster shpo", 2, "no cluster named shpo");
+        nodes.assertRefused(2, "db create orders --cluster shpo", 2, "no cluster named shpo");
         nodes.assertRefused(2, "upgrade rollback --confirm main", 1, "no unconfirmed upgrade");
         application.sql("DROP TABLE odd");
         nodes.tamada(2, "upgrade check --to 17");

@@ -1,6 +1,7 @@
 package io.tamada.features.upgrade;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+
 import io.tamada.command.CommandGroup;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
@@ -18,13 +19,16 @@ import io.tamada.features.operations.command.NoWaitOption;
 import io.tamada.features.operations.command.OperationClient;
 import io.tamada.features.operations.model.PlanResult;
 import io.tamada.rest.api.ApiJson;
-import java.util.Objects;
-import java.util.Set;
-import java.util.function.Consumer;
+
 import org.jspecify.annotations.Nullable;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
 
 /// The command `tamada upgrade` and its subcommands.
 @HelpGroup(CommandGroup.MAINTAIN)
@@ -63,7 +67,7 @@ final class UpgradeCommand extends DcsCommand {
     public void run(DcsOptions options) throws CommandException {
         DcsSettings settings = options.settings();
         String scope = DcsOptions.scope(cluster, settings);
-        var status = UpgradeStatus.of(scope, DcsOptions.read(settings, scope).view());
+        var status = UpgradeStatus.of(scope, DcsOptions.readExisting(settings, scope));
         print(output.write(status, status.text()));
     }
 
@@ -86,7 +90,7 @@ final class UpgradeCommand extends DcsCommand {
         }
 
         ClusterView view(DcsOptions options) throws CommandException {
-            return DcsOptions.read(options.settings(), scope(options)).view();
+            return DcsOptions.readExisting(options.settings(), scope(options));
         }
 
         /// Shows the progress, unless the output is for a program.
