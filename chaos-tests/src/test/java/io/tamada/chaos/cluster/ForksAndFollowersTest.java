@@ -3,6 +3,12 @@ package io.tamada.chaos.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.chaos.Thorough;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,10 +17,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /// Follows and forks a host cluster whose nodes run without systemd.
 @Tag("slow")
@@ -456,7 +458,7 @@ class ForksAndFollowersTest {
         nodes.tamada(1, "operation cancel --no-wait " + unfollow);
         TestSignal.CONT.to(checkpointer);
         nodes.await(
-                "tamada -c db1.yml operation show %s -f json | grep '^  .state. : .cancelled'"
+                "tamada -c db1.yml operation wait %s 2>&1 | grep 'was cancelled'"
                         .formatted(unfollow),
                 TIMEOUT);
         awaitValue(
