@@ -20,39 +20,38 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
-/// Upgrades packaged nodes and containers from PostgreSQL 17 to 18, as the manual describes.
+/// Upgrades packaged nodes and containers from PostgreSQL 15 to 17, as the manual describes.
 @Shipped
 @Thorough
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 class ShippedUpgradeTest {
 
-    /// Debian 13 has PostgreSQL 17, and its successor has PostgreSQL 18.
-    private static final String SUITE = "trixie-and-forky";
+    /// Debian 13 has PostgreSQL 17, and Debian 12 has PostgreSQL 15.
+    private static final String SUITE = "trixie-and-bookworm";
 
+    private static final String FORMER_IMAGE = "tamadatest-former-version";
     private static final String IMAGE = "tamadatest-two-versions";
     private static final String VERSION = " -Atc 'SHOW server_version_num'";
 
     @RegisterExtension final Machines machines = new Machines(SUITE);
 
-    /// The later systemd is left out, because it does not start on a host with cgroup v1.
     @BeforeAll
     static void buildBaseImage() {
         BareMachine.buildImage(
                 "debian:%s-slim".formatted(SUITE),
                 """
                 FROM debian:trixie-slim
-                RUN echo deb http://deb.debian.org/debian forky main >/etc/apt/sources.list.d/forky.list
-                RUN { echo Package: src:systemd; echo Pin: release n=forky; echo Pin-Priority: -1; } >/etc/apt/preferences.d/systemd
+                RUN echo deb http://deb.debian.org/debian bookworm main >/etc/apt/sources.list.d/bookworm.list
                 """);
     }
 
     private List<BareMachine> createCluster() {
-        List<BareMachine> all = machines.bootWithPackage(3, "postgresql-17 pgbouncer pgbackrest");
+        List<BareMachine> all = machines.bootWithPackage(3, "postgresql-15 pgbouncer pgbackrest");
         BareMachine first = all.getFirst();
         String join =
                 Machines.setUp(
                         first,
-                        "tamada setup --ttl 20 --synchronous on --bin-dir /usr/lib/postgresql/17/bin");
+                        "tamada setup --ttl 20 --synchronous on --bin-dir /usr/lib/postgresql/15/bin");
         Machines.setUp(all.get(1), join);
         Machines.setUp(all.get(2), join);
         first.run("chown postgres: /mnt/backup && tamada backup setup --to /mnt/backup");
@@ -76,11 +75,11 @@ class ShippedUpgradeTest {
         List<BareMachine> all = createCluster();
         BareMachine db2 = all.get(1);
         String psql = psql(db2);
+        assertThat(db2.run(psql + VERSION)).startsWith("15");
+
+        Machines.underWriter(db2, psql, () -> db2.run("tamada upgrade run --to 17"));
+
         assertThat(db2.run(psql + VERSION)).startsWith("17");
-
-        Machines.underWriter(db2, psql, () -> db2.run("tamada upgrade run --to 18"));
-
-        assertThat(db2.run(psql + VERSION)).startsWith("18");
         db2.await("tamada list", "Sync Standby");
         db2.run(psql + " -c 'CREATE TABLE later AS SELECT 42 AS n'");
         all.getFirst().powerOff();
@@ -93,7 +92,7 @@ class ShippedUpgradeTest {
         db2.run("tamada upgrade confirm --confirm main");
         BareMachine db3 = all.get(2);
         db3.run(
-                "DEBIAN_FRONTEND=noninteractive apt-get -qq remove postgresql-17 postgresql-client-17");
+                "DEBIAN_FRONTEND=noninteractive apt-get -qq remove postgresql-15 postgresql-client-15");
         reboot(db3);
         db3.await("tamada list", Machines.TWO_STREAM);
     }
@@ -112,18 +111,18 @@ class ShippedUpgradeTest {
                             "root",
                             "sh",
                             "-c",
-                            "tamada upgrade run --to 18 --changeover --plan small >/tmp/upgrade 2>&1; echo exit code $? >>/tmp/upgrade");
+                            "tamada upgrade run --to 17 --changeover --plan small >/tmp/upgrade 2>&1; echo exit code $? >>/tmp/upgrade");
                     db2.await("cat /tmp/upgrade", "Block DDL|exit code");
                     db2.await("cat /tmp/upgrade", "exit code");
                     assertThat(db2.run("cat /tmp/upgrade")).contains("exit code 0");
                 });
 
-        assertThat(db2.run(former + VERSION)).startsWith("18");
+        assertThat(db2.run(former + VERSION)).startsWith("17");
         all.forEach(BareMachine::powerOff);
         all.forEach(BareMachine::powerOn);
         db2.await(former + " -c 'INSERT INTO beats VALUES (now())'", "INSERT");
-        assertThat(db2.run(former + VERSION)).startsWith("18");
-        db2.await("tamada list main-18", Machines.TWO_STREAM);
+        assertThat(db2.run(former + VERSION)).startsWith("17");
+        db2.await("tamada list main-17", Machines.TWO_STREAM);
 
         String present = psql(db2);
         assertThat(present).isNotEqualTo(former);
@@ -134,6 +133,38 @@ class ShippedUpgradeTest {
     @Test
     void containersAreReplacedWithAnImageOfBothVersionsAndUpgraded(@TempDir Path directory)
             throws IOException {
+        buildNodeImage(FORMER_IMAGE, "15", "");
+        buildNodeImage(IMAGE, "17", "15");
+        Path override =
+                Files.writeString(directory.resolve("image.yaml"), servicesWith(FORMER_IMAGE));
+        try (var compose = new Compose("three-node.yaml", override.toString())) {
+            compose.run("up", "--no-build", "--detach");
+            compose.awaitMembers("node1", 3);
+            compose.inside("node1", "tamada", "db", "create", "shop");
+            query(compose, "CREATE TABLE kept AS SELECT 42 AS n");
+
+            Files.writeString(override, servicesWith(IMAGE));
+            for (String node : List.of("node3", "node2", "node1")) {
+                compose.run("up", "--no-build", "--detach", "--no-deps", node);
+                compose.awaitMembers(node, 3);
+            }
+            assertThat(query(compose, "SHOW server_version_num")).startsWith("15");
+
+            compose.inside("node2", "tamada", "upgrade", "run", "--to", "17");
+            compose.run("up", "--no-build", "--detach", "--no-deps", "--force-recreate", "node1");
+            compose.awaitMembers("node1", 3);
+            compose.inside("node2", "tamada", "upgrade", "confirm", "--confirm", "my-postgres");
+
+            assertThat(query(compose, "SHOW server_version_num")).startsWith("17");
+            assertThat(query(compose, "TABLE kept")).isEqualTo("42");
+        }
+    }
+
+    private static String query(Compose compose, String sql) {
+        return compose.inside("node2", "tamada", "db", "psql", "shop", "--", "-XAtc", sql).strip();
+    }
+
+    private static void buildNodeImage(String tag, String major, String previous) {
         Launched.run(
                 Launched.As.CALLER,
                 Objects.requireNonNull(AgentProgram.launcher().getParent()),
@@ -144,39 +175,15 @@ class ShippedUpgradeTest {
                         "--quiet",
                         "--build-arg=PROGRAM=stage",
                         "--build-arg=DEBIAN=%s-slim".formatted(SUITE),
-                        "--build-arg=PG_MAJOR=18",
-                        "--build-arg=PG_PREVIOUS=17",
+                        "--build-arg=PG_MAJOR=" + major,
+                        "--build-arg=PG_PREVIOUS=" + previous,
                         "--file=docker/Dockerfile",
-                        "--tag=" + IMAGE,
+                        "--tag=" + tag,
                         "."));
-        Path override = Files.writeString(directory.resolve("image.yaml"), "services: {}");
-        try (var compose = new Compose("three-node.yaml", override.toString())) {
-            compose.run("up", "--no-build", "--detach");
-            compose.awaitMembers("node1", 3);
-            compose.inside("node1", "tamada", "db", "create", "shop");
-            query(compose, "CREATE TABLE kept AS SELECT 42 AS n");
-
-            Files.writeString(
-                    override,
-                    "services: {node1: {image: %1$s}, node2: {image: %1$s}, node3: {image: %1$s}}"
-                            .formatted(IMAGE));
-            for (String node : List.of("node3", "node2", "node1")) {
-                compose.run("up", "--no-build", "--detach", "--no-deps", node);
-                compose.awaitMembers(node, 3);
-            }
-            assertThat(query(compose, "SHOW server_version_num")).startsWith("17");
-
-            compose.inside("node2", "tamada", "upgrade", "run", "--to", "18");
-            compose.run("up", "--no-build", "--detach", "--no-deps", "--force-recreate", "node1");
-            compose.awaitMembers("node1", 3);
-            compose.inside("node2", "tamada", "upgrade", "confirm", "--confirm", "my-postgres");
-
-            assertThat(query(compose, "SHOW server_version_num")).startsWith("18");
-            assertThat(query(compose, "TABLE kept")).isEqualTo("42");
-        }
     }
 
-    private static String query(Compose compose, String sql) {
-        return compose.inside("node2", "tamada", "db", "psql", "shop", "--", "-XAtc", sql).strip();
+    private static String servicesWith(String image) {
+        return "services: {node1: {image: %1$s}, node2: {image: %1$s}, node3: {image: %1$s}}"
+                .formatted(image);
     }
 }
