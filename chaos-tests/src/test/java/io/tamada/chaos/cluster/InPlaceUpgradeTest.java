@@ -129,8 +129,15 @@ class InPlaceUpgradeTest {
         nodes.assertRefused(2, "upgrade check --to 17 --cluster shpo", 2, "no cluster named shpo");
         nodes.assertRefused(2, "db create orders --cluster shpo", 2, "no cluster named shpo");
         nodes.assertRefused(2, "upgrade rollback --confirm main", 1, "no unconfirmed upgrade");
-        application.sql("DROP TABLE odd");
-        nodes.tamada(2, "upgrade check --to 17");
+        application.sql(
+                "DROP TABLE odd; CREATE VIEW outdated AS SELECT buffers_backend FROM pg_stat_bgwriter");
+        nodes.assertRefused(
+                2,
+                "upgrade check --to 17",
+                1,
+                "PostgreSQL 17 rejects the view public.outdated in the database shop: column");
+        application.sql("DROP VIEW outdated");
+        assertThat(nodes.tamada(2, "upgrade check --to 17")).contains("accepts all objects");
         assertNoFilesAreLeft();
 
         List<String> beforeUpgrade = application.acknowledged();

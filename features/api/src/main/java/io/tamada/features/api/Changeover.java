@@ -1,12 +1,14 @@
 package io.tamada.features.api;
 
 import io.tamada.command.DedicatedFiles;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// The requests with which `tamada upgrade` makes the host cluster carry out a changeover.
 public final class Changeover {
@@ -93,6 +95,12 @@ public final class Changeover {
 
     /// The result of the checks before a changeover.
     public record ChangeoverAssessment(boolean possible, List<Diagnosis.DoctorFinding> findings) {
+
+        public ChangeoverAssessment failingFor(List<Diagnosis.DoctorFinding> failures) {
+            return new ChangeoverAssessment(
+                    possible && failures.isEmpty(),
+                    Stream.concat(findings.stream(), failures.stream()).toList());
+        }
 
         public String text(Diagnosis.Grade least) {
             return Diagnosis.text(findings, least);

@@ -1,6 +1,7 @@
 package io.tamada.features.clusters;
 
 import io.tamada.features.api.Diagnosis;
+import io.tamada.features.api.DumpFailure;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.process.CleanEnvironment;
 import io.tamada.platform.process.Tool;
@@ -187,7 +188,18 @@ record ChangeoverSchema(ChangeoverCluster old, ChangeoverCluster target) {
                                     "--file=dump.sql",
                                     connection(target, ChangeoverCluster.MAIN_DATABASE, passfile)));
             restore.addAll(options);
-            run(restore, work);
+            try {
+                run(restore, work);
+            } catch (IOException failure) {
+                String rejected =
+                        DumpFailure.describe(
+                                work.resolve("dump.sql"),
+                                Tool.lines(work.resolve("output.log"), 0));
+                throw rejected == null
+                        ? failure
+                        : new IOException(
+                                "The new cluster rejects %s.".formatted(rejected), failure);
+            }
         } finally {
             DurableFiles.deleteTree(work);
         }

@@ -9,6 +9,7 @@ import io.tamada.features.operations.model.StepCheck;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.rest.api.ApiJson;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -116,6 +117,8 @@ final class AssessmentStep {
             throws IOException, InterruptedException {
         var run = new PgUpgradeRun(site, major);
         run.initialize(source);
+        trySchemas(run, source, major, diagnosis);
+        run.initialize(source);
         String rejected = run.configurationProblem();
         if (rejected == null) {
             diagnosis.ok("configuration", "PostgreSQL %d accepts the parameters".formatted(major));
@@ -127,6 +130,28 @@ final class AssessmentStep {
             diagnosis.ok("pg_upgrade --check", "the clusters are compatible");
         } else {
             diagnosis.fail("pg_upgrade --check", shortened(objection), "");
+        }
+    }
+
+    private void trySchemas(PgUpgradeRun run, SourceFacts source, int major, Diagnosis diagnosis)
+            throws InterruptedException {
+        try {
+            String rejected = new SchemaTrial(site, run).run(source.owner());
+            if (rejected == null) {
+                diagnosis.ok(
+                        SchemaTrial.SUBJECT, "PostgreSQL %d accepts all objects".formatted(major));
+            } else {
+                diagnosis.fail(
+                        SchemaTrial.SUBJECT,
+                        shortened("PostgreSQL %d rejects %s".formatted(major, rejected)),
+                        "install the latest minor release of PostgreSQL %d, or change the object"
+                                .formatted(major));
+            }
+        } catch (IOException failure) {
+            diagnosis.warn(
+                    SchemaTrial.SUBJECT,
+                    shortened("the objects could not be tried: " + failure.getMessage()),
+                    "");
         }
     }
 

@@ -11,6 +11,9 @@ import io.tamada.postgres.files.DataEntries;
 import io.tamada.postgres.files.StateDirectory;
 import io.tamada.postgres.server.InstanceProcesses;
 import io.tamada.postgres.settings.InstanceSettings;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +23,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// Runs `initdb` and `pg_upgrade` of the new version on this member.
 final class PgUpgradeRun {
@@ -30,7 +32,7 @@ final class PgUpgradeRun {
     /// The index of the line of `postmaster.pid` that names the socket directory.
     private static final int SOCKET_LINE = 4;
 
-    private static final String TEMPORARY_PREFIX = "tamada-upgrade";
+    static final String TEMPORARY_PREFIX = "tamada-upgrade";
     private static final String OUTPUT = "pg_upgrade_output.d";
     private static final String PARAMETERS = "tamada-parameters.conf";
     private static final String OWNER = "tamada-owner";
@@ -101,7 +103,7 @@ final class PgUpgradeRun {
         } else if (major >= FIRST_WITH_DEFAULT_CHECKSUMS) {
             arguments.add("--no-data-checksums");
         }
-        require("initdb", run("initdb", arguments, Map.of()));
+        require("initdb", arguments, Map.of());
         StringBuilder parameters = new StringBuilder(PRIVATE_CONFIGURATION);
         source.parameters()
                 .forEach(
@@ -145,7 +147,7 @@ final class PgUpgradeRun {
     /// Runs `pg_upgrade --check` against the running server, and returns its objection, or null.
     @Nullable String check() throws IOException, InterruptedException {
         Upstream server = site.context().server().sessions().localPlace();
-        String password = site.settings().roles().superuser().password();
+
         Path standIn = Files.createTempDirectory(TEMPORARY_PREFIX);
         Path socketLink = standIn.resolve("sockets");
         try {
@@ -162,11 +164,17 @@ final class PgUpgradeRun {
                             "--check",
                             "--old-port=" + server.port(),
                             "--new-port=" + (server.port() ^ 1)),
-                    password == null ? Map.of() : Map.of("PGPASSWORD", password));
+                    password());
         } finally {
             Files.deleteIfExists(socketLink);
             DurableFiles.deleteTree(standIn);
         }
+    }
+
+    /// Returns the variables with which a program logs in to the running server.
+    Map<String, String> password() {
+        String password = site.settings().roles().superuser().password();
+        return password == null ? Map.of() : Map.of("PGPASSWORD", password);
     }
 
     /// Fills a directory with what `pg_upgrade --check` reads of a running server. Given the real
@@ -285,13 +293,12 @@ final class PgUpgradeRun {
                 .strip();
     }
 
-    private Path log(String program) {
+    Path log(String program) {
         return new StateDirectory(directory.state())
                 .toolLog(program.equals("pg_upgrade") ? program : "upgrade-" + program);
     }
 
-    private Tool.ToolResult run(
-            String program, List<String> arguments, Map<String, String> variables)
+    Tool.ToolResult run(String program, List<String> arguments, Map<String, String> variables)
             throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(binaries.resolve(program).toString()));
         command.addAll(arguments);
@@ -310,7 +317,9 @@ final class PgUpgradeRun {
         }
     }
 
-    private static void require(String program, Tool.ToolResult result) throws IOException {
+    void require(String program, List<String> arguments, Map<String, String> variables)
+            throws IOException, InterruptedException {
+        Tool.ToolResult result = run(program, arguments, variables);
         if (!result.succeeded()) {
             throw new IOException("%s has failed: %s".formatted(program, result.lastLines()));
         }

@@ -2,6 +2,7 @@ package io.tamada.features.upgrade;
 
 import io.tamada.features.api.Diagnosis;
 import io.tamada.rest.api.ApiJson;
+
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -25,6 +26,16 @@ record UpgradeAssessment(
 
     static UpgradeAssessment parse(String json) {
         return ApiJson.MAPPER.convertValue(ApiJson.parse(json), UpgradeAssessment.class);
+    }
+
+    /// Returns the failures that rule out a changeover too.
+    List<Diagnosis.DoctorFinding> rejectedSchemas() {
+        return findings.stream()
+                .filter(
+                        it ->
+                                it.grade() == Diagnosis.Grade.FAIL
+                                        && it.about().equals(SchemaTrial.SUBJECT))
+                .toList();
     }
 
     String text(Diagnosis.Grade least) {

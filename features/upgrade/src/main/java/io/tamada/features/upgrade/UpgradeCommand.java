@@ -188,7 +188,8 @@ final class UpgradeCommand extends DcsCommand {
                     new ChangeoverClient(options)
                             .assess(
                                     new Changeover.ChangeoverRequest(
-                                            scope(options), major, null, null, null));
+                                            scope(options), major, null, null, null))
+                            .failingFor(assessment.rejectedSchemas());
             String run =
                     "tamada upgrade run --to %d%s"
                             .formatted(
