@@ -14,6 +14,9 @@ import io.tamada.platform.process.ShortCommand;
 import io.tamada.postgres.RunningServer;
 import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.postgres.settings.PostgresBinDirectory;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +24,6 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// Checks the requirements that must be met before `tamada setup` changes anything.
 final class MachineCheck {
@@ -36,7 +38,7 @@ final class MachineCheck {
         if (binDirectory == null) {
             throw SetupPrompts.wrong(
                     "--bin-dir",
-                    "no PostgreSQL server",
+                    given == null ? "no PostgreSQL server" : "no PostgreSQL server in " + given,
                     "the directory that contains postgres and initdb; to install them,"
                             + " run `apt install postgresql` (Debian) or `dnf install"
                             + " postgresql-server` (Red Hat)");

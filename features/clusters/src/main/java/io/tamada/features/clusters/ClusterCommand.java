@@ -20,14 +20,17 @@ import io.tamada.features.operations.command.OperationClient;
 import io.tamada.features.operations.model.PlanResult;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.Problem;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.function.Consumer;
+
 import org.jspecify.annotations.Nullable;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.function.Consumer;
 
 /// The command `tamada cluster` and its subcommands.
 @HelpGroup(CommandGroup.SET_UP)
@@ -317,7 +320,7 @@ final class ClusterCommand extends DcsCommand {
             if (!typed.strip().equals(name)) {
                 throw new CommandException(
                         ExitCodes.BAD_CONFIGURATION,
-                        "confirmation: found other text, expected %s. Nothing was changed."
+                        "confirmation: found other text, expected the name of the cluster, %s. Nothing was changed."
                                 .formatted(name));
             }
             var request = new DestroyClusterOperation.DestroyRequest(name, noBackup);

@@ -7,15 +7,22 @@ import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepAction.ExecutionResult;
 import io.tamada.features.operations.model.StepCheck;
 import io.tamada.platform.os.FileFailure;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.time.Duration;
-import org.jspecify.annotations.Nullable;
 
 /// A step that is repeated while etcd or a member does not respond.
 abstract class ClusterStep implements StepAction {
 
     /// Each check makes several TLS connections, which would slow down the nodes that are starting.
     private static final Duration MIN_CHECK_INTERVAL = Duration.ofMillis(300);
+
+    /// The effect of most steps ends when an earlier step removes the cluster, so their results
+    /// would no longer be true.
+    static final StepAction UNDONE_BY_EARLIER_STEPS =
+            (_, _) -> StepCheck.done("This step needs no undoing of its own.");
 
     abstract StepCheck inspect(DurableOperation operation) throws IOException, InterruptedException;
 
@@ -58,5 +65,10 @@ abstract class ClusterStep implements StepAction {
         } catch (IOException | SecretStoreException failure) {
             return new ExecutionResult.Unsuccessful(String.valueOf(failure.getMessage()));
         }
+    }
+
+    @Override
+    public StepAction undo() {
+        return UNDONE_BY_EARLIER_STEPS;
     }
 }

@@ -5,6 +5,7 @@ import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
 import io.tamada.postgres.sql.SqlFailure;
+
 import java.io.IOException;
 import java.util.function.Predicate;
 
@@ -16,7 +17,7 @@ final class RuleStep extends ClusterStep {
     private final StepAction undo;
 
     RuleStep(Predicate<DurableOperation> canRunHere, StepMove.MoveRule rule) {
-        this(canRunHere, rule, NOTHING_TO_UNDO);
+        this(canRunHere, rule, UNDONE_BY_EARLIER_STEPS);
     }
 
     RuleStep(Predicate<DurableOperation> canRunHere, StepMove.MoveRule rule, StepAction undo) {
