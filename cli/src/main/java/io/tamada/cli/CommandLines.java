@@ -35,7 +35,12 @@ import io.tamada.command.CommandGroup;
 import io.tamada.command.HelpGroup;
 import io.tamada.command.RootCommand;
 import io.tamada.features.api.InstalledFeatures;
-
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;
@@ -45,13 +50,6 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
-
-import java.util.ArrayList;
-import java.util.EnumMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
 
 /// Assembles the command line from the built-in commands and those of the features.
 public final class CommandLines {

@@ -6,7 +6,6 @@ import io.tamada.chaos.cluster.Await;
 import io.tamada.chaos.cluster.Launched;
 import io.tamada.chaos.cluster.SetupNodes;
 import io.tamada.chaos.cluster.TestBinaries;
-
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;

@@ -5,19 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.chaos.Thorough;
 import io.tamada.command.ShellWord;
 import io.tamada.rest.api.ApiJson;
-
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.parallel.Isolated;
-
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /// Upgrades clusters by logical replication to a new cluster, while an application writes through
 /// the poolers of the old one.

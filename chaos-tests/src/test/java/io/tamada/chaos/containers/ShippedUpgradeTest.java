@@ -5,13 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.chaos.Thorough;
 import io.tamada.chaos.cluster.AgentProgram;
 import io.tamada.chaos.cluster.Launched;
-
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.io.TempDir;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +12,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 /// Upgrades packaged nodes and containers from PostgreSQL 15 to 17, as the manual describes.
 @Shipped
@@ -47,6 +45,7 @@ class ShippedUpgradeTest {
 
     private List<BareMachine> createCluster() {
         List<BareMachine> all = machines.bootWithPackage(3, "postgresql-15 pgbouncer pgbackrest");
+        all.forEach(machine -> machine.run("systemctl disable --now pgbouncer"));
         BareMachine first = all.getFirst();
         String join =
                 Machines.setUp(

@@ -5,10 +5,8 @@ import io.tamada.core.decision.RuleId;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberTags;
 import io.tamada.dcs.kv.Bytes;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
 
 /// A node: its machine, its clock, its instance, and the agent's present life.
 final class Node {

@@ -27,12 +27,10 @@ import io.tamada.dcs.PatroniClusterStore;
 import io.tamada.dcs.codec.ClusterConfigCodec;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.dcs.kv.EtcdKv;
-
-import org.jspecify.annotations.Nullable;
-
 import java.time.Duration;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
 
 /// One life of a node's agent: the real loop and the real store on simulated ports.
 final class SimAgent {

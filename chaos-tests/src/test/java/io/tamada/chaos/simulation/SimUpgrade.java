@@ -14,11 +14,9 @@ import io.tamada.core.wal.Timeline;
 import io.tamada.dcs.ClusterKeys;
 import io.tamada.dcs.PatroniControlStore;
 import io.tamada.dcs.RestoreBarrierStore;
-
-import org.jspecify.annotations.Nullable;
-
 import java.time.Duration;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// Models an upgrade in place, which is started again until it succeeds. The transactions in etcd
 /// and the HA loops are real. The steps of the operation and the work on the files are simulated.

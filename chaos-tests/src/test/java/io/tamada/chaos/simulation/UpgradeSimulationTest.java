@@ -2,11 +2,10 @@ package io.tamada.chaos.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /// Upgrades clusters in place while agents, servers, machines and the network fail.
 @Tag("slow")

@@ -14,9 +14,6 @@ import io.tamada.platform.process.ShortCommand;
 import io.tamada.postgres.RunningServer;
 import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.postgres.settings.PostgresBinDirectory;
-
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +21,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Checks the requirements that must be met before `tamada setup` changes anything.
 final class MachineCheck {

@@ -1,14 +1,12 @@
 package io.tamada.features.api;
 
 import io.tamada.command.DedicatedFiles;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The requests with which `tamada upgrade` makes the host cluster carry out a changeover.
 public final class Changeover {

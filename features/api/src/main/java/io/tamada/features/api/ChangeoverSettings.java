@@ -6,11 +6,9 @@ import io.tamada.dcs.codec.ClusterConfigCodec;
 import io.tamada.platform.settings.SettingDefinition;
 import io.tamada.platform.settings.SettingType;
 import io.tamada.platform.settings.SettingValues;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// What the dynamic configuration of a cluster says about a changeover.
 ///

@@ -1,7 +1,5 @@
 package io.tamada.features.api;
 
-import org.jspecify.annotations.Nullable;
-
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -12,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// Finds the object at which `psql` has stopped restoring a plain-text dump. The statement itself
 /// is not quoted, because it can contain a password.

@@ -11,7 +11,6 @@ import io.tamada.postgres.server.SessionSettings;
 import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlSession;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

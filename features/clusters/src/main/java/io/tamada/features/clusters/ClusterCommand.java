@@ -20,17 +20,14 @@ import io.tamada.features.operations.command.OperationClient;
 import io.tamada.features.operations.model.PlanResult;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.Problem;
-
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.function.Consumer;
 
 /// The command `tamada cluster` and its subcommands.
 @HelpGroup(CommandGroup.SET_UP)

@@ -7,11 +7,9 @@ import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepAction.ExecutionResult;
 import io.tamada.features.operations.model.StepCheck;
 import io.tamada.platform.os.FileFailure;
-
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /// A step that is repeated while etcd or a member does not respond.
 abstract class ClusterStep implements StepAction {

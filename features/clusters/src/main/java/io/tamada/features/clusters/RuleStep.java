@@ -5,7 +5,6 @@ import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
 import io.tamada.postgres.sql.SqlFailure;
-
 import java.io.IOException;
 import java.util.function.Predicate;
 

@@ -20,11 +20,6 @@ import io.tamada.features.operations.OperationsFeature;
 import io.tamada.features.operations.model.OperationKind;
 import io.tamada.platform.settings.SettingValues;
 import io.tamada.rest.api.ProblemException;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -32,6 +27,9 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Applies rotated passwords and the rotated cluster secret on every member, and starts scheduled
 /// rotations on the leader. It also wraps the secret store again when the secret has changed.

@@ -9,7 +9,6 @@ import io.tamada.features.operations.model.StepCheck;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.rest.api.ApiJson;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;

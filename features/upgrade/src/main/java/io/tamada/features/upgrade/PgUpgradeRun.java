@@ -11,9 +11,6 @@ import io.tamada.postgres.files.DataEntries;
 import io.tamada.postgres.files.StateDirectory;
 import io.tamada.postgres.server.InstanceProcesses;
 import io.tamada.postgres.settings.InstanceSettings;
-
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Runs `initdb` and `pg_upgrade` of the new version on this member.
 final class PgUpgradeRun {

@@ -4,14 +4,12 @@ import io.tamada.core.postgres.Upstream;
 import io.tamada.features.api.DumpFailure;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.process.Tool;
-
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Restores the schemas into the empty cluster of the new version, in the mode that `pg_upgrade`
 /// uses. `pg_upgrade --check` omits this, so it overlooks a view of a removed catalog column, for

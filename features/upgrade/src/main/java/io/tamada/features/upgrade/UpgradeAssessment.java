@@ -2,7 +2,6 @@ package io.tamada.features.upgrade;
 
 import io.tamada.features.api.Diagnosis;
 import io.tamada.rest.api.ApiJson;
-
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

@@ -1,12 +1,11 @@
 package io.tamada.features.backup.repository;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// The location of a repository and the way to reach it. It contains no secret.
 ///

@@ -10,11 +10,9 @@ import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
 import io.tamada.features.operations.model.StepState;
-
-import org.slf4j.LoggerFactory;
-
 import java.nio.file.Path;
 import java.util.List;
+import org.slf4j.LoggerFactory;
 
 /// Checks on one member that it can write to the repository, and that it sees what the members
 /// before it have written. A directory that is not mounted on every node fails this check.

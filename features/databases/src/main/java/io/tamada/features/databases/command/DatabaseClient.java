@@ -16,15 +16,13 @@ import io.tamada.features.databases.report.DatabaseSummary;
 import io.tamada.features.operations.command.OperationClient;
 import io.tamada.rest.api.Problem;
 import io.tamada.rest.api.ProblemException;
-
-import org.jspecify.annotations.Nullable;
-
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Sends the requests of a command. It asks the local agent first, which knows the leader and is
 /// reached sooner than etcd.
