@@ -77,7 +77,8 @@ final class Machines implements AfterEachCallback {
     /// @param psql a command line that reaches the primary.
     static void underWriter(BareMachine client, String psql, Runnable change) {
         client.await(
-                psql + " -c 'DROP TABLE IF EXISTS beats; CREATE TABLE beats (at timestamptz)'",
+                psql
+                        + " -c 'DROP TABLE IF EXISTS beats; CREATE TABLE beats (at timestamptz, id serial PRIMARY KEY)'",
                 "CREATE TABLE");
         String errors = client.run("mktemp").strip();
         client.runInBackground(

@@ -111,6 +111,7 @@ class ShippedUpgradeTest {
                             "sh",
                             "-c",
                             "tamada upgrade run --to 17 --changeover --plan small >/tmp/upgrade 2>&1; echo exit code $? >>/tmp/upgrade");
+                    // The whole changeover can take longer than the timeout of one wait.
                     db2.await("cat /tmp/upgrade", "Block DDL|exit code");
                     db2.await("cat /tmp/upgrade", "exit code");
                     assertThat(db2.run("cat /tmp/upgrade")).contains("exit code 0");

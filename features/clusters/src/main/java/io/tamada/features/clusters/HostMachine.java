@@ -191,7 +191,7 @@ final class HostMachine {
         Path data = NodeAccess.of(config).agent().postgresql().dataDirectory();
         Path output =
                 Files.createTempFile(InstanceSettings.stateDirectoryOf(data), "command", ".log");
-        Tool tool = Tool.start(command, environment, directory(), output);
+        Tool tool = Tool.start(command, environment, context.stateDirectory(), output);
         try {
             if (!tool.await(COMMAND_TIMEOUT)) {
                 throw new IOException("The command has not finished in time.");
