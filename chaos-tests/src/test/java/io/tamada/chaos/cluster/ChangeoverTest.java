@@ -261,9 +261,7 @@ class ChangeoverTest {
         for (int step = 1; step < POINT_OF_NO_RETURN; step++) {
             String operation = begin(CHANGEOVER);
             awaitStep(operation, step);
-            nodes.run(
-                    "curl -fsk --noproxy '*' -u tamada:%s -X POST https://127.0.0.1:%d/v1/operations/%s/cancel"
-                            .formatted(password, nodes.api, operation));
+            post(password, "/%s/cancel".formatted(operation), "{}");
             assertThat(awaitResult(operation)).contains("was cancelled");
             assertIsUndone();
         }
@@ -329,7 +327,7 @@ class ChangeoverTest {
 
     @Test
     @Thorough
-    void theRollbackAndTheConfirmationContinueWhenTheAgentIsKilledInEveryStep() throws IOException {
+    void theRollbackAndTheConfirmationSurviveInterruptions() throws IOException {
         var _ = TestBinaries.ofVersion(17);
         startWithApplication(15, 1);
         nodes.tamada(1, "edit-config --force -s ttl=90");
@@ -352,9 +350,39 @@ class ChangeoverTest {
         operate(CHANGEOVER);
         nodes.tamada(1, "db env web >new.env && mv new.env web.env");
         application.restart();
+        cancelConfirmation();
         killAgentInEveryStep(begin("upgrade confirm --confirm main --force"), 4);
         assertRuns(17);
         assertThat(nodes.tamada(1, "cluster list")).doesNotContain("replaced");
+    }
+
+    /// The confirmation waits in its first step while the agent of the new cluster is frozen.
+    private void cancelConfirmation() {
+        String password = nodes.tamada(1, "rotate show api");
+        List<Long> agent = List.copyOf(Processes.withArgument(nodes.clusters(1) + "/main-17.yml"));
+        assertThat(agent).isNotEmpty();
+        agent.forEach(TestSignal.STOP::to);
+        String operation =
+                ApiJson.parse(
+                                post(
+                                        password,
+                                        "",
+                                        "{\"kind\": \"confirm-changeover\", \"parameters\": {\"replaced\": \"main\", \"replacement\": \"main-17\", \"force\": true}}"))
+                        .path("id")
+                        .asText();
+        post(password, "/%s/cancel".formatted(operation), "{}");
+        agent.forEach(TestSignal.CONT::to);
+        assertThat(awaitResult(operation)).contains("was cancelled");
+        assertThat(superuserSql("SELECT datname FROM pg_database")).contains("shop");
+        assertRuns(17);
+    }
+
+    /// Sends a request below `/v1/operations`. A command would start too slowly.
+    private String post(String password, String path, String body) {
+        return nodes.run(
+                        "curl -fsk --noproxy '*' -u tamada:%s -H 'Content-Type: application/json' -d %s https://127.0.0.1:%d/v1/operations%s"
+                                .formatted(password, ShellWord.of(body), nodes.api, path))
+                .output();
     }
 
     private String superuserSql(String query) {
