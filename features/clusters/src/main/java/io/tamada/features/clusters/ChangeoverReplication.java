@@ -39,41 +39,6 @@ record ChangeoverReplication(ChangeoverCluster old, ChangeoverCluster target) {
     private static final String SLOTS =
             "pg_replication_slots WHERE slot_type = 'logical' AND slot_name ~ '^(tamada_changeover_|pg_\\d+_sync_)'";
 
-    /// The subscriptions log in as the replication role, whose password every node has in a file.
-    /// Each row has a statement that gives the role something it lacks, and one that reverses it.
-    private static final String MISSING_PRIVILEGES =
-            """
-            SELECT 'GRANT pg_read_all_data TO %1$s', 'REVOKE pg_read_all_data FROM %1$s'
-              WHERE NOT pg_has_role('%1$s', 'pg_read_all_data', 'USAGE')
-            UNION ALL SELECT 'ALTER ROLE %1$s BYPASSRLS', 'ALTER ROLE %1$s NOBYPASSRLS'
-              FROM pg_roles WHERE rolname = '%1$s' AND NOT rolbypassrls
-            UNION ALL SELECT format('GRANT CONNECT ON DATABASE %%I TO %1$s', current_database()),
-                format('REVOKE CONNECT ON DATABASE %%I FROM %1$s', current_database())
-              WHERE NOT has_database_privilege('%1$s', current_database(), 'CONNECT')
-            UNION ALL SELECT format('ALTER ROLE %1$s SET %%s = 0', name),
-                format('ALTER ROLE %1$s SET %%s = %%s', name, coalesce(quote_literal(option_value), 'DEFAULT'))
-              FROM unnest(ARRAY['statement_timeout', 'idle_in_transaction_session_timeout']) AS name
-                LEFT JOIN pg_options_to_table((SELECT rolconfig FROM pg_roles WHERE rolname = '%1$s')) ON option_name = name
-              WHERE option_value IS DISTINCT FROM '0'
-            """
-                    .formatted(SourceIdentity.REPLICATOR);
-
-    /// Records each revocation in the transaction of its grant, so that the role later keeps
-    /// exactly what it had before the changeover.
-    private static void grantPrivileges(SqlSession publisher) throws SqlFailure {
-        for (SqlRow missing : publisher.rows(MISSING_PRIVILEGES)) {
-            publisher.execute(
-                    "%s; INSERT INTO tamada_changeover.revocations VALUES (%s)"
-                            .formatted(missing.text(1), SqlSession.literal(missing.text(2))));
-        }
-    }
-
-    private static void revokePrivileges(SqlSession publisher) throws SqlFailure {
-        for (String statement : publisher.column("TABLE tamada_changeover.revocations")) {
-            publisher.execute(statement);
-        }
-    }
-
     static List<String> subscribedDatabases(SqlSession target) throws SqlFailure {
         return target.column(
                 "SELECT datname FROM pg_subscription JOIN pg_database AS d ON d.oid = subdbid WHERE subname = 'tamada_changeover' ORDER BY 1");
@@ -97,7 +62,7 @@ record ChangeoverReplication(ChangeoverCluster old, ChangeoverCluster target) {
                                 target.node().leader(), database, ChangeoverCluster.LONG_TIMEOUT)) {
             List<String> tables = new ArrayList<>(tables(publisher));
             tables.add("tamada_changeover.marks");
-            grantPrivileges(publisher);
+            ChangeoverGrant.grantMissing(publisher, database);
             var _ =
                     publisher.runInterruptibly(
                             "CREATE PUBLICATION tamada_changeover FOR TABLE ONLY "
@@ -300,7 +265,7 @@ record ChangeoverReplication(ChangeoverCluster old, ChangeoverCluster target) {
         for (String database : databases) {
             try (SqlSession session = old.connect(database)) {
                 if (ChangeoverSchema.isBlocked(session)) {
-                    revokePrivileges(session);
+                    ChangeoverGrant.revokeRecorded(session, database);
                     ChangeoverSchema.unblock(session);
                 }
             }

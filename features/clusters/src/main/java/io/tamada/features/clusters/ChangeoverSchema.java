@@ -25,14 +25,14 @@ record ChangeoverSchema(ChangeoverCluster old, ChangeoverCluster target) {
 
     /// The dump takes these objects along, so they block DDL in the new cluster too. A row in
     /// `marks` shows how far the replication has come. `progress` is used only in the new cluster,
-    /// and `revocations` only in the old one.
+    /// and `grants` only in the old one.
     private static String objects(String superuser) {
         return """
             BEGIN;
             CREATE SCHEMA tamada_changeover;
             CREATE TABLE tamada_changeover.marks (id bigint PRIMARY KEY);
             CREATE TABLE tamada_changeover.progress (step text PRIMARY KEY);
-            CREATE TABLE tamada_changeover.revocations (statement text PRIMARY KEY);
+            CREATE TABLE tamada_changeover.grants (name text PRIMARY KEY, former_value text NOT NULL);
             CREATE FUNCTION tamada_changeover.block_ddl() RETURNS event_trigger LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
             BEGIN
               IF tg_tag IN ('REFRESH MATERIALIZED VIEW', 'REINDEX')
@@ -64,8 +64,11 @@ record ChangeoverSchema(ChangeoverCluster old, ChangeoverCluster target) {
             WHERE evtname = 'tamada_changeover_ddl' AND datname = current_database() AND age(backend_xid) > age(t.xmin) ORDER BY 1
             """;
 
+    /// A schema of that name that a user has created must not be trusted.
     static boolean isBlocked(SqlSession session) throws SqlFailure {
-        return session.value("SELECT to_regnamespace('tamada_changeover')") != null;
+        return !session.rows(
+                        "SELECT FROM pg_namespace WHERE nspname = 'tamada_changeover' AND pg_get_userbyid(nspowner) = session_user")
+                .isEmpty();
     }
 
     static void unblock(SqlSession session) throws SqlFailure {
