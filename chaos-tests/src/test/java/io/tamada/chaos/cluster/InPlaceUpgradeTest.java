@@ -380,27 +380,33 @@ class InPlaceUpgradeTest {
         List<String> beforeUpgrade = application.acknowledged();
         nodes.tamada(1, UPGRADE);
 
-        String cancelled = begin(ROLLBACK);
-        awaitStep(cancelled, 2);
-        assertThat(cancel(1, cancelled, password)).isEqualTo("202");
-        assertThat(awaitResult(cancelled)).contains("was cancelled");
-        application.assertRuns(17);
-        awaitStandbys();
+        for (int step = 1; step <= 2; step++) {
+            String cancelled = begin(ROLLBACK);
+            awaitStep(cancelled, step);
+            assertThat(cancel(1, cancelled, password)).isEqualTo("202");
+            assertThat(awaitResult(cancelled)).contains("was cancelled");
+            application.assertRuns(17);
+            awaitStandbys();
+        }
 
         application.stop();
         String continued = begin(ROLLBACK);
 
         // From the switch on, the member that has kept the old version is the one that matters.
-        for (int step = 3; step <= 6; step++) {
+        for (int step = 1; step <= 6; step++) {
             awaitStep(continued, step);
-            killAgent(2);
+            killAgent(step < 3 ? 1 : 2);
         }
         assertThat(awaitResult(continued)).contains("has succeeded");
         application.restart();
         application.assertRuns(15);
         assertThat(application.sql("SELECT id FROM orders").lines()).containsAll(beforeUpgrade);
         awaitStandbys();
-        nodes.tamada(1, "upgrade confirm --confirm main");
+
+        String confirmation = begin("upgrade confirm --confirm main");
+        awaitStep(confirmation, 1);
+        killAgent(2);
+        assertThat(awaitResult(confirmation)).contains("has succeeded");
         assertNoFilesAreLeft();
     }
 
