@@ -31,6 +31,7 @@
     <module>features</module>
     <module>features/pooler</module>
     <module>features/observability</module>
+    <module>features/insights</module>
     <module>features/operations</module>
     <module>features/backup</module>
     <module>features/databases</module>

@@ -21,10 +21,13 @@ import io.tamada.rest.control.TrialStartCheck;
 import io.tamada.rest.http.FailsafeApi;
 import io.tamada.rest.http.ReadApi;
 import io.tamada.rest.peer.HttpPeerProbe;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Assembles the agent's REST API.
 final class AgentApi {
+
+    private static final int INSPECTED_LINES = 50;
 
     private AgentApi() {}
 
@@ -101,7 +104,10 @@ final class AgentApi {
         ArrayNode lines = all.putArray("agent_log");
         AgentLog log = AgentLog.installed();
         if (log != null) {
-            log.lastLines().forEach(lines::add);
+            List<AgentLog.RecentLine> recent = log.recentLines();
+            recent.stream()
+                    .skip(Math.max(0, recent.size() - INSPECTED_LINES))
+                    .forEach(line -> lines.add(line.text()));
         }
         return Secrets.hidden(all).toString();
     }

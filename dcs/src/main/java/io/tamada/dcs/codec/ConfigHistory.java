@@ -16,7 +16,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// The value of the key `tamada/config_history`: the last changes of the dynamic configuration, and
@@ -81,49 +80,17 @@ public record ConfigHistory(List<ConfigChange> changes, String digest, @Nullable
             return List.of(new ChangedSetting("", null, null));
         }
         List<ChangedSetting> found = new ArrayList<>();
-        compare("", old, fresh, found);
+        ConfigDifferences.forEach(
+                old,
+                fresh,
+                (path, from, to) ->
+                        found.add(new ChangedSetting(shortened(path), value(from), value(to))));
         if (found.size() <= MAX_SETTINGS) {
             return found;
         }
         List<ChangedSetting> some = new ArrayList<>(found.subList(0, MAX_SETTINGS));
         some.add(new ChangedSetting("and " + (found.size() - MAX_SETTINGS) + " more", null, null));
         return some;
-    }
-
-    private static void compare(
-            String path,
-            @Nullable JsonNode before,
-            @Nullable JsonNode after,
-            List<ChangedSetting> found) {
-        boolean structured = isObjectOrAbsent(before) && isObjectOrAbsent(after);
-        TreeSet<String> names = new TreeSet<>();
-        if (structured) {
-            addNames(before, names);
-            addNames(after, names);
-        }
-        for (String name : names) {
-            compare(
-                    path.isEmpty() ? name : path + "." + name,
-                    before == null ? null : before.get(name),
-                    after == null ? null : after.get(name),
-                    found);
-        }
-        if (!names.isEmpty()) {
-            return;
-        }
-        if (before == null ? after != null : !before.equals(after)) {
-            found.add(new ChangedSetting(shortened(path), value(before), value(after)));
-        }
-    }
-
-    private static boolean isObjectOrAbsent(@Nullable JsonNode node) {
-        return node == null || node.isObject();
-    }
-
-    private static void addNames(@Nullable JsonNode node, TreeSet<String> names) {
-        if (node != null) {
-            node.fieldNames().forEachRemaining(names::add);
-        }
     }
 
     private static @Nullable String value(@Nullable JsonNode node) {

@@ -15,6 +15,14 @@ import org.jspecify.annotations.Nullable;
 /// SLF4J writes.
 public final class AgentLog implements AutoCloseable {
 
+    /// The number of records that are kept in memory.
+    public static final int RECENT_LINES = 500;
+
+    /// A record as it was written, shortened if it is long.
+    ///
+    /// @param level the name of a [LogSettings.Level].
+    public record RecentLine(String level, String text) {}
+
     /// These libraries log internal details. Only their warnings and errors are relevant to an
     /// operator.
     private static final List<String> CHATTY =
@@ -139,8 +147,9 @@ public final class AgentLog implements AutoCloseable {
         return queue.lost();
     }
 
-    public List<String> lastLines() {
-        return queue.lastLines();
+    /// Returns the newest [#RECENT_LINES] records, oldest first.
+    public List<RecentLine> recentLines() {
+        return queue.recentLines();
     }
 
     /// Writes the queued records, waiting for at most one second.

@@ -19,7 +19,6 @@ final class LogQueue extends Handler {
     /// The longest time for which a blocked sink may delay the exit of the process.
     private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(1);
 
-    private static final int LINES_KEPT = 50;
     private static final int MAX_KEPT_LENGTH = 1000;
 
     private record QueuedRecord(LogRecord record, String message, String threadName) {}
@@ -29,7 +28,7 @@ final class LogQueue extends Handler {
 
     private final Object lock = new Object();
     private final ArrayDeque<QueuedRecord> waiting = new ArrayDeque<>();
-    private final ArrayDeque<String> last = new ArrayDeque<>();
+    private final ArrayDeque<AgentLog.RecentLine> last = new ArrayDeque<>();
     private final SimpleFormatter formatter = new SimpleFormatter();
     private final Thread writer = new Thread(this::writeAll, "log");
     private LogOutput output;
@@ -72,16 +71,19 @@ final class LogQueue extends Handler {
         }
     }
 
-    private void remember(String line) {
+    private void remember(Level level, String line) {
         synchronized (lock) {
-            if (last.size() == LINES_KEPT) {
+            if (last.size() == AgentLog.RECENT_LINES) {
                 last.removeFirst();
             }
-            last.add(line.substring(0, Math.min(line.length(), MAX_KEPT_LENGTH)));
+            last.add(
+                    new AgentLog.RecentLine(
+                            LineLayout.levelName(level),
+                            line.substring(0, Math.min(line.length(), MAX_KEPT_LENGTH))));
         }
     }
 
-    List<String> lastLines() {
+    List<AgentLog.RecentLine> recentLines() {
         synchronized (lock) {
             return List.copyOf(last);
         }
@@ -168,7 +170,7 @@ final class LogQueue extends Handler {
     private void write(QueuedRecord entry, LogOutput to, long unreported) {
         try {
             String line = to.layout().line(entry.record(), entry.message(), entry.threadName());
-            remember(line);
+            remember(entry.record().getLevel(), line);
             to.sink().write(line);
             if (unreported > 0) {
                 LogRecord note = new LogRecord(Level.WARNING, "");

@@ -699,6 +699,7 @@ public final class ClusterSettings {
     private static SettingDefinition<Void> olderSlots(String name) {
         return CATALOG.declare(name, SLOTS.type())
                 .describedAs(
-                        "This is an older name of `slots`. It takes precedence unless it is empty.");
+                        SettingDefinition.OLDER_NAME
+                                + "slots`. It takes precedence unless it is empty.");
     }
 }

@@ -39,6 +39,9 @@ public record SettingDefinition<T>(
 
     static final String REQUIRED = "required";
 
+    /// The description of every older name begins with these words.
+    static final String OLDER_NAME = "This is an older name of `";
+
     public SettingDefinition {
         variables = List.copyOf(variables);
         if (scope == SettingScope.CLUSTER && isSecret) {
@@ -71,6 +74,10 @@ public record SettingDefinition<T>(
 
     public boolean isRequired() {
         return REQUIRED.equals(defaultText);
+    }
+
+    public boolean isOlderName() {
+        return description.startsWith(OLDER_NAME);
     }
 
     /// Returns the last part of the key.
@@ -108,9 +115,7 @@ public record SettingDefinition<T>(
                 List.of(),
                 isProtected,
                 isSecret,
-                "This is an older name of `"
-                        + key
-                        + "`. It is used only if that setting is absent.");
+                OLDER_NAME + key + "`. It is used only if that setting is absent.");
     }
 
     /// Returns the definition with which a node's file overrides this cluster setting.

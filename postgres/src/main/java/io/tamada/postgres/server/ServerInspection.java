@@ -63,21 +63,18 @@ public record ServerInspection(InstanceParts instance) {
         return all;
     }
 
-    /// Of the logging collector's file where there is one, else of what the server prints.
+    /// Returns the current file of the logging collector or, without one, the server's output.
+    public static Path logFile(Path data) throws IOException {
+        String collected = DurableFiles.readOrNull(data.resolve("current_logfiles"));
+        return collected == null || collected.isBlank()
+                ? new StateDirectory(InstanceSettings.stateDirectoryOf(data)).serverLog()
+                : data.resolve(collected.lines().toList().getFirst().replaceFirst("^\\S+ ", ""));
+    }
+
+    /// Returns the last lines of [#logFile].
     public static List<String> lastLines(Path data) {
         try {
-            String collected = DurableFiles.readOrNull(data.resolve("current_logfiles"));
-            Path file =
-                    collected == null || collected.isBlank()
-                            ? new StateDirectory(InstanceSettings.stateDirectoryOf(data))
-                                    .serverLog()
-                            : data.resolve(
-                                    collected
-                                            .lines()
-                                            .toList()
-                                            .getFirst()
-                                            .replaceFirst("^\\S+ ", ""));
-            List<String> lines = Tool.lines(file, 0);
+            List<String> lines = Tool.lines(logFile(data), 0);
             // The first one may be cut off.
             return lines.subList(1, lines.size());
         } catch (IOException failure) {

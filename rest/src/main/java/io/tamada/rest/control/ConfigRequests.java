@@ -5,14 +5,12 @@ import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.ConfigChange.Author;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.loop.SnapshotHolder;
-import io.tamada.core.member.Member;
 import io.tamada.core.port.ClusterStore.WriteResult;
 import io.tamada.core.port.ControlStore;
 import io.tamada.core.port.ControlStore.ClusterReadResult;
 import io.tamada.core.port.ControlStore.StoredConfig;
 import io.tamada.platform.settings.SettingsSchema;
 import io.tamada.rest.api.Caller;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.SortedSet;
@@ -26,11 +24,6 @@ final class ConfigRequests {
     private static final Logger LOG = LoggerFactory.getLogger(ConfigRequests.class);
     private static final Duration DCS_TIMEOUT = Duration.ofSeconds(5);
 
-    /// Thousands of lines of pg_hba. Every member reads the whole of it between two renewals of its
-    /// lease, and with its history it has to fit into one request to etcd.
-    private static final int MAX_SIZE = 500_000;
-
-    private static final int PATCH_OF_A_PAUSE = 1000;
     private static final Duration VISIBILITY_TIMEOUT = Duration.ofSeconds(1);
 
     private final ControlStore store;
@@ -113,22 +106,6 @@ final class ConfigRequests {
         };
     }
 
-    /// A Patroni below 4.0 would promote any standby that the `sync` key lists.
-    private @Nullable String whyNoQuorum(ObjectNode config) {
-        Snapshot now = snapshots.latest();
-        ClusterView view = now == null ? null : now.view();
-        if (view == null || !config.path("synchronous_mode").asText().equalsIgnoreCase("quorum")) {
-            return null;
-        }
-        for (Member member : view.members()) {
-            if (!member.knowsQuorum()) {
-                return "synchronous_mode: quorum: %s runs Patroni %s, which does not support quorum commit; Patroni 4.0 or later is required"
-                        .formatted(member.name(), member.version());
-            }
-        }
-        return null;
-    }
-
     /// Waits until this member has read the change, so that the next request sees it.
     private void awaitSeen(ObjectNode config) {
         ResultWaiter.Deadline timeout = waits.until(VISIBILITY_TIMEOUT);
@@ -176,26 +153,12 @@ final class ConfigRequests {
                         + " `tamada edit-config`");
     }
 
-    private static int bytes(String json) {
-        return json.getBytes(StandardCharsets.UTF_8).length;
-    }
-
     /// @param before what is stored, where the new one is a change of it.
     private @Nullable CommandResponse unusable(@Nullable String before, ObjectNode config) {
-        String tooOld = whyNoQuorum(config);
-        if (tooOld != null) {
-            return CommandResponse.ofMessage(422, tooOld);
-        }
-        String json = JsonBody.write(config);
-        int bytes = bytes(json);
-        // One that is too large already may be paused, and made smaller.
-        if (bytes > MAX_SIZE && (before == null || bytes > bytes(before) + PATCH_OF_A_PAUSE)) {
-            return CommandResponse.ofMessage(
-                    413,
-                    "the configuration would have %d bytes, and the limit is %d"
-                            .formatted(bytes, MAX_SIZE));
-        }
-        List<String> errors = check.newErrors(before, json);
-        return errors.isEmpty() ? null : CommandResponse.ofMessage(422, String.join("; ", errors));
+        ConfigValidation.ConfigErrors errors =
+                new ConfigValidation(check, snapshots).errors(before, config);
+        return errors.messages().isEmpty()
+                ? null
+                : CommandResponse.ofMessage(errors.status(), String.join("; ", errors.messages()));
     }
 }

@@ -1,0 +1,80 @@
+package io.tamada.features.insights;
+
+import io.tamada.dcs.codec.Secrets;
+/// Masks passwords in statements and log entries. It recognizes them by the words before them, so
+/// it cannot find a password in a list of values.
+///
+/// If the end of a password is uncertain, because of escapes, nested quotes or truncation, the
+/// whole rest of the text is omitted.
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+final class PasswordMask {
+
+    private static final String MASK = Secrets.HIDDEN;
+
+    private static final Pattern ROLE_STATEMENT =
+            Pattern.compile("(?i)(?:create|alter)(?:\\s|\\\\[nt])++(?:role|user|group)\\b");
+    private static final Pattern PASSWORD_KEYWORD = Pattern.compile("(?i)password\\b");
+
+    /// A syntax error quotes the offending token, which may be the password, before the statement.
+    private static final Pattern SYNTAX_ERROR = Pattern.compile("(at or near )[^\\n]*+");
+
+    /// A name that indicates a secret, up to the beginning of its value.
+    private static final Pattern SECRET_NAME =
+            Pattern.compile(
+                    """
+                    (?ix) (?:passw(?:or)?d(?!_encryption)|passphrase|secret|token|(?:api|access)_?key) \\w{0,30}+
+                    (?: "? \\s*+ (?:=>?|:=|\\bto\\b)? \\s*+ (?<quoted>(?=(?:e|u&)?'|\\$(?:[a-z_]\\w*+)?\\$))
+                      | \\s*+=\\s*+(?![$>]) )""");
+
+    private static final Pattern SIMPLE_LITERAL = Pattern.compile("'[^'\\\\]++'(?!\\s*+')");
+
+    /// A value in a connection string or on a command line.
+    private static final Pattern UNQUOTED_VALUE =
+            Pattern.compile("\"[^\"\\\\]++\"|[^\\s'\"\\\\]++(?=$|\\s|'(?!'))");
+
+    private static final Pattern IN_URL = Pattern.compile("(://[^\\s:/@]*+:)[^\\s/]{1,1000}@");
+
+    private PasswordMask() {}
+
+    /// Masks the text, and then shortens it to `maxLength` characters and an ellipsis.
+    static String apply(String text, int maxLength) {
+        String masked =
+                IN_URL.matcher(namedValues(rolePassword(text))).replaceAll("$1" + MASK + "@");
+        if (masked.length() <= maxLength) {
+            return masked;
+        }
+        int end =
+                Character.isHighSurrogate(masked.charAt(maxLength - 1)) ? maxLength - 1 : maxLength;
+        return masked.substring(0, end) + "…";
+    }
+
+    private static String rolePassword(String text) {
+        Matcher statement = ROLE_STATEMENT.matcher(text);
+        Matcher keyword = PASSWORD_KEYWORD.matcher(text);
+        if (!statement.find() || !keyword.find(statement.end())) {
+            return text;
+        }
+        return SYNTAX_ERROR.matcher(text.substring(0, keyword.end())).replaceAll("$1" + MASK)
+                + " '"
+                + MASK
+                + "'";
+    }
+
+    private static String namedValues(String text) {
+        StringBuilder masked = new StringBuilder();
+        Matcher name = SECRET_NAME.matcher(text);
+        int position = 0;
+        while (name.find(position)) {
+            boolean isQuoted = name.group("quoted") != null;
+            masked.append(text, position, name.end()).append(isQuoted ? "'" + MASK + "'" : MASK);
+            Matcher value =
+                    (isQuoted ? SIMPLE_LITERAL : UNQUOTED_VALUE)
+                            .matcher(text)
+                            .region(name.end(), text.length());
+            position = value.lookingAt() ? value.end() : text.length();
+        }
+        return masked.append(text, position, text.length()).toString();
+    }
+}

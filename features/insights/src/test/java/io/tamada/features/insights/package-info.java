@@ -1,0 +1,4 @@
+@NullMarked
+package io.tamada.features.insights;
+
+import org.jspecify.annotations.NullMarked;
