@@ -1,98 +1,14 @@
 // Checks the Backups view against a mock agent, because a demo cluster has no week of history and no damaged archive.
 // Run dashboard/build first, and then: npm run browse-backups. Screenshots go to target/.
 import assert from "node:assert/strict";
-import type { AddressInfo } from "node:net";
-import type { Backup, BackupOverview } from "../src/api";
-import { mockAgent, NOW } from "./agent";
-import { HOSTILE, launchChromium, look, see } from "./pages";
-
-const GIB = 2 ** 30;
-const hoursAgo = (hours: number) => new Date(NOW - hours * 3_600_000).toISOString();
-
-function backup(day: number): Backup {
-  const hours = 24 * day + 12.5;
-  const name = (age: number) => hoursAgo(age).slice(0, 19).replace(/[-:]/g, "").replace("T", "-");
-  const full = `${name(day > 2 ? 228.5 : 60.5)}F`;
-  const isFull = day % 7 === 2;
-  return {
-    label: isFull ? full : `${full}_${name(hours)}D`,
-    type: isFull ? "full" : "diff",
-    started_at: hoursAgo(hours),
-    finished_at: hoursAgo(hours - (isFull ? 0.2 : 0.05)),
-    timeline: 2,
-    first_segment: "000000020000000100000010",
-    last_segment: "000000020000000100000011",
-    stop_lsn: "1/11000100",
-    database_bytes: 48 * GIB,
-    stored_bytes: (isFull ? 9.5 : 0.7) * GIB,
-    references: isFull ? [] : [full],
-    keep: day === 2,
-    page_errors: false,
-    note: day === 2 ? HOSTILE : day === 0 ? "before the migration" : "",
-  };
-}
-
-const UNCONFIGURED: BackupOverview = {
-  encrypted: false,
-  schedule: "0 2 * * *",
-  full_schedule: "0 2 * * 0",
-  time_zone: "UTC",
-  retention_seconds: 7 * 86_400,
-  current: true,
-  backups: [],
-  window: [],
-  gaps: [],
-  recoverable: false,
-};
-const ARCHIVER = {
-  member: "db1",
-  pending_segments: 0,
-  pending_bytes: 0,
-  lag_seconds: 0,
-  last_archived_at: hoursAgo(0.01),
-};
-const PROOF = {
-  succeeded: true,
-  finished_at: hoursAgo(58),
-  member: "db2",
-  backup: backup(2).label,
-  timeline: 2,
-  seconds: 540,
-  bytes: 48 * GIB,
-  message: "The backup was recovered to the marker, and pg_amcheck has found no corruption.",
-  last_success_at: hoursAgo(58),
-};
-const HEALTHY: BackupOverview = {
-  ...UNCONFIGURED,
-  repository: "/mnt/backup",
-  encrypted: true,
-  next_backup_at: hoursAgo(-11.5),
-  read_at: hoursAgo(0.005),
-  backups: [9, 8, 7, 6, 5, 4, 3, 2, 1, 0].map(backup),
-  window: [{ from: backup(9).finished_at, to: hoursAgo(0.01), timeline: 2 }],
-  recoverable: true,
-  archiver: ARCHIVER,
-  proof: PROOF,
-};
-const DAMAGED: BackupOverview = {
-  ...HEALTHY,
-  window: [
-    { from: backup(9).finished_at, to: hoursAgo(100), timeline: 2 },
-    { from: backup(3).finished_at, to: hoursAgo(0.2), timeline: 2 },
-  ],
-  gaps: [{ first_segment: "0000000200000001000000A4", last_segment: "0000000200000001000000C1", after: hoursAgo(100) }],
-  archiver: { ...ARCHIVER, pending_segments: 20, pending_bytes: 320 * 2 ** 20, lag_seconds: 720 },
-  proof: {
-    ...PROOF,
-    succeeded: false,
-    finished_at: hoursAgo(3),
-    message: "The file base/5/16384 has an invalid checksum.",
-  },
-};
+import type { BackupOverview } from "../src/api/types";
+import { mockAgent } from "./agent";
+import { ARCHIVER, backup, DAMAGED, HEALTHY, hoursAgo, UNCONFIGURED } from "./backup-samples";
+import { choose, confirm, HOSTILE, launchChromium, logIn, look, openTab, press, see, watchForErrors } from "./pages";
 
 let response: [number, object] = [200, UNCONFIGURED];
 let requests = 0;
-const agent = await mockAgent(({ url = "" }) => {
+const agent = await mockAgent(({ url }) => {
   if (!url.startsWith("/v1/backups")) return undefined;
   requests++;
   return response;
@@ -101,18 +17,14 @@ const agent = await mockAgent(({ url = "" }) => {
 const browser = await launchChromium();
 const context = await browser.newContext({ viewport: { width: 1280, height: 900 }, timezoneId: "Europe/Berlin" });
 context.setDefaultTimeout(60_000);
-const wrong: string[] = [];
-context.on("weberror", (error) => wrong.push(error.error().message));
-context.on("console", (line) => line.text().includes("Content Security Policy") && wrong.push(line.text()));
+const wrong = watchForErrors(context, agent.url);
 const page = await context.newPage();
 await page.clock.install();
-const open = (view: string) => page.getByRole("link", { name: view }).click();
 
 async function show(body: object, expected: string, status = 200) {
-  await open("Cluster");
-  await see(page, "Largest replication lag");
+  await openTab(page, "Overview");
   response = [status, body];
-  await open("Backups");
+  await openTab(page, "Backups");
   await see(page, expected);
 }
 
@@ -147,9 +59,29 @@ async function checkRestoreCommands() {
   }
 }
 
+async function checkActions() {
+  await logIn(page);
+  await press(page, "Back up now");
+  await page.getByLabel("Type").selectOption("keep");
+  await page.getByLabel("Note").fill("before the upgrade");
+  await confirm(page, "Back up", "Running");
+  await press(page, "Test a restore");
+  await confirm(page, "Start the test", "Running");
+  const { label } = backup(0);
+  await choose(page, `Actions: ${label}`, "Delete…");
+  assert.ok(await page.getByRole("button", { name: "Delete", exact: true }).isDisabled());
+  await page.getByLabel("Type the cluster's name").fill("main");
+  await confirm(page, "Delete", "Running");
+  assert.deepEqual(agent.changes, [
+    ["POST /v1/operations", { kind: "backup", parameters: { full: false, keep: true, note: "before the upgrade" } }],
+    ["POST /v1/operations", { kind: "backup-proof", parameters: {} }],
+    ["POST /v1/operations", { kind: "backup-delete", parameters: { label } }],
+  ]);
+}
+
 try {
-  await page.goto(`http://127.0.0.1:${(agent.address() as AddressInfo).port}/ui`);
-  assert.equal(await countRequestsInOneMinute(), 0, "the cluster view requests the backups");
+  await page.goto(agent.url);
+  assert.equal(await countRequestsInOneMinute(), 0, "the overview requests the backups");
   await show(UNCONFIGURED, "tamada backup setup --to /mnt/backup");
   await look(page, "backups-unconfigured");
 
@@ -159,10 +91,7 @@ try {
   assert.equal(await page.locator(".timeline .full").count(), 2);
   assert.equal(await page.locator(".timeline .diff").count(), 8);
   await look(page, "backups-healthy");
-  await page.screenshot({
-    path: "target/manual/dashboard-backups.png",
-    clip: { x: 0, y: 0, width: 1280, height: 640 },
-  });
+  await checkActions();
   assert.ok((await countRequestsInOneMinute()) > 0, "the visible view is not refreshed");
   await setHidden(true);
   assert.equal(await countRequestsInOneMinute(), 0, "a hidden tab requests the backups");

@@ -7,15 +7,29 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
 import type { Page } from "playwright-core";
-import { HOSTILE, launchChromium, look, see } from "./pages";
+import {
+  captureForManual,
+  card,
+  choose,
+  confirm,
+  DESKTOP,
+  HOSTILE,
+  launchChromium,
+  look,
+  openTab,
+  PHONE,
+  press,
+  see,
+  watchForErrors,
+} from "./pages";
 
 const HEALTHY = /node. is the leader\. Failover candidates: node., node.\.$/;
 const run = (program: string, ...words: string[]) => execFileSync(program, words, { encoding: "utf8" }).trim();
 
 const browser = await launchChromium();
-const context = await browser.newContext({ viewport: { width: 1280, height: 900 } });
+const context = await browser.newContext({ viewport: DESKTOP });
 context.setDefaultTimeout(60_000);
-const demo = spawn("../tamada", ["demo", "--pooling", "--revive-after", "20s"], {
+const demo = spawn("../tamada", ["demo", "--pooling", "--clusters", "--revive-after", "20s"], {
   stdio: ["ignore", "pipe", "inherit"],
 });
 const ended = once(demo, "exit");
@@ -33,44 +47,46 @@ async function awaitOutput(pattern: RegExp): Promise<string> {
 }
 
 const row = (page: Page, name: string) => page.getByRole("listitem", { name, exact: true });
-const press = (page: Page, name: string) => page.getByRole("button", { name, exact: true }).last().click();
 
-/** Saves the top of the page, wherever the window is scrolled to. */
-async function captureForManual(page: Page, name: string) {
-  const clip = { x: 0, y: 0, width: 1280, height: 800 };
-  await page.screenshot({ path: `target/manual/${name}.png`, fullPage: true, clip });
-}
-
-/** The cards are filled by background polls, so each of them is awaited. */
+/** The layers are filled by background polls, so each of them is awaited. */
 async function awaitHealthyCluster(page: Page) {
   await see(page, HEALTHY);
-  await see(page, /HAProxy on .* routes writes to the primary/);
-  for (const [card, count] of [
-    ["Members", 3],
+  await card(page, "Routing").getByText("routes to the primary").waitFor();
+  for (const [layer, count] of [
+    ["Database", 3],
     ["Pooling", 6],
-    ["etcd", 1],
+    ["Consensus", 1],
   ] as const) {
-    const marks = page.getByRole("region", { name: card, exact: true }).getByRole("img", { name: "good" });
-    await marks.nth(count - 1).waitFor();
+    await card(page, layer)
+      .getByRole("img", { name: "good" })
+      .nth(count - 1)
+      .waitFor();
   }
 }
 
-async function confirm(page: Page, verb: string, answer: string) {
-  await page.getByRole("dialog").getByRole("button", { name: verb, exact: true }).click();
-  await page.getByRole("dialog").getByText(answer).waitFor();
-  await page.keyboard.press("Escape");
-  await page.locator("dialog").waitFor({ state: "detached" });
+async function seeEvent(page: Page, filter: string, details: string | RegExp) {
+  await openTab(page, "Overview");
+  await page.getByRole("link", { name: "All events" }).click();
+  await page.getByLabel("Filter events").fill(filter);
+  await page.locator(".events li", { hasText: details }).first().locator("summary").click();
+  await see(page, details);
+  await openTab(page, "Overview");
 }
 
 /** @returns the new leader, which is not the node that serves the page. */
-async function switchOver(page: Page): Promise<string> {
+async function switchOver(page: Page, password: string): Promise<string> {
   await see(page, HEALTHY);
   const next = (await page.getByText("node1 is the leader. Failover candidates").count()) ? "node2" : "node1";
-  await page.getByRole("button", { name: `Make leader: ${next}` }).press("Enter");
+  await choose(page, `Actions: ${next}`, "Make leader…");
   assert.ok(await page.getByRole("button", { name: "Switch over" }).isDisabled(), "a viewer may switch over");
   await see(page, "You are not logged in.");
   await see(page, "Clients of the poolers stay connected");
   await look(page, "logged-out");
+  await page.getByLabel("User").fill("tamada");
+  await page.getByLabel("Password").fill("wrong");
+  await press(page, "Continue");
+  await page.getByRole("dialog").getByRole("alert").waitFor();
+  await page.getByLabel("Password").fill(password);
   await press(page, "Continue");
   await see(page, "You are logged in.");
   await look(page, "switchover");
@@ -78,36 +94,64 @@ async function switchOver(page: Page): Promise<string> {
   await confirm(page, "Switch over", "Successfully switched over");
   await announced;
   assert.match(await page.locator(".events time").first().innerText(), /\d{4}/, "an event has no date");
-  await see(page, /^switchover .* by an anonymous user on the dashboard/);
+  await seeEvent(page, "switchover", /switchover .* by tamada on the dashboard/);
   await see(page, HEALTHY);
   return next;
 }
 
-async function operate(page: Page, standby: string) {
-  await press(page, "Edit configuration");
-  const editor = page.getByLabel("Configuration, as JSON");
-  await editor.fill((await editor.inputValue()).replace('"max_connections": 50', '"max_connections": 60'));
+async function configure(page: Page, standby: string) {
+  await openTab(page, "Settings");
+  await page.getByRole("link", { name: "PostgreSQL parameters" }).click();
+  await page.getByLabel("max_connections").fill("60");
+  await press(page, "Review the changes");
+  await page.locator(".changes").getByText("requires a restart").waitFor();
   await look(page, "configuration");
   await confirm(page, "Apply", "Done.");
-  await see(page, "max_connections from 50 to 60");
+  await see(page, "takes effect only after a restart");
+
+  await page.getByRole("link", { name: "JSON" }).click();
+  const editor = page.getByLabel("Configuration, as JSON");
+  await editor.fill((await editor.inputValue()).replace('"parameters": {', '"parameters": { "work_mem": "5MB",'));
+  await press(page, "Review the changes");
+  await confirm(page, "Apply", "Done.");
+  await page.getByRole("link", { name: "History" }).click();
+  await page.locator(".changes li", { hasText: /max_connections.*50.*60/ }).waitFor();
+  await seeEvent(page, "max_connections", "max_connections from 50 to 60");
   await row(page, standby).getByText("max_connections 50 → 60").waitFor();
-  await press(page, `Restart: ${standby}`);
-  await confirm(page, "Restart", "restarted successfully");
-  await press(page, `Reload: ${standby}`);
-  await confirm(page, "Reload", "reload scheduled");
-  await press(page, `Logs and queries: ${standby}`);
+}
+
+async function inspect(page: Page, standby: string) {
+  await choose(page, `Actions: ${standby}`, "Show logs");
+  await page.getByLabel("Filter the log").fill("READY");
   await see(page, "database system is ready");
+  await page.getByLabel("Log", { exact: true }).selectOption("agent");
+  await page.getByLabel("Filter the log").fill("following");
   await see(page, "following the leader");
   await look(page, "logs");
-  await press(page, "Close");
-  await press(page, "Pause");
+  await page.getByRole("link", { name: "Running" }).click();
+  await see(page, /No query is running on|pid \d+/);
+  await page.getByRole("link", { name: "Heaviest" }).click();
+  await see(page, /pg_stat_statements|Share of time/);
+  await openTab(page, "Metrics");
+  await see(page, /Commits and rollbacks [\d.,]+$/);
+  await see(page, /Limit 50$/);
+  await look(page, "metrics");
+  await openTab(page, "Overview");
+}
+
+async function operate(page: Page, standby: string) {
+  await choose(page, `Actions: ${standby}`, "Restart…");
+  await confirm(page, "Restart", "restarted successfully");
+  await choose(page, `Actions: ${standby}`, "Reload…");
+  await confirm(page, "Reload", "reload scheduled");
+  await choose(page, "Manage the cluster", "Pause");
   await page.getByLabel("Reason").fill("new kernel");
   await confirm(page, "Pause", "Done.");
   await see(page, /Paused until .*new kernel/);
-  await press(page, "Resume");
+  await choose(page, "Manage the cluster", "Resume");
   await confirm(page, "Resume", "Done.");
   await see(page, "Failover candidates:");
-  await press(page, `Reinitialize: ${standby}`);
+  await choose(page, `Actions: ${standby}`, "Reinitialize…");
   await page.getByLabel("Type the cluster's name").fill("demo");
   await confirm(page, "Reinitialize", "reinitialize started");
 }
@@ -124,8 +168,8 @@ async function killLeader(page: Page, leader: string) {
   assert.ok(ms < 2000);
   await see(page, /Failover in progress: .* node. or node. takes over/);
   await captureForManual(page, "dashboard-failover");
-  await see(page, `${leader} read-write is not responding`);
-  await page.getByRole("region", { name: "Last failover" }).getByText("promote").waitFor();
+  await row(page, `Pooler on ${leader}`).getByText("read-write is not responding").waitFor();
+  await card(page, "Last failover").getByText("Promotion").waitFor();
 }
 
 async function lookAtHostileName(page: Page) {
@@ -134,7 +178,7 @@ async function lookAtHostileName(page: Page) {
   run("etcdctl", etcd, "put", key, '{"state": "stopped", "role": "replica"}');
   await row(page, HOSTILE).getByText(HOSTILE).waitFor();
   assert.equal(await page.locator("img").count(), 0);
-  await page.setViewportSize({ width: 360, height: 740 });
+  await page.setViewportSize(PHONE);
   await look(page, "phone");
   run("etcdctl", etcd, "del", key);
 }
@@ -155,33 +199,30 @@ async function keepTenTabsOpen(page: Page, minutes: number) {
 try {
   const address = await awaitOutput(/^Dashboard: (\S+)\n/);
   await awaitOutput(/Ready after/);
-  const wrong: string[] = [];
-  context.on(
-    "request",
-    (request) => new URL(request.url()).origin === new URL(address).origin || wrong.push(request.url()),
-  );
-  context.on("weberror", (error) => wrong.push(error.error().message));
-  context.on("console", (line) => line.text().includes("Content Security Policy") && wrong.push(line.text()));
+  const wrong = watchForErrors(context, address);
   const page = await context.newPage();
   await page.goto(address);
   await awaitHealthyCluster(page);
+  await page.getByRole("link", { name: /^Transactions per second \d/ }).waitFor();
   await captureForManual(page, "dashboard");
 
-  await page.getByRole("link", { name: "Backups" }).click();
+  await openTab(page, "Backups");
   await see(page, "This cluster has no backup repository.");
   await page.goBack();
 
-  const leader = await switchOver(page);
-  await see(page, `node3 read-write → ${leader};`);
+  const leader = await switchOver(page, await awaitOutput(/with the password (\w+)/));
+  await row(page, "Pooler on node3").getByText(`read-write → ${leader},`).waitFor();
   await killLeader(page, leader);
   await look(page, "light");
   await page.emulateMedia({ colorScheme: "dark" });
   await look(page, "dark");
   await see(page, `${leader} is healthy again`);
+  await configure(page, leader);
+  await inspect(page, leader);
   await operate(page, leader);
 
   await page.reload();
-  await see(page, "Not logged in");
+  await page.getByRole("button", { name: "Log in" }).waitFor();
   const second = await context.newPage();
   await second.goto(address);
   await see(second, "Last failover");

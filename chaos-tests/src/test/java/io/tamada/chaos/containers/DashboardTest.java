@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// Uses the dashboard of a demo cluster in Chromium. The steps are in `dashboard/test/browser.ts`.
-/// `dashboard/test/backups.ts` checks the Backups view against a mock agent.
+/// `tabs.ts`, `backups.ts` and `databases.ts` next to it check the tabs against a mock agent.
 /// To renew the screenshots of the manual, run:
 ///
 ///     ./tamada test --shipped DashboardTest -Dtamada.screenshots.write=true
@@ -21,7 +21,12 @@ import org.junit.jupiter.api.Test;
 class DashboardTest {
 
     private static final List<String> SCREENSHOTS =
-            List.of("dashboard.png", "dashboard-failover.png", "dashboard-backups.png");
+            List.of(
+                    "dashboard.png",
+                    "dashboard-backups.png",
+                    "dashboard-failover.png",
+                    "dashboard-metrics.png",
+                    "dashboard-scale.png");
 
     @Test
     void anOperatorMonitorsAndControlsTheDemo() throws IOException {
@@ -39,7 +44,12 @@ class DashboardTest {
                         List.of("sh", "-c", "./build --verify && npm run --silent browse"));
         System.out.print(reported);
 
-        assertThat(reported).contains("the Backups view works", "the dashboard works");
+        assertThat(reported)
+                .contains(
+                        "all tabs work",
+                        "the Backups view works",
+                        "the Databases view works",
+                        "the dashboard works");
         SCREENSHOTS.forEach(name -> assertThat(captured.resolve(name)).isNotEmptyFile());
         if (Boolean.getBoolean("tamada.screenshots.write")) {
             Path images = Files.createDirectories(dashboard.resolveSibling("docs/images"));

@@ -1,0 +1,35 @@
+// Names the types of the agent's responses.
+// dashboard/build generates this file from the agent's OpenAPI document.
+import type { components } from "../../target/openapi";
+
+type Schemas = components["schemas"];
+
+export type Member = Schemas["ClusterOverview.MemberOverview"];
+/** The overview extends /cluster. TypeScript would use the narrower members of /cluster in array methods. */
+export type Overview = Omit<Schemas["ClusterOverview"], "members"> & { members: Member[] };
+export type Pooler = Schemas["ClusterOverview.PoolerOverview"];
+export type Health = Overview["health"];
+export type ClusterEvent = Schemas["ClusterEvent"];
+export type Inspection = Schemas["CommandSchemas.InspectionReport"];
+export type BackupOverview = Schemas["BackupOverview"];
+export type Backup = Schemas["BackupDocument"];
+export type Database = Schemas["DatabaseSummary"];
+export type DatabaseDetails = Schemas["DatabaseDetails"];
+export type Operation = Schemas["OperationDocument"];
+export type ClusterInfo = Schemas["ClusterInfo"];
+export type MetricHistory = Schemas["MetricHistory"];
+export type RunningQueries = Schemas["RunningQueries"];
+export type HeaviestQueries = Schemas["HeaviestQueries"];
+export type LogExcerpt = Schemas["LogExcerpt"];
+export type ConfigPreview = Schemas["ConfigPreview"];
+export type ConfigChangeList = Schemas["ConfigChangeList"];
+export type MetricSample = MetricHistory["samples"][number];
+export type SettingSchema = Schemas["ConfigSchema"]["settings"][number];
+export type Connection = Schemas["ConnectionDocument"];
+
+/** The dynamic configuration is free-form JSON. */
+export type Json = string | number | boolean | null | Json[] | Config;
+export interface Config {
+  [key: string]: Json;
+}
+export type * from "./pending";

@@ -1,0 +1,54 @@
+// Composes the commands that restore the cluster to a chosen time. The dashboard does not run them.
+import { useState } from "preact/hooks";
+import { shellLine } from "../actions/action";
+import type { BackupOverview } from "../api/types";
+import { Command } from "../ui/copy";
+import { Card, Mark } from "../ui/parts";
+
+/** Returns the value of a datetime-local input, which is in the browser's time zone. */
+function localTime(ms: number): string {
+  return new Date(ms - new Date(ms).getTimezoneOffset() * 60_000).toISOString().slice(0, 19);
+}
+
+/** A restore first archives the current segment, so an intact archive extends to the present. */
+function isRestorable({ window, recoverable }: BackupOverview, at: number, now: number): boolean {
+  return window.some(
+    ({ from, to }, index) =>
+      at >= Date.parse(from) && at <= (recoverable && index === window.length - 1 ? now : Date.parse(to)),
+  );
+}
+
+/** @param end the end of the last restorable period, which is the initial target. */
+export function Restore({ overview, end, now }: { overview: BackupOverview; end: string; now: number }) {
+  const [input, setInput] = useState(() => localTime(Date.parse(end)));
+  const at = Date.parse(input);
+  const target = isRestorable(overview, at, now) && new Date(at).toISOString().replace(".000Z", "Z");
+  return (
+    <Card title="Restore">
+      <label>
+        Time to restore, in the time zone of this browser
+        <input
+          type="datetime-local"
+          step={1}
+          defaultValue={input}
+          onInput={(event) => setInput(event.currentTarget.value)}
+        />
+      </label>
+      <p role="status">
+        {!target && (
+          <>
+            <Mark health="warning" /> Enter a time within a restorable period.
+          </>
+        )}
+      </p>
+      {target && (
+        <>
+          <p>To copy lost data back, start a temporary server next to the cluster. Run this on a node:</p>
+          <Command line={shellLine(["restore", "--to-dir", "/var/tmp/rescue", "--at", target])} />
+          <p>To roll the whole cluster back, which interrupts all clients, run this instead:</p>
+          <Command line={shellLine(["restore", "--in-place", "--at", target])} />
+        </>
+      )}
+    </Card>
+  );
+}

@@ -1,0 +1,185 @@
+// Shows the Backups tab: the backups, the state of WAL archiving and the last proof.
+import { ActionForm } from "../actions/form";
+import { ActiveOperations } from "../actions/operation";
+import { type Loaded, useDocument } from "../api/documents";
+import type { BackupOverview } from "../api/types";
+import { useConsole } from "../shell/context";
+import { Command } from "../ui/copy";
+import { bytes, duration } from "../ui/format";
+import { Banner, Card, Mark, Page, Pending, Time } from "../ui/parts";
+import { BackupForm, verifyBackup } from "./actions";
+import { BackupList } from "./list";
+import { Restore } from "./restore";
+import { type BackupState, hasDiscardedWal, isOverdue, MAX_LAG_SECONDS, summarize } from "./summary";
+import { Timeline } from "./timeline";
+
+const POLL_MS = 5000;
+
+/** A listing from before a failover lacks the new timeline, so it is not reused for the usual minute. */
+const nextQuery = ({ recoverable }: BackupOverview) => (recoverable === false ? "?max_age=10" : "");
+
+function useBackups(): Loaded<BackupOverview> {
+  const { version } = useConsole();
+  const { value, error, status } = useDocument<BackupOverview>("/v1/backups", { everyMs: POLL_MS, version, nextQuery });
+  // Patroni responds to an unknown path with its status document.
+  if (status === 404 || (value && !Array.isArray(value.backups)))
+    return {
+      error: "This member runs a release without backups. Upgrade it, or open the dashboard on another member.",
+    };
+  return { value, error: error && `This agent cannot report the backups. ${error}` };
+}
+
+export function BackupsTab() {
+  const { cluster, open } = useConsole();
+  const { value: overview, error } = useBackups();
+  if (!overview?.repository)
+    return <Page title="Backups">{overview && !error ? <Unconfigured /> : <Pending error={error} />}</Page>;
+  const now = Date.parse(cluster.time);
+  const [health, sentence] = error ? (["critical", error] as const) : summarize({ overview, now });
+  const end = overview.window.at(-1)?.to;
+  const actions = (
+    <>
+      <button type="button" onClick={() => open("Test a restore", <ActionForm action={verifyBackup} />)}>
+        Test a restore
+      </button>
+      <button type="button" class="primary" onClick={() => open("Back up now", <BackupForm />)}>
+        Back up now
+      </button>
+    </>
+  );
+  return (
+    <Page title="Backups" actions={actions} stale={Boolean(error)}>
+      <Banner health={health} sentence={sentence}>
+        {overview.problem && <p>{overview.problem}</p>}
+        <p class="quiet">
+          Repository {overview.repository}
+          {overview.encrypted && " (encrypted)"}
+          {overview.read_at && (
+            <>
+              , read at <Time at={overview.read_at} />
+            </>
+          )}
+        </p>
+      </Banner>
+      <ActiveOperations kinds={/^(backup|restore)/} />
+      {end && (
+        <Card title="Restorable window">
+          <Timeline overview={overview} now={now} />
+        </Card>
+      )}
+      <div class="columns narrow">
+        <Archiving overview={overview} now={now} />
+        <Proof overview={overview} now={now} />
+        <Schedule overview={overview} now={now} />
+      </div>
+      {overview.read_at && <BackupList backups={overview.backups} />}
+      {end && <Restore overview={overview} end={end} now={now} />}
+    </Page>
+  );
+}
+
+function Unconfigured() {
+  return (
+    <>
+      <Banner health="warning" sentence="This cluster has no backup repository." />
+      <Card title="Set up backups">
+        <p>
+          Replication does not protect against a mistake such as <code>DROP TABLE</code>. With a repository, Tamada
+          archives WAL, takes daily backups, and tests them by restoring them. If another tool backs up this cluster,
+          you can ignore this page.
+        </p>
+        <h3>Use a directory that all nodes have mounted</h3>
+        <Command line="tamada backup setup --to /mnt/backup" />
+        <h3>Use an S3 bucket</h3>
+        <Command line="tamada backup setup --to s3://BUCKET/PATH --s3-region REGION" />
+        <p class="quiet">Install pgBackRest on every node, and run the command on one node.</p>
+      </Card>
+    </>
+  );
+}
+
+function Archiving({ overview, now }: BackupState) {
+  const { archiver } = overview;
+  if (!archiver) {
+    return (
+      <Card title="WAL archiving">
+        <p>
+          <Mark health="warning" /> No primary has reported its state.
+        </p>
+        <p class="quiet">The leader may be unreachable, or may run Patroni or a release without backups.</p>
+      </Card>
+    );
+  }
+  const { member, problem, pending_bytes, lag_seconds, last_archived_at, discarded_at } = archiver;
+  return (
+    <Card title="WAL archiving">
+      <p>
+        <Mark health={problem ? "critical" : lag_seconds > MAX_LAG_SECONDS ? "warning" : "good"} />{" "}
+        {pending_bytes > 0
+          ? `${bytes(pending_bytes)} of WAL is waiting on ${member}. The lag is ${duration(lag_seconds * 1000)}.`
+          : `No segment is waiting on ${member}.`}
+      </p>
+      {problem && <p>{problem}</p>}
+      {discarded_at && hasDiscardedWal(overview) && (
+        <p>
+          <Mark health="critical" /> Unarchived WAL was discarded at <Time at={discarded_at} /> to protect the disk.
+        </p>
+      )}
+      {last_archived_at && (
+        <p class="quiet">The last file was archived {duration(now - Date.parse(last_archived_at))} ago.</p>
+      )}
+    </Card>
+  );
+}
+
+function Proof({ overview: { proof }, now }: BackupState) {
+  const ago = (at: string) => `${duration(now - Date.parse(at))} ago`;
+  return (
+    <Card title="Last proof">
+      <p>
+        <Mark health={proof ? (proof.succeeded ? "good" : "critical") : "warning"} />{" "}
+        {proof
+          ? `The test restore on ${proof.member} ${proof.succeeded ? "succeeded" : "failed"} ${ago(proof.finished_at)}.`
+          : "There has been no test restore yet."}
+      </p>
+      {proof && <p class={proof.succeeded ? "quiet" : undefined}>{proof.message}</p>}
+      {proof?.succeeded ? (
+        <p class="quiet">
+          Restoring {bytes(proof.bytes)} took {duration(proof.seconds * 1000)}.
+        </p>
+      ) : (
+        <>
+          {proof?.last_success_at && <p class="quiet">The last success was {ago(proof.last_success_at)}.</p>}
+          <Command line="tamada backup verify" />
+        </>
+      )}
+    </Card>
+  );
+}
+
+function Schedule({ overview, now }: BackupState) {
+  const { next_backup_at: next, schedule, full_schedule, time_zone, retention_seconds, read_at, backups } = overview;
+  const remaining = next ? Date.parse(next) - now : 0;
+  return (
+    <Card title="Next backup">
+      {next ? (
+        <p>
+          <Mark health={isOverdue({ overview, now }) ? "warning" : "good"} />{" "}
+          {remaining > 0 ? `It starts in ${duration(remaining)}, at` : "It has been due since"} <Time at={next} />.
+        </p>
+      ) : (
+        <p>
+          {!read_at
+            ? "The time is unknown."
+            : backups.length > 0
+              ? "No backup is scheduled."
+              : "The first backup is due now."}
+        </p>
+      )}
+      <p class="quiet">
+        Differential <code>{schedule}</code> · full <code>{full_schedule}</code> · {time_zone}
+      </p>
+      <p class="quiet">The retention period is {duration(retention_seconds * 1000)}.</p>
+    </Card>
+  );
+}

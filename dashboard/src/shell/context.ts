@@ -1,0 +1,26 @@
+// Shares the cluster's state, the login and the dialog with all tabs.
+import { type ComponentChild, createContext } from "preact";
+import { useContext } from "preact/hooks";
+import type { Login } from "../api/requests";
+import type { ClusterEvent, Operation, Overview } from "../api/types";
+
+export interface Console {
+  cluster: Overview;
+  /** Why `cluster` is out of date. */
+  error?: string;
+  events: ClusterEvent[];
+  operations: Operation[];
+  login?: Login;
+  setLogin: (login?: Login) => void;
+  /** Changes after each cluster event and each action, so that documents are read again. */
+  version: string;
+  refresh: () => void;
+  open: (title: string, content: ComponentChild) => void;
+  close: () => void;
+}
+
+export const ConsoleContext = createContext<Console | undefined>(undefined);
+
+export function useConsole(): Console {
+  return useContext(ConsoleContext) as Console;
+}

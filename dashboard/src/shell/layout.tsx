@@ -1,0 +1,93 @@
+// Lays out the header, the navigation and the selected tab.
+import type { FunctionComponent } from "preact";
+import { useEffect, useRef } from "preact/hooks";
+import { isActive, titleOf } from "../actions/operation";
+import { BackupsTab } from "../backups/tab";
+import { DatabasesTab } from "../databases/tab";
+import { MetricsTab } from "../metrics/tab";
+import { OverviewTab } from "../overview/tab";
+import { QueriesTab } from "../queries/tab";
+import { ScaleTab } from "../scale/tab";
+import { SettingsTab } from "../settings/tab";
+import { sentence } from "../ui/format";
+import { Icon, type IconName } from "../ui/icons";
+import { Mark, Notice } from "../ui/parts";
+import { useConsole } from "./context";
+import { LoginForm } from "./login";
+import { link, type Route, useRoute } from "./route";
+import { ClusterSwitcher } from "./switcher";
+import { ThemeMenu } from "./theme";
+
+type Tab = [name: IconName, content: FunctionComponent<{ route: Route }>];
+
+const OVERVIEW: Tab = ["overview", OverviewTab];
+const TABS: Tab[] = [
+  OVERVIEW,
+  ["metrics", MetricsTab],
+  ["queries", QueriesTab],
+  ["databases", DatabasesTab],
+  ["backups", BackupsTab],
+  ["scale", ScaleTab],
+  ["settings", SettingsTab],
+];
+
+export function Layout() {
+  const { cluster, error, operations, login, setLogin, open, close } = useConsole();
+  const route = useRoute();
+  const [tab, Content] = TABS.find(([name]) => name === route.tab) ?? OVERVIEW;
+  const main = useRef<HTMLElement>(null);
+  const isHealthy = !error && cluster.health === "good";
+  const running = operations.find(isActive);
+
+  const title = `${isHealthy ? "" : "⚠ "}${cluster.scope} · ${sentence(tab, "")} · Tamada`;
+  useEffect(() => {
+    document.title = title;
+  }, [title]);
+  useEffect(() => {
+    document.querySelector(".tabs [aria-current=page]")?.scrollIntoView({ block: "nearest", inline: "center" });
+    scrollTo(0, 0);
+  }, [tab, route.view]);
+
+  return (
+    <div class="shell">
+      <header>
+        <button type="button" class="skip" onClick={() => main.current?.focus()}>
+          Skip to the content
+        </button>
+        <a class="brand" href={link("overview")} aria-label="Tamada">
+          <Icon name="databases" />
+          <span>Tamada</span>
+        </a>
+        <ClusterSwitcher tab={tab} />
+        <div class="buttons end grow">
+          {running && (
+            <a class="running" href={link("overview")}>
+              <Mark health="busy" /> {titleOf(running)}
+            </a>
+          )}
+          <ThemeMenu />
+          <button type="button" onClick={() => (login ? setLogin() : open("Log in", <LoginForm onLogin={close} />))}>
+            {login ? "Log out" : "Log in"}
+          </button>
+        </div>
+      </header>
+      <nav class="tabs" aria-label="Tabs">
+        {TABS.map(([name]) => (
+          <a key={name} href={link(name)} aria-current={name === tab && "page"}>
+            <Icon name={name} />
+            {sentence(name, "")}
+          </a>
+        ))}
+        <small>
+          Tamada {cluster.tamada.version} on {cluster.tamada.member}
+        </small>
+      </nav>
+      <main ref={main} tabIndex={-1}>
+        {!isHealthy && (tab !== "overview" || route.view) && (
+          <Notice health={error ? "critical" : cluster.health}>{error ?? cluster.sentence}</Notice>
+        )}
+        <Content route={route} />
+      </main>
+    </div>
+  );
+}

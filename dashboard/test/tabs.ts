@@ -1,0 +1,286 @@
+// Checks every tab against a mock agent: in both themes, on a phone, healthy and during a failover, and by keyboard.
+// Run dashboard/build first, and then: npm run browse-tabs. Screenshots go to target/.
+import assert from "node:assert/strict";
+import type * as Api from "../src/api/types";
+import { type MockRequest, mockAgent } from "./agent";
+import { HEALTHY as BACKUPS } from "./backup-samples";
+import {
+  captureForManual,
+  card,
+  choose,
+  confirm,
+  DESKTOP,
+  HOSTILE,
+  launchChromium,
+  logIn,
+  look,
+  openTab,
+  PHONE,
+  press,
+  see,
+  watchForErrors,
+} from "./pages";
+import { ago, costOf, EXPANSIONS, FAILING_OVER, HIGH_AVAILABILITY, LOG, OPERATION, TOPOLOGY } from "./samples";
+
+type Response = [number, object];
+
+/** Each view, and a text that it shows when it has loaded. */
+const VIEWS = {
+  overview: "of 200 GiB",
+  "overview/events": "The configuration has changed",
+  metrics: "Commits and rollbacks",
+  queries: "blocked by 4711",
+  "queries/heaviest": "60.0%",
+  "queries/logs": "division by zero",
+  databases: "shop_owner",
+  backups: "the last test restore has succeeded",
+  scale: "$45.00",
+  settings: "Keeps the primary running",
+  "settings/history": "by ann",
+};
+
+const backups = {
+  ...BACKUPS,
+  backups: BACKUPS.backups.map((one) => (one.note === HOSTILE ? { ...one, note: "" } : one)),
+};
+let responses: Record<string, Response | ((request: MockRequest) => Response)> = {};
+const agent = await mockAgent((request) => {
+  const response = responses[request.path] ?? (request.path === "/v1/backups" ? [200, backups] : undefined);
+  return typeof response === "function" ? response(request) : response;
+});
+const browser = await launchChromium();
+const context = await browser.newContext({ viewport: DESKTOP, timezoneId: "UTC" });
+context.setDefaultTimeout(30_000);
+const wrong = watchForErrors(context, agent.url);
+const page = await context.newPage();
+const visit = (view: string) => page.goto(`${agent.url}#${view}`);
+const isFocused = (name: string) => page.locator(":focus").filter({ hasText: name }).waitFor();
+const takeChanges = () => agent.changes.splice(0);
+
+async function lookInAllModes(name: string) {
+  await page.emulateMedia({ colorScheme: "dark" });
+  await look(page, `${name}-dark`);
+  await page.emulateMedia({ colorScheme: "light" });
+  await page.setViewportSize(PHONE);
+  await look(page, `${name}-phone`);
+  await page.setViewportSize(DESKTOP);
+  await look(page, `${name}-light`);
+}
+
+async function checkAllViews() {
+  for (const [view, text] of Object.entries(VIEWS)) {
+    await visit(view);
+    await see(page, text);
+    await lookInAllModes(`tab-${view.replace("/", "-")}`);
+    if (["metrics", "backups"].includes(view)) await captureForManual(page, `dashboard-${view}`);
+  }
+}
+
+async function checkFailover() {
+  const unavailable: Response = [503, { detail: "The member db1 is not responding." }];
+  responses = { "/ui/overview": [200, FAILING_OVER], "/v1/queries/running": unavailable, "/v1/databases": unavailable };
+  await visit("overview");
+  await page.locator("[aria-current=step]", { hasText: "Election" }).waitFor();
+  await lookInAllModes("failover-overview");
+  await choose(page, "Actions: db2", "Make leader…");
+  await see(page, "A failover is in progress. Wait until it has finished.");
+  assert.ok(await page.getByRole("button", { name: "Switch over" }).isDisabled());
+  for (const view of ["metrics", "queries", "databases", "backups", "scale", "settings"]) {
+    await visit(view);
+    await page.getByText("Loading…").waitFor({ state: "detached" });
+    await see(page, FAILING_OVER.sentence);
+    await look(page, `failover-${view}`);
+  }
+}
+
+async function checkKeyboardAndShell() {
+  await visit("overview");
+  await page.locator(".edges path").nth(7).waitFor({ state: "attached" });
+  assert.equal(
+    await page
+      .getByText(/revision 912|E710/)
+      .filter({ visible: true })
+      .count(),
+    0,
+    "internals are visible",
+  );
+  await page.getByText("Internal details").press("Enter");
+  await see(page, "revision 912");
+
+  await page.getByRole("button", { name: "Actions: db2" }).press("Enter");
+  await isFocused("Show queries");
+  await page.keyboard.press("ArrowUp");
+  await isFocused("Reinitialize");
+  await look(page, "menu");
+  await page.keyboard.press("Enter");
+  await see(page, "All data on db2 is deleted");
+  await look(page, "reinitialize");
+  await page.keyboard.press("Escape");
+  await page.locator("[aria-label='Actions: db2']:focus").waitFor();
+
+  await press(page, "Switch cluster: main");
+  assert.equal(
+    await page.getByRole("menuitem", { name: "billing" }).getAttribute("href"),
+    "http://192.0.2.11:20001/ui#overview",
+  );
+  await look(page, "switcher");
+  await page.keyboard.press("Escape");
+  await page.getByRole("menu").waitFor({ state: "detached" });
+}
+
+async function checkMetrics() {
+  await visit("metrics");
+  await card(page, "WAL rate").locator(".u-over").hover();
+  assert.match(await page.getByRole("tooltip").innerText(), /2:22:30.*Written 1013.2 KiB\/s/s);
+  const request = page.waitForRequest("**/v1/metrics/history?member=db2&minutes=60");
+  await page.getByLabel("Member").selectOption("db2");
+  await page.getByLabel("Period").selectOption("60");
+  await request;
+  assert.equal(new URL(page.url()).hash, "#metrics?member=db2&minutes=60");
+}
+
+async function checkQueries() {
+  const steps = [{ description: "Load the library.", command: "tamada edit-config -p shared_preload_libraries=x" }];
+  responses = {
+    "/v1/queries/heaviest": [200, { member: "db1", queries: [], setup: { reason: "It is not loaded.", steps } }],
+    "/v1/logs": ({ url }) => [200, { ...LOG, entries: [{ level: "info", text: decodeURIComponent(url) }] }],
+    "/v1/queries/running": [501, { detail: "The member runs an older release." }],
+    "/ui/forward": [200, { server_log: ["an excerpt of the log"], agent_log: [] }],
+  };
+  await visit("queries/heaviest");
+  await see(page, "shared_preload_libraries");
+  await visit("queries/logs?member=db2");
+  await page.getByLabel("Level").selectOption("error");
+  await page.getByLabel("Filter the log").fill(HOSTILE);
+  await see(page, `/v1/logs?member=db2&level=error&contains=${HOSTILE.replaceAll(" ", "+")}`);
+  assert.equal(await page.locator("img").count(), 0);
+  await page.getByRole("link", { name: "Running" }).click();
+  await see(page, "an excerpt of the log");
+}
+
+async function checkSettings() {
+  const preview: Api.ConfigPreview = {
+    changes: [{ key: "postgresql.parameters.max_connections", from: 100, to: 200, needs_restart: true }],
+    errors: [],
+    warnings: [],
+  };
+  responses = { "/v1/config/preview": [200, { ...preview, errors: ["ttl: found 'x', expected a number"] }] };
+  await visit("settings");
+  await page.getByLabel("slots").fill("{");
+  await see(page, "The value of slots is not valid JSON.");
+  await page.getByLabel("slots").fill("");
+  await page.getByLabel("ttl").fill("x");
+  await press(page, "Review the changes");
+  await see(page, "ttl: found 'x'");
+  assert.ok(await page.getByRole("button", { name: "Apply" }).isDisabled());
+  await press(page, "Close");
+  await press(page, "Discard");
+
+  responses = { "/v1/config/preview": [200, preview] };
+  await page.getByLabel("failsafe_mode").selectOption("");
+  await page.getByLabel("synchronous_mode").selectOption("on");
+  await page.getByRole("link", { name: "PostgreSQL parameters" }).click();
+  await page.getByLabel("max_connections").fill("200");
+  await page.getByLabel("Name of a parameter").fill("auto_explain.log_min_duration");
+  await press(page, "Add the parameter");
+  await page.getByLabel("auto_explain").fill("1s");
+  await page.getByLabel("Search the settings").fill("HBA");
+  await page.getByLabel("pg_hba").fill("local all all peer\nhostssl all all all scram-sha-256\n");
+  await see(page, "5 changes have not been applied.");
+  await look(page, "settings-edited");
+  await press(page, "Review the changes");
+  await see(page, "requires a restart");
+  await look(page, "settings-review");
+  await confirm(page, "Apply", "Done.");
+  const postgresql = {
+    parameters: { max_connections: 200, "auto_explain.log_min_duration": "1s" },
+    pg_hba: ["local all all peer", "hostssl all all all scram-sha-256"],
+  };
+  assert.deepEqual(takeChanges(), [["PATCH /config", { failsafe_mode: null, synchronous_mode: true, postgresql }]]);
+}
+
+async function checkScale() {
+  const single: Api.Topology = {
+    ...TOPOLOGY,
+    stage: 0,
+    pooling: { enabled: false, type: "pgbouncer" },
+    routing: { enabled: false, type: "haproxy", replicas: 0, nodes: [], load_balancing: "source" },
+    replicas: { count: 0, lag_bytes: [0] },
+    ha: { ...TOPOLOGY.ha, enabled: false, etcd_nodes: 1 },
+    provisioner: false,
+  };
+  const plans = { monthly_cost: costOf(1), plans: EXPANSIONS };
+  const refusal: Response = [400, { detail: "A maximum lag of 0 requires synchronous replication." }];
+  responses = {
+    "/v1/topology": [200, single],
+    "/v1/topology/plans": [200, plans],
+    "/v1/topology/plan": ({ body }) =>
+      body?.maximum_lag_on_failover === 0 && !body.replication_mode ? refusal : [200, HIGH_AVAILABILITY],
+    "/v1/topology/join-command": [200, { node: "db2", command: "tamada setup --join db1", expires_at: ago(-900) }],
+  };
+  await visit("scale");
+  await see(page, "+$30.00");
+  await lookInAllModes("scale-stage-0");
+  await captureForManual(page, "dashboard-scale");
+  await press(page, "Enable high availability…");
+  await page.getByLabel("Maximum lag").selectOption({ label: "None (synchronous only)" });
+  await see(page, "A maximum lag of 0 requires synchronous replication.");
+  await page.getByLabel("Replication mode").selectOption({ label: "Synchronous, one standby" });
+  await see(page, "The change is possible.");
+  await see(page, "tamada expand ha --replication sync --maximum-lag 0");
+  await look(page, "scale-plan");
+  responses["/v1/topology"] = ({ method }) => [
+    200,
+    { ...single, operation: OPERATION, awaited_node: method === "GET" ? "db2" : undefined },
+  ];
+  await press(page, "Enable high availability");
+  await see(page, "1 of 3 steps");
+  await lookInAllModes("scale-progress");
+  await press(page, "Show the join command");
+  await see(page, "tamada setup --join db1");
+  await press(page, "Close");
+  await press(page, "Cancel and roll back…");
+  await press(page, "Cancel and roll back");
+  await see(page, "The operation continues if you close this dialog.");
+  await press(page, "Close");
+  const cancelled = { ...OPERATION, state: "cancelled", cancellable: false, result: "The change was rolled back." };
+  responses["/v1/topology"] = [200, { ...single, operation: cancelled }];
+  await see(page, /The last change was cancelled .* The change was rolled back\./);
+  assert.deepEqual(takeChanges(), [
+    ["POST /v1/topology", { change: "ha", maximum_lag_on_failover: 0, replication_mode: "sync" }],
+    [`POST /v1/operations/${OPERATION.id}/cancel`, {}],
+  ]);
+}
+
+async function checkThemeAndLogout() {
+  await press(page, "Theme");
+  await page.getByRole("menuitemradio", { name: "Dark" }).click();
+  await openTab(page, "Queries");
+  await page.reload();
+  await see(page, "Queries and logs can contain data.");
+  assert.equal(await page.evaluate(() => getComputedStyle(document.body).colorScheme), "dark");
+  await look(page, "logged-out");
+}
+
+try {
+  await page.goto(agent.url);
+  await logIn(page);
+  for (const check of [
+    checkAllViews,
+    checkKeyboardAndShell,
+    checkMetrics,
+    checkQueries,
+    checkSettings,
+    checkScale,
+    checkFailover,
+    checkThemeAndLogout,
+  ]) {
+    responses = {};
+    await check();
+  }
+  assert.deepEqual(wrong, []);
+  console.log("all tabs work");
+} finally {
+  await browser.close();
+  agent.close();
+}
