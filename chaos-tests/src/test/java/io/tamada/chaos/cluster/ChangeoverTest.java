@@ -6,6 +6,8 @@ import io.tamada.chaos.Thorough;
 import io.tamada.command.ShellWord;
 import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -362,19 +364,71 @@ class ChangeoverTest {
         List<Long> agent = List.copyOf(Processes.withArgument(nodes.clusters(1) + "/main-17.yml"));
         assertThat(agent).isNotEmpty();
         agent.forEach(TestSignal.STOP::to);
-        String operation =
-                ApiJson.parse(
-                                post(
-                                        password,
-                                        "",
-                                        "{\"kind\": \"confirm-changeover\", \"parameters\": {\"replaced\": \"main\", \"replacement\": \"main-17\", \"force\": true}}"))
-                        .path("id")
-                        .asText();
+        String operation = beginConfirmation(password, "main", "main-17");
         post(password, "/%s/cancel".formatted(operation), "{}");
         agent.forEach(TestSignal.CONT::to);
         assertThat(awaitResult(operation)).contains("was cancelled");
         assertThat(superuserSql("SELECT datname FROM pg_database")).contains("shop");
         assertRuns(17);
+    }
+
+        /// The versions are those that Debian's pgBackRest supports.
+    @Test
+    @Thorough
+    void aCancelledConfirmationKeepsTheReplacedDedicatedCluster() throws IOException {
+        var _ = TestBinaries.ofVersion(15);
+        startHost(14, 1);
+        operate("db create shop --dedicated");
+        Path repository = Files.createDirectory(nodes.place.resolve("repository"));
+        Launched.giveToPostgres(repository);
+        nodes.tamada(1, "backup setup --to " + repository);
+        nodes.tamada(1, "edit-config shop --force -s ttl=90 -s 'tamada.databases=[blog]'");
+        nodes.await("tamada -c db1.yml db list | grep blog", OPERATION_TIMEOUT);
+        nodes.await(
+                "tamada -c db1.yml cluster info shop | grep 'Backups: *1 in'", OPERATION_TIMEOUT);
+        startApplication();
+        operate("upgrade run --cluster shop --to 15 --changeover --name store");
+        assertThat(nodes.tamada(1, "show-config store")).doesNotContain("blog");
+        String password = nodes.tamada(1, "rotate show api");
+
+        // The list cannot be written while etcd of the new cluster is frozen.
+        List<Long> etcd = List.copyOf(Processes.withArgument("--data-dir=" + nodes.clusters(1) + "/store"));
+        assertThat(etcd).hasSize(1);
+        etcd.forEach(TestSignal.STOP::to);
+        String copying = beginConfirmation(password, "shop", "store");
+        awaitStep(copying, 2);
+        post(password, "/%s/cancel".formatted(copying), "{}");
+        etcd.forEach(TestSignal.CONT::to);
+        assertThat(awaitResult(copying)).contains("was cancelled");
+        assertThat(log()).doesNotContain("Operation %s, step 3 of".formatted(copying));
+
+        String backingUp = beginConfirmation(password, "shop", "store");
+        awaitStep(backingUp, 3);
+        post(password, "/%s/cancel".formatted(backingUp), "{}");
+        assertThat(awaitResult(backingUp)).contains("was cancelled");
+        assertThat(log()).doesNotContain("Operation %s, step 4 of".formatted(backingUp));
+        assertThat(nodes.tamada(1, "cluster list")).containsPattern("shop +. replaced");
+        assertRuns(15);
+
+        nodes.await(
+                "tamada -c '%s/shop.yml' operation list >operations && ! grep running operations"
+                        .formatted(nodes.clusters(1)),
+                OPERATION_TIMEOUT);
+        nodes.tamada(1, "db env web >new.env && mv new.env web.env");
+        application.restart();
+        operate("upgrade confirm --cluster store --confirm shop --force");
+        assertRuns(15);
+        assertThat(nodes.tamada(1, "show-config store")).contains("blog");
+        assertThat(nodes.tamada(1, "cluster list"))
+                .doesNotContain("| shop")
+                .contains("The backups of the destroyed cluster shop are kept");
+    }
+
+    private String beginConfirmation(String password, String replaced, String replacement) {
+        String request =
+                "{\"kind\": \"confirm-changeover\", \"parameters\": {\"replaced\": \"%s\", \"replacement\": \"%s\", \"force\": true}}"
+                        .formatted(replaced, replacement);
+        return ApiJson.parse(post(password, "", request)).path("id").asText();
     }
 
     /// Sends a request below `/v1/operations`. A command would start too slowly.
