@@ -1,5 +1,6 @@
 package io.tamada.node;
 
+import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.member.Member;
@@ -20,6 +21,11 @@ final class PostgresLeaveCheck {
     static @Nullable String whyNot(ClusterView view, MemberName self, boolean synchronous) {
         if (view.leader() != null && !view.leader().name().equals(self)) {
             return null;
+        }
+        ClusterConfig config = view.config();
+        if (config != null && !config.automaticFailover()) {
+            return "automatic failover is off, so no standby would take over; run `tamada"
+                    + " switchover` first";
         }
         SyncState sync = synchronous ? view.sync() : null;
         for (Member member : view.members()) {

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// @param rejoin settings of the way back, under `tamada`.
 /// @param restartsInPlace whether a primary that has died starts again though a synchronous standby
 ///     could take over.
+/// @param automaticFailover whether a standby replaces a failed leader without a request.
 /// @param tlsNames host names and addresses that every node includes in its certificate.
 /// @param postgres settings under `postgresql`.
 /// @param json the document as it was read, for those who show it.
@@ -49,6 +50,7 @@ public record ClusterConfig(
         RejoinSettings rejoin,
         ClusterPoolingSettings pooling,
         boolean restartsInPlace,
+        boolean automaticFailover,
         List<String> tlsNames,
         PostgresSection postgres,
         String json)
@@ -157,6 +159,7 @@ public record ClusterConfig(
                     RejoinSettings.DEFAULTS,
                     ClusterPoolingSettings.OFF,
                     false,
+                    true,
                     List.of(),
                     PostgresSection.DEFAULTS,
                     "{}");

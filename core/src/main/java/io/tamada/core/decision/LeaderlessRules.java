@@ -2,9 +2,11 @@ package io.tamada.core.decision;
 
 import io.tamada.core.cluster.ClusterRecord;
 import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.cluster.FailoverRequest;
 import io.tamada.core.cluster.Initialization;
 import io.tamada.core.failover.FailsafeRaceRule;
 import io.tamada.core.failover.LeaderRace;
+import io.tamada.core.failover.ManualFailoverOnly;
 import io.tamada.core.failover.PeerReport;
 import io.tamada.core.failover.StaleDcsCheck;
 import io.tamada.core.failsafe.FailsafeState.Acknowledgement;
@@ -355,11 +357,32 @@ final class LeaderlessRules {
                             .formatted(lackedBytes)
                     + " this WAL may also be starting";
         }
+        String manual = whyOnlyOnRequest(seen, situation.view(), status);
+        if (manual != null) {
+            return manual;
+        }
         return LeaderRace.whyStandbyMayNotLead(
                 seen.self().name(),
                 seen.self().tags(),
                 seen.config(),
                 situation.view(),
+                status,
+                seen.peers());
+    }
+
+    /// A switchover without a candidate is a request to every standby.
+    private static @Nullable String whyOnlyOnRequest(
+            Observation seen, ClusterView view, ServerStatus status) {
+        FailoverRequest request = SwitchoverRules.due(seen, view);
+        if (seen.config().automaticFailover() || (request != null && request.candidate() == null)) {
+            return null;
+        }
+        ClusterRecord record = seen.knowledge().record();
+        return ManualFailoverOnly.whyNot(
+                seen.self().name(),
+                seen.self().tags(),
+                record == null ? null : record.leader(),
+                view,
                 status,
                 seen.peers());
     }

@@ -709,6 +709,6 @@ final class LeaseHolderRules {
                 fit.add(member.name());
             }
         }
-        return SynchronousRules.canTakeOver(seen, view, fit);
+        return seen.config().automaticFailover() && SynchronousRules.canTakeOver(seen, view, fit);
     }
 }

@@ -28,6 +28,7 @@ public final class EarlyRelease {
         return commitsWait
                 && config.synchronous().isOn()
                 && !config.restartsInPlace()
+                && config.automaticFailover()
                 && !config.pause()
                 && view.initialization() instanceof Initialization.Done
                 && sync != null

@@ -91,6 +91,7 @@ public final class ClusterConfigCodec {
                                 values.get(ClusterSettings.REJOIN_TIMEOUT)))
                 .pooling(pooling())
                 .restartsInPlace(values.get(ClusterSettings.RESTART_IN_PLACE))
+                .automaticFailover(values.get(ClusterSettings.AUTOMATIC_FAILOVER))
                 .tlsNames(custom.tlsNames(ClusterSettings.TLS_NAMES))
                 .postgres(postgres())
                 .json(json)

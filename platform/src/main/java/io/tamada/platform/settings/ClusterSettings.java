@@ -600,6 +600,16 @@ public final class ClusterSettings {
                             synchronous standby immediately.
                             """);
 
+    public static final SettingDefinition<Boolean> AUTOMATIC_FAILOVER =
+            CATALOG.declare("tamada.automatic_failover", SettingType.BOOLEAN)
+                    .withDefault(DEFAULTS.automaticFailover())
+                    .describedAs(
+                            """
+                            Lets a standby replace a failed leader. If this is off, the standbys
+                            [wait for the leader or for `tamada failover`](../how-to/grow-and-shrink.md#without-automatic-failover).
+                            Patroni and earlier releases of Tamada ignore this setting.
+                            """);
+
     public static final SettingDefinition<String> PAUSE_REASON =
             CATALOG.declare("tamada.pause_reason", SettingType.TEXT)
                     .describedAs(
