@@ -38,6 +38,7 @@
     <module>features/rotation</module>
     <module>features/clusters</module>
     <module>features/upgrade</module>
+    <module>features/topology</module>
     <module>agent</module>
     <module>cli</module>
     <module>chaos-tests</module>
@@ -60,6 +61,7 @@
     <assertj.version>3.27.7</assertj.version>
     <errorprone.version>2.50.0</errorprone.version>
     <google-java-format.version>1.35.0</google-java-format.version>
+    <graphql-java.version>26.2</graphql-java.version>
     <grpc.version>1.83.0</grpc.version>
     <jetcd.version>0.8.7</jetcd.version>
     <jspecify.version>1.0.0</jspecify.version>
@@ -169,6 +171,11 @@
       </dependency>
       <dependency>
         <groupId>io.tamada</groupId>
+        <artifactId>tamada-topology</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tamada</groupId>
         <artifactId>tamada-agent</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -237,6 +244,11 @@
         <artifactId>junixsocket-core</artifactId>
         <version>${junixsocket.version}</version>
         <type>pom</type>
+      </dependency>
+      <dependency>
+        <groupId>com.graphql-java</groupId>
+        <artifactId>graphql-java</artifactId>
+        <version>${graphql-java.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

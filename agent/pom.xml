@@ -94,6 +94,10 @@
     </dependency>
     <dependency>
       <groupId>io.tamada</groupId>
+      <artifactId>tamada-topology</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tamada</groupId>
       <artifactId>tamada-feature-api</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>

@@ -157,7 +157,8 @@ public final class Wiring {
                                 members,
                                 shared.featureHealth,
                                 shared.monitoring,
-                                secret));
+                                secret,
+                                node));
         this.stopHooks =
                 new PlannedStopHooks(features, shared.snapshots, shared.clock, shared.waker::wake);
         this.record =

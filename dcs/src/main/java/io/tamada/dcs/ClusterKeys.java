@@ -60,6 +60,9 @@ public final class ClusterKeys {
     /// The key of the secret store, which is outside the cluster's prefix too.
     public final Bytes secrets;
 
+    /// The prefix of the unused join tokens, which is outside the cluster's prefix too.
+    public final Bytes joinTokens;
+
     /// The key that lists the dedicated clusters, which is outside the cluster's prefix too.
     public final Bytes dedicatedClusters;
 
@@ -93,6 +96,7 @@ public final class ClusterKeys {
         backupRecords = Bytes.utf8(sibling + ".tamada-backup/");
         dedicatedClusters = Bytes.utf8(sibling + ".tamada-clusters");
         secrets = Bytes.utf8(sibling + ".tamada-secrets");
+        joinTokens = Bytes.utf8(sibling + ".tamada-join/");
     }
 
     public Bytes prefix() {

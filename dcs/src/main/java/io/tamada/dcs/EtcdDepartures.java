@@ -44,8 +44,17 @@ public final class EtcdDepartures {
         return depart(
                 name,
                 List.of(new Compare.CreateRevisionIs(keys.member(name), 0)),
-                nodes.isEmpty() ? List.of(ban(name.value(), name)) : retirements(nodes),
+                exclusions(name, nodes),
                 timeout);
+    }
+
+    /// Removes a member that may be running. Its agent shuts down when it reads the removal.
+    public EtcdResult<Boolean> evict(MemberName name, List<NodeRecord> nodes, Duration timeout) {
+        return depart(name, List.of(), exclusions(name, nodes), timeout);
+    }
+
+    private List<Op> exclusions(MemberName name, List<NodeRecord> nodes) {
+        return nodes.isEmpty() ? List.of(ban(name.value(), name)) : retirements(nodes);
     }
 
     /// Removes nodes whose name now belongs to a replacement. The name stays in the cluster.

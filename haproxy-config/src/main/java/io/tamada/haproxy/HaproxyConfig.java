@@ -1,5 +1,6 @@
 package io.tamada.haproxy;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
 
@@ -75,8 +76,13 @@ public final class HaproxyConfig {
                         settings.listen().readPort(),
                         settings.listen().statisticsPort(),
                         settings.maxConnections(),
-                        settings.runtimeSocket(),
+                        socketAddress(settings.runtimeSocket()),
                         text(settings.oldWorkerTimeout()));
+    }
+
+    /// Without the prefix, HAProxy takes a relative path for a host name.
+    private static String socketAddress(Path socket) {
+        return socket.isAbsolute() ? socket.toString() : "unix@" + socket;
     }
 
     private static String defaults(CheckTiming timing) {

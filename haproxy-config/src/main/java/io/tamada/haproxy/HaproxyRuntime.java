@@ -74,6 +74,15 @@ public final class HaproxyRuntime {
         return ServerState.parse(exchange("show servers state"));
     }
 
+    /// @throws IOException if HAProxy is unreachable, or does not have this backend.
+    public BackendLoad load(ProxyBackend backend) throws IOException {
+        BackendLoad load = BackendLoad.parse(exchange("show stat"), backend);
+        if (load == null) {
+            throw new IOException("HAProxy has no backend " + backend.label());
+        }
+        return load;
+    }
+
     private Reconciliation run(List<String> commands, ProxySlots after, List<ProxyMember> wanted) {
         for (String command : commands) {
             if (send(command) instanceof RuntimeResponse.Failed(var reason)) {

@@ -20,7 +20,7 @@ public enum ReadBalance {
     }
 
     /// The argument of HAProxy's `balance` directive.
-    String algorithm() {
+    public String algorithm() {
         return algorithm;
     }
 }

@@ -25,6 +25,8 @@ import io.tamada.dcs.EtcdNodeRecords;
 import io.tamada.dcs.EtcdSpaceReclaimer;
 import io.tamada.dcs.PatroniControlStore;
 import io.tamada.dcs.grpc.EtcdConnection;
+import io.tamada.haproxy.ProxySettings;
+import io.tamada.haproxy.RestCheck;
 import io.tamada.node.discovery.DiscoverySources;
 import io.tamada.node.etcd.LocalEtcdSettings;
 import io.tamada.node.etcd.SupervisedEtcd;
@@ -172,15 +174,23 @@ final class ManagedEtcdNode implements NodeServices, AutoCloseable {
                         settings.etcd().changes()
                                 ? MembershipLoop.Planners.USUAL
                                 : MembershipLoop.Planners.DRY);
+        NodeSettings.Proxy ports = settings.proxy();
         proxy =
-                settings.proxy() == null
+                ports == null
                         ? null
                         : new SupervisedHaproxy(
-                                        settings.proxy(),
+                                new ProxySettings.ProxyListen(
                                         settings.listen(),
-                                        settings.places().volume(),
-                                        this::snapshot)
-                                .start();
+                                        ports.writePort(),
+                                        ports.readPort(),
+                                        ports.statisticsPort()),
+                                RestCheck.plain(),
+                                settings.places().volume(),
+                                this::snapshot);
+        if (proxy != null) {
+            proxy.adopt();
+            proxy.setWanted(true);
+        }
         thread = Thread.ofPlatform().name("membership").daemon().unstarted(this::run);
     }
 
@@ -223,6 +233,11 @@ final class ManagedEtcdNode implements NodeServices, AutoCloseable {
     @Override
     public Path directory() {
         return settings.places().volume();
+    }
+
+    @Override
+    public @Nullable SupervisedHaproxy proxy() {
+        return proxy;
     }
 
     @Override

@@ -20,6 +20,9 @@ public interface NodeServices {
     /// Returns the directory in which the node keeps its own files.
     Path directory();
 
+    /// Returns the HAProxy that the variable `HAPROXY` of a container has enabled, or null.
+    @Nullable SupervisedHaproxy proxy();
+
     /// Returns the handler of discovery handshakes, which is available as soon as the REST API
     /// starts.
     HandshakeApi handshakes();

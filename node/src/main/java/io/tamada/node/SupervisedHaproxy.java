@@ -4,12 +4,16 @@ import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.Member;
 import io.tamada.core.net.HostPort;
+import io.tamada.haproxy.BackendLoad;
 import io.tamada.haproxy.HaproxyConfig;
 import io.tamada.haproxy.HaproxyRuntime;
+import io.tamada.haproxy.ProxyBackend;
 import io.tamada.haproxy.ProxyMember;
 import io.tamada.haproxy.ProxySettings;
 import io.tamada.haproxy.ProxySlots;
+import io.tamada.haproxy.ReadBalance;
 import io.tamada.haproxy.Reconciliation;
+import io.tamada.haproxy.RestCheck;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.supervision.SupervisedProcess;
 import io.tamada.platform.supervision.SupervisedProgram;
@@ -17,12 +21,14 @@ import io.tamada.platform.supervision.Supervisor;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +37,7 @@ import org.slf4j.LoggerFactory;
 
 /// Supervises the HAProxy of this node, and updates its backends at run time when the members
 /// change.
-final class SupervisedHaproxy implements SupervisedProgram, AutoCloseable {
+public final class SupervisedHaproxy implements SupervisedProgram, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(SupervisedHaproxy.class);
 
@@ -39,47 +45,106 @@ final class SupervisedHaproxy implements SupervisedProgram, AutoCloseable {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
     private static final int SLOTS = 16;
 
+    /// The path is relative to the directory in which HAProxy runs, whose name can contain spaces.
+    private static final Path SOCKET = Path.of("haproxy.sock");
+
+    /// Debian installs HAProxy in a directory that is not in the `PATH` of ordinary users.
+    private static final String SYSTEM_DIRECTORY = "/usr/sbin";
+
     private final ProxySettings settings;
     private final Path file;
     private final Supplier<@Nullable Snapshot> snapshots;
     private final HaproxyRuntime runtime;
     private final Map<String, String> addresses = new HashMap<>();
     private final Supervisor supervisor;
+    private volatile @Nullable ReadBalance balance;
     private ProxySlots slots = ProxySlots.of(List.of(), SLOTS);
 
-    SupervisedHaproxy(
-            NodeSettings.Proxy proxy,
-            String listen,
+    /// What a running HAProxy reports.
+    ///
+    /// @param primaries the number of servers to which the read-write port routes.
+    /// @param standbys the number of servers to which the read-only port routes.
+    /// @param sessions the number of clients on both ports.
+    public record ProxyTraffic(int primaries, int standbys, int sessions) {}
+
+    /// @param volume the directory for the files of HAProxy.
+    public SupervisedHaproxy(
+            ProxySettings.ProxyListen listen,
+            RestCheck check,
             Path volume,
             Supplier<@Nullable Snapshot> snapshots) {
-        Path socket = volume.resolve("haproxy.sock");
+
         this.file = volume.resolve("haproxy.cfg");
         this.snapshots = snapshots;
-        this.runtime = new HaproxyRuntime(socket, RESPONSE_TIMEOUT);
+        this.runtime = new HaproxyRuntime(volume.resolve(SOCKET), RESPONSE_TIMEOUT);
         this.settings =
                 ProxySettings.defaults()
                         .withSlots(SLOTS)
-                        .withRuntimeSocket(socket)
-                        .withListen(
-                                new ProxySettings.ProxyListen(
-                                        listen,
-                                        proxy.writePort(),
-                                        proxy.readPort(),
-                                        proxy.statisticsPort()));
+                        .withRuntimeSocket(SOCKET)
+                        .withCheck(check)
+                        .withListen(listen);
         // HAProxy runs in quiet mode, because a line for every connection would fill this log,
         // which shares a volume with the data.
         this.supervisor = new Supervisor(this, volume.resolve("haproxy.log"));
     }
 
-    /// Adopts a running HAProxy, or starts one as soon as the cluster has members.
-    SupervisedHaproxy start() throws IOException {
+    /// Begins the supervision, and adopts an HAProxy that a previous agent has left running.
+    public void adopt() throws IOException {
         supervisor.start();
-        supervisor.keepRunning();
-        return this;
+    }
+
+    /// Starts HAProxy as soon as the cluster has members, or stops it. This method does not wait.
+    public void setWanted(boolean wanted) {
+        if (wanted) {
+            supervisor.keepRunning();
+        } else {
+            supervisor.stop();
+        }
+    }
+
+    /// HAProxy cannot change its algorithm at run time, so a change restarts it.
+    public void setBalance(ReadBalance wanted) {
+        balance = wanted;
+    }
+
+    public ProxySettings.ProxyListen listen() {
+        return settings.listen();
+    }
+
+    /// Returns null if no problem is known.
+    public @Nullable String problem() {
+        return supervisor.isWanted() ? supervisor.lastError() : null;
+    }
+
+    /// Returns null if HAProxy is not running, or does not respond.
+    public @Nullable ProxyTraffic traffic() {
+        try {
+            if (!supervisor.isRunning()) {
+                return null;
+            }
+            BackendLoad write = runtime.load(ProxyBackend.PRIMARY);
+            BackendLoad read = runtime.load(ProxyBackend.REPLICAS);
+            return new ProxyTraffic(
+                    write.activeServers(),
+                    read.activeServers(),
+                    write.sessions() + read.sessions());
+        } catch (IOException _) {
+            return null;
+        }
+    }
+
+    /// Returns the executable, or null if HAProxy is not installed.
+    public static @Nullable Path findExecutable() {
+        String directories = System.getenv().getOrDefault("PATH", "") + ":" + SYSTEM_DIRECTORY;
+        return Stream.of(directories.split(":", -1))
+                .map(directory -> Path.of(directory, "haproxy"))
+                .filter(path -> path.isAbsolute() && Files.isExecutable(path))
+                .findFirst()
+                .orElse(null);
     }
 
     /// Stops HAProxy, which closes every session that is routed through it.
-    void stop() throws InterruptedException {
+    public void stop() throws InterruptedException {
         boolean _ = supervisor.stopWithTimeout(STOP_TIMEOUT);
     }
 
@@ -104,8 +169,12 @@ final class SupervisedHaproxy implements SupervisedProgram, AutoCloseable {
         if (members.isEmpty()) {
             return null;
         }
-        write(slots.with(members));
-        return List.of("haproxy", "-db", "-q", "-f", file.toString());
+        Path executable = findExecutable();
+        if (executable == null) {
+            throw new IOException("HAProxy is not installed. Install the package haproxy.");
+        }
+        write(slots.with(members), Objects.requireNonNullElse(balance, balanceInFile()));
+        return List.of(executable.toString(), "-db", "-q", "-f", file.toString());
     }
 
     @Override
@@ -114,6 +183,10 @@ final class SupervisedHaproxy implements SupervisedProgram, AutoCloseable {
         if (members.isEmpty()) {
             return null;
         }
+        ReadBalance active = balanceInFile();
+        if (balance != null && balance != active) {
+            return "the load balancing algorithm has changed";
+        }
         return switch (runtime.reconcile(slots, members)) {
             case Reconciliation.Done(ProxySlots now, int commands) -> {
                 if (commands > 0) {
@@ -121,20 +194,30 @@ final class SupervisedHaproxy implements SupervisedProgram, AutoCloseable {
                             "updated the servers of HAProxy: {}",
                             members.stream().map(ProxyMember::name).toList());
                 }
-                write(now);
+                write(now, active);
                 yield null;
             }
             case Reconciliation.ReloadNeeded(String reason, ProxySlots now) -> {
-                write(now);
+                write(now, active);
                 yield reason;
             }
             case Reconciliation.Failed(String reason) -> throw new IOException(reason);
         };
     }
 
-    private void write(ProxySlots now) throws IOException {
+    /// The file always has the algorithm of the process that was started last.
+    private ReadBalance balanceInFile() throws IOException {
+        String text = Objects.requireNonNullElse(DurableFiles.readOrNull(file), "");
+        return Stream.of(ReadBalance.values())
+                .filter(it -> text.contains("    balance " + it.algorithm() + "\n"))
+                .findFirst()
+                .orElse(settings.reads());
+    }
+
+    private void write(ProxySlots now, ReadBalance reads) throws IOException {
         slots = now;
-        boolean _ = DurableFiles.replace(file, HaproxyConfig.render(settings, now));
+        boolean _ =
+                DurableFiles.replace(file, HaproxyConfig.render(settings.withReads(reads), now));
     }
 
     private List<ProxyMember> members(boolean isRunning) throws UnknownHostException {

@@ -5,6 +5,7 @@ import io.tamada.core.loop.SnapshotHolder;
 import io.tamada.core.port.TimeSource;
 import io.tamada.features.api.LocalInstance;
 import io.tamada.node.NodeSecret;
+import io.tamada.node.NodeServices;
 import io.tamada.platform.http.WebRequests;
 import io.tamada.rest.MonitoringState;
 import io.tamada.rest.RestServerSettings;
@@ -22,4 +23,5 @@ public record AgentServices(
         WebRequests http,
         FeatureHealthChecks healthChecks,
         MonitoringState monitoring,
-        @Nullable NodeSecret clusterSecret) {}
+        @Nullable NodeSecret clusterSecret,
+        @Nullable NodeServices node) {}

@@ -11,6 +11,7 @@ import io.tamada.features.api.FeatureThreads;
 import io.tamada.features.api.LocalInstance;
 import io.tamada.features.api.RunningFeatures;
 import io.tamada.node.NodeSecret;
+import io.tamada.node.NodeServices;
 import io.tamada.platform.http.WebRequests;
 import io.tamada.rest.MonitoringState;
 import io.tamada.rest.RestServerSettings;
@@ -147,6 +148,11 @@ final class HostedContext implements FeatureContext {
     @Override
     public MonitoringState monitoring() {
         return agent.monitoring();
+    }
+
+    @Override
+    public @Nullable NodeServices node() {
+        return agent.node();
     }
 
     @Override

@@ -78,6 +78,7 @@ final class HostFixture implements TimeSource, AutoCloseable {
                                 new WebRequests(),
                                 new FeatureHealthChecks(),
                                 new MonitoringState(),
+                                null,
                                 null),
                         TIMEOUTS);
         host.start();

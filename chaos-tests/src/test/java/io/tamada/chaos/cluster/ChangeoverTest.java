@@ -372,7 +372,7 @@ class ChangeoverTest {
         assertRuns(17);
     }
 
-        /// The versions are those that Debian's pgBackRest supports.
+    /// The versions are those that Debian's pgBackRest supports.
     @Test
     @Thorough
     void aCancelledConfirmationKeepsTheReplacedDedicatedCluster() throws IOException {
@@ -392,7 +392,8 @@ class ChangeoverTest {
         String password = nodes.tamada(1, "rotate show api");
 
         // The list cannot be written while etcd of the new cluster is frozen.
-        List<Long> etcd = List.copyOf(Processes.withArgument("--data-dir=" + nodes.clusters(1) + "/store"));
+        List<Long> etcd =
+                List.copyOf(Processes.withArgument("--data-dir=" + nodes.clusters(1) + "/store"));
         assertThat(etcd).hasSize(1);
         etcd.forEach(TestSignal.STOP::to);
         String copying = beginConfirmation(password, "shop", "store");

@@ -23,6 +23,8 @@ public final class SetupNodes implements AutoCloseable {
 
     static final Duration TIMEOUT = Duration.ofMinutes(2);
 
+    private static final int MAX_NODES = 9;
+
     public final int postgres = Ports.free();
     public final int api = Ports.free();
     final int pooler = Ports.pair();
@@ -68,8 +70,14 @@ public final class SetupNodes implements AutoCloseable {
 
     /// Creates the cluster on node 1.
     public Result first(String options) {
+        return first("", options);
+    }
+
+    /// @param variables assignments of environment variables for `tamada setup`.
+    Result first(String variables, String options) {
         return run(
-                "tamada setup --ttl 20 --port %d --api-port %d --etcd-port %d --pooler-port %d %s"
+                variables
+                        + " tamada setup --ttl 20 --port %d --api-port %d --etcd-port %d --pooler-port %d %s"
                                 .formatted(postgres, api, Ports.pair(), pooler, options)
                         + own(1));
     }
@@ -241,11 +249,11 @@ public final class SetupNodes implements AutoCloseable {
     @Override
     public void close() throws IOException {
         // The agents come first, because they would start the other processes again.
-        for (int node = 1; node <= 3; node++) {
+        for (int node = 1; node <= MAX_NODES; node++) {
             Processes.withArgument(file(node).toString()).forEach(TestSignal.KILL::to);
         }
         Processes.withArgument(place + "/").forEach(TestSignal.KILL::to);
-        for (int node = 1; node <= 3; node++) {
+        for (int node = 1; node <= MAX_NODES; node++) {
             Processes.killInstance(data(node));
             if (Files.isDirectory(clusters(node))) {
                 try (Stream<Path> entries = Files.list(clusters(node))) {

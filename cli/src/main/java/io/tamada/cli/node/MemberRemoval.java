@@ -1,9 +1,9 @@
 package io.tamada.cli.node;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tamada.cli.view.EtcdMembershipReader;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
+import io.tamada.command.EtcdMembershipReader;
 import io.tamada.command.ExitCodes;
 import io.tamada.command.LeaderHistory;
 import io.tamada.command.MemberApi;

@@ -1,7 +1,7 @@
 package io.tamada.cli.node;
 
-import io.tamada.cli.view.EtcdMembershipReader;
 import io.tamada.cli.view.EtcdVotes;
+import io.tamada.command.EtcdMembershipReader;
 import io.tamada.command.WatchOptions;
 import io.tamada.config.DcsSettings;
 import io.tamada.config.mapping.SettingsMapping;

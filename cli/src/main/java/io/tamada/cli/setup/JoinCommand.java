@@ -36,7 +36,7 @@ public final class JoinCommand extends DcsCommand {
                     "the file of a node; run this command on a node, as root or as the owner of the data");
         }
         AgentSettings settings = store.requireAgent();
-        if (settings.tamada().node() == null || settings.rest().tls() == null) {
+        if (!JoinLine.existsFor(settings)) {
             throw SetupPrompts.wrong(
                     file.toString(),
                     "no tamada.node section or no restapi.certfile",

@@ -12,8 +12,10 @@ import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.net.HostPort;
 import io.tamada.node.LastKnownConfig;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -28,11 +30,20 @@ record JoinLine(AgentSettings settings, NodeService service, boolean showsPasswo
     private static final String DEFAULT_NAMESPACE = "service";
 
     String text() {
-        List<String> words = variables();
-        words.add(NodeService.program());
-        words.add("setup");
-        words.addAll(options());
+        List<String> words = new ArrayList<>();
+        variables().forEach((name, value) -> words.add(name + "=" + ShellWord.of(value)));
+        words.add(command());
         return String.join(" ", words);
+    }
+
+    /// Returns the line without its variables.
+    String command() {
+        return NodeService.program() + " setup " + String.join(" ", options());
+    }
+
+    /// Whether `tamada setup` has written these settings.
+    static boolean existsFor(AgentSettings settings) {
+        return settings.tamada().node() != null && settings.rest().tls() != null;
     }
 
     /// Returns what the new machine needs in addition to the line.
@@ -76,40 +87,41 @@ record JoinLine(AgentSettings settings, NodeService service, boolean showsPasswo
     }
 
     /// Secrets are passed as variables, because other users can see the arguments of a process.
-    private List<String> variables() {
-        List<String> words = new ArrayList<>();
-        assign(words, SetupOptions.SECRET_VARIABLE, secret().reveal());
+    Map<String, String> variables() {
+        Map<String, String> variables = new LinkedHashMap<>();
+        assign(variables, SetupOptions.SECRET_VARIABLE, secret().reveal());
         for (ClusterAccount account : ClusterAccount.values()) {
             if (!account.user(settings).equals(account.defaultUser(isTakenOver()))) {
-                assign(words, account.userVariable(), account.user(settings));
+                assign(variables, account.userVariable(), account.user(settings));
             }
-            assign(words, account.passwordVariable(), shown(chosenPassword(account)));
+            assign(variables, account.passwordVariable(), shown(chosenPassword(account)));
         }
         if (!settings.namespace().equals(DEFAULT_NAMESPACE)) {
-            assign(words, "PATRONI_NAMESPACE", "/" + settings.namespace());
+            assign(variables, "PATRONI_NAMESPACE", "/" + settings.namespace());
         }
         if (!node().runsEtcd()) {
             Etcd3Settings etcd = settings.etcd3();
             if (etcd.protocol() == Etcd3Settings.UrlScheme.HTTPS) {
-                assign(words, "PATRONI_ETCD3_PROTOCOL", "https");
+                assign(variables, "PATRONI_ETCD3_PROTOCOL", "https");
             }
-            assign(words, "PATRONI_ETCD3_CACERT", etcd.cacert());
-            assign(words, "PATRONI_ETCD3_CERT", etcd.cert());
-            assign(words, "PATRONI_ETCD3_KEY", etcd.key());
-            assign(words, "PATRONI_ETCD3_USERNAME", etcd.username());
-            assign(words, "PATRONI_ETCD3_PASSWORD", shown(etcd.password()));
-            assign(words, "PATRONI_ETCD3_SRV", etcd.search().domain());
+            assign(variables, "PATRONI_ETCD3_CACERT", etcd.cacert());
+            assign(variables, "PATRONI_ETCD3_CERT", etcd.cert());
+            assign(variables, "PATRONI_ETCD3_KEY", etcd.key());
+            assign(variables, "PATRONI_ETCD3_USERNAME", etcd.username());
+            assign(variables, "PATRONI_ETCD3_PASSWORD", shown(etcd.password()));
+            assign(variables, "PATRONI_ETCD3_SRV", etcd.search().domain());
         }
-        return words;
+        return variables;
     }
 
     private @Nullable String shown(@Nullable Secret password) {
         return showsPasswords && password != null ? password.reveal() : null;
     }
 
-    private static void assign(List<String> words, String variable, @Nullable String value) {
+    private static void assign(
+            Map<String, String> variables, String variable, @Nullable String value) {
         if (value != null) {
-            words.add(variable + "=" + ShellWord.of(value));
+            variables.put(variable, value);
         }
     }
 

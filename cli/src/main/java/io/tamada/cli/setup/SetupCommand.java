@@ -114,7 +114,7 @@ public final class SetupCommand extends OperatorCommand {
                             .prepare(
                                     new SetupPrompts(
                                             options,
-                                            System.getenv(),
+                                            TokenExchange.environment(options, System.getenv()),
                                             yes || !Prompter.isTerminal() ? null : dialogue()));
             NodePlan plan = node.draft().plan();
             RepositoryAccess destination = node.destination();

@@ -31,7 +31,7 @@ final class SetupOptions {
             names = "--join",
             paramLabel = "HOSTS",
             description =
-                    "Join a running cluster through these nodes, separated by commas; one is enough. The cluster secret is read from $TAMADA_SECRET. Default: create a new cluster.")
+                    "Join a running cluster through these nodes, separated by commas; one is enough. The cluster secret is read from $TAMADA_SECRET, or fetched with the token in $TAMADA_JOIN_TOKEN. Default: create a new cluster.")
     @Nullable String join;
 
     @Option(

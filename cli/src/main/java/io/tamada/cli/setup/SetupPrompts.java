@@ -32,7 +32,7 @@ record SetupPrompts(
 
     private static final String NONE = "none";
     private static final int SECRET_BYTES = 24;
-    private static final int MAX_PORT = 65_535;
+    static final int MAX_PORT = 65_535;
     private static final int ETCD_PORT = 2379;
 
     /// @param running the data directory of a server that runs on the port; null for none.
@@ -270,7 +270,7 @@ record SetupPrompts(
         return hosts;
     }
 
-    private static List<String> items(String text) {
+    static List<String> items(String text) {
         return List.of(text.replaceAll("^[,\\s]+|[,\\s]+$", "").split("[,\\s]+", -1));
     }
 
@@ -308,7 +308,7 @@ record SetupPrompts(
         return text;
     }
 
-    private static String host(String option, String text) throws CommandException {
+    static String host(String option, String text) throws CommandException {
         HostPort host = HostPort.parse(text, 0);
         if (host == null
                 || host.port() != 0
@@ -318,7 +318,7 @@ record SetupPrompts(
         return host.host();
     }
 
-    private static void requireInRange(String option, int value, int least, int most)
+    static void requireInRange(String option, int value, int least, int most)
             throws CommandException {
         if (value < least || value > most) {
             throw wrong(option, Integer.toString(value), least + " to " + most);

@@ -1,5 +1,6 @@
 package io.tamada.cli.view;
 
+import io.tamada.command.EtcdMembershipReader;
 import io.tamada.config.DcsSettings;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;

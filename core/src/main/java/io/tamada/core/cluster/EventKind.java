@@ -40,7 +40,9 @@ public enum EventKind {
     SECRET_ROTATED,
     VERSION_CHANGED,
     CLUSTER_CREATED,
-    CLUSTER_DESTROYED;
+    CLUSTER_DESTROYED,
+    TOPOLOGY_CHANGED,
+    TOPOLOGY_ROLLED_BACK;
 
     public String label() {
         return name().toLowerCase(Locale.ROOT);
@@ -58,7 +60,8 @@ public enum EventKind {
                     ARCHIVE_FAILING,
                     RESTORE_STARTED,
                     RESTORE_FAILED,
-                    DATABASE_DISABLED ->
+                    DATABASE_DISABLED,
+                    TOPOLOGY_ROLLED_BACK ->
                     "warning";
             default -> "info";
         };

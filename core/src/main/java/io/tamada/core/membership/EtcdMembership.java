@@ -65,6 +65,12 @@ public record EtcdMembership(
                 && nodes.stream().allMatch(node -> hasVote(node) == node.name().equals(primary));
     }
 
+    /// Whether a majority of the voters answers even if these nodes stop before they are removed.
+    public boolean keepsMajorityWithout(List<NodeRecord> stopped) {
+        long lost = stopped.stream().filter(node -> hasVote(node) && runsEtcd(node)).count();
+        return answeringVoters() - lost > voters() / 2;
+    }
+
     boolean hasVote(NodeRecord node) {
         EtcdMember member = memberOf(node);
         return member != null && !member.learner();

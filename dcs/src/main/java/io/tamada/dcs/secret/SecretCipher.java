@@ -59,7 +59,7 @@ public final class SecretCipher {
     }
 
     /// Returns an HMAC of the text in Base64.
-    static String fingerprint(byte[] key, String text) {
+    public static String fingerprint(byte[] key, String text) {
         try {
             Mac mac = Mac.getInstance("HmacSHA256");
             mac.init(new SecretKeySpec(key, "HmacSHA256"));

@@ -77,6 +77,11 @@ public final class Tool {
         return process.waitFor(timeout.toNanos(), TimeUnit.NANOSECONDS);
     }
 
+    /// Returns null while the program is running.
+    public @Nullable Integer exitCode() {
+        return process.isAlive() ? null : process.exitValue();
+    }
+
     public ToolResult result() throws IOException {
         return new ToolResult(process.exitValue(), lastLines(output));
     }

@@ -1,7 +1,7 @@
 package io.tamada.rest.api;
 
-/// Who may call an endpoint. New endpoints use [#PUBLIC] or [#AUTHENTICATED]; the other levels
-/// exist for the endpoints outside `/v1`.
+/// Who may call an endpoint. New endpoints use [#PUBLIC] or [#AUTHENTICATED]; [#TOKEN] is for a
+/// machine that has no credentials yet. The other levels exist for the endpoints outside `/v1`.
 public enum AccessLevel {
     /// Anyone who can connect. It is valid only for `GET` endpoints that reveal no secret.
     PUBLIC,
@@ -9,6 +9,9 @@ public enum AccessLevel {
     /// A client that passes the allowlist and presents a password or a client certificate. If the
     /// agent is configured with neither, every request is refused.
     AUTHENTICATED,
+
+    /// Anyone who can connect. The endpoint itself verifies a token in the request.
+    TOKEN,
 
     /// A client that passes the configured checks, as in Patroni. If none is configured, only the
     /// local machine and the cluster's members are accepted.

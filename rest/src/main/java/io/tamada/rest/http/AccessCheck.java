@@ -32,7 +32,7 @@ record AccessCheck(AccessControl admission, FailsafeApi failsafe) {
             LOG.error("{} was refused: the endpoint does not declare a valid access rule", request);
             return new Denied(Errors.of(request.target().path(), Errors.INTERNAL).toResponse());
         }
-        if (level == AccessLevel.PUBLIC) {
+        if (level == AccessLevel.PUBLIC || level == AccessLevel.TOKEN) {
             return granted(request, false);
         }
         String foreignOrigin =
@@ -62,7 +62,7 @@ record AccessCheck(AccessControl admission, FailsafeApi failsafe) {
 
     private static boolean isValid(AccessLevel level, RoutedRequest request) {
         return switch (level) {
-            case AUTHENTICATED -> true;
+            case AUTHENTICATED, TOKEN -> true;
             case PUBLIC -> request.isRead();
             case OPERATOR, DASHBOARD, MEMBER -> !Errors.isVersioned(request.target().path());
         };

@@ -60,7 +60,7 @@ final class SecurityRequirements {
     /// from some addresses.
     private static List<List<String>> alternatives(AccessLevel level) {
         return switch (level) {
-            case PUBLIC -> List.of();
+            case PUBLIC, TOKEN -> List.of();
             case AUTHENTICATED -> List.of(List.of(PASSWORD), List.of(CERTIFICATE));
             case OPERATOR -> List.of(List.of(PASSWORD), List.of(CERTIFICATE), List.of());
             case DASHBOARD ->

@@ -6,6 +6,7 @@ import io.tamada.core.port.TimeSource;
 import io.tamada.dcs.grpc.EtcdConnection;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.node.NodeSecret;
+import io.tamada.node.NodeServices;
 import io.tamada.platform.http.WebRequests;
 import io.tamada.rest.MonitoringState;
 import io.tamada.rest.RestServerSettings;
@@ -65,6 +66,11 @@ public interface FeatureContext {
 
     /// The cluster secret and the certificates that are derived from it; null if the node has none.
     default @Nullable NodeSecret clusterSecret() {
+        return null;
+    }
+
+    /// The managed etcd and the other services of this node; null with an external etcd.
+    default @Nullable NodeServices node() {
         return null;
     }
 

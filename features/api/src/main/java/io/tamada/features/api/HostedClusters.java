@@ -19,6 +19,9 @@ public interface HostedClusters {
 
         /// Returns null if this node cannot be a host.
         @Nullable HostedClusters hostedClusters();
+
+        /// Whether this node belongs to a dedicated cluster.
+        boolean isDedicated();
     }
 
     /// @param follows the source of a follower; null for any other cluster.

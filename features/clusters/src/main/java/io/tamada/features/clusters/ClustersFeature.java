@@ -137,6 +137,13 @@ final class ClustersFeature implements Feature, HostedClusters.ClusterHost {
     }
 
     @Override
+    public boolean isDedicated() {
+        NodeSecret secret = context.clusterSecret();
+        Path file = secret == null ? null : secret.configFile();
+        return file != null && DedicatedFiles.isMarked(file);
+    }
+
+    @Override
     public void check(Diagnosis diagnosis) {
         HostParts now = parts;
         if (now != null) {

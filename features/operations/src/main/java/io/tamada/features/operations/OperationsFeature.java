@@ -137,6 +137,20 @@ public final class OperationsFeature implements Feature {
         }
     }
 
+    /// Returns the active and the recently finished operations of one kind, the oldest first.
+    ///
+    /// @throws ProblemException if etcd is unreachable.
+    public List<DurableOperation> listOfKind(String kind) {
+        try {
+            return store().list().stream()
+                    .map(StoredOperation::operation)
+                    .filter(operation -> operation.kind().equals(kind))
+                    .toList();
+        } catch (OperationStoreException failure) {
+            throw ProblemException.unavailable(String.valueOf(failure.getMessage()));
+        }
+    }
+
     /// Returns the ID of the active operation that holds the lock, or null if none does.
     ///
     /// @throws ProblemException if etcd is unreachable.

@@ -1,5 +1,6 @@
 package io.tamada.features.pooler;
 
+import com.fasterxml.jackson.databind.node.NullNode;
 import io.tamada.command.CommandGroup;
 import io.tamada.command.ControlCommand;
 import io.tamada.command.DcsOptions;
@@ -156,6 +157,8 @@ final class PoolingCommand extends ControlCommand {
         Map<String, Object> changes = new TreeMap<>();
         if (wanted != null) {
             changes.put("enabled", wanted == PoolingSwitch.ON);
+            // This ends the grace period that tamada shrink may have begun.
+            changes.put("remove_at", NullNode.getInstance());
         }
         if (mode != null) {
             changes.put("pool_mode", mode.label());

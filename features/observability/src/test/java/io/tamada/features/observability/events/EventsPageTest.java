@@ -142,6 +142,10 @@ class EventsPageTest {
                     "`tamada rotate secret --finish` has replaced the cluster secret and the CA. The event does not contain the secret.";
             case CLUSTER_CREATED ->
                     "A [dedicated cluster](../how-to/dedicated-clusters.md) has been created on the machines of this cluster.";
+            case TOPOLOGY_CHANGED ->
+                    "The cluster has been expanded or shrunk. The event names the change and the stages.";
+            case TOPOLOGY_ROLLED_BACK ->
+                    "A change of the topology has failed or was cancelled, and its steps have been undone.";
             case CLUSTER_DESTROYED ->
                     "A dedicated cluster has been destroyed. The event says where its backups are kept, and until when.";
             case PROMOTED -> "The leader is running as the primary on a new timeline.";

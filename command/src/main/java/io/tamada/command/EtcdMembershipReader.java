@@ -1,4 +1,4 @@
-package io.tamada.cli.view;
+package io.tamada.command;
 
 import io.tamada.config.DcsSettings;
 import io.tamada.config.mapping.SettingsMapping;
@@ -36,6 +36,13 @@ public final class EtcdMembershipReader {
     }
 
     public static @Nullable EtcdMembership read(EtcdConnection etcd, DcsSettings settings) {
+        return read(etcd, settings.namespace(), settings.scope(), /* probes= */ true);
+    }
+
+    /// @param probes whether to find out which members answer, which takes seconds if one does
+    ///     not. Otherwise all of them are reported as answering.
+    public static @Nullable EtcdMembership read(
+            EtcdConnection etcd, String namespace, @Nullable String scope, boolean probes) {
         if (!(etcd.cluster().members(READ_TIMEOUT)
                 instanceof EtcdResult.Done<Members>(Members read))) {
             return null;
@@ -44,15 +51,15 @@ public final class EtcdMembershipReader {
         Set<Long> answering = new HashSet<>();
         for (EtcdMember member : read.members()) {
             // An external etcd may advertise addresses that cannot be reached from here.
-            if (!managed || answers(etcd.cluster(), member)) {
+            if (!managed || !probes || answers(etcd.cluster(), member)) {
                 answering.add(member.id());
             }
         }
-        String scope = settings.scope();
+
         if (!managed || scope == null) {
             return new EtcdMembership(read.members(), answering, List.of());
         }
-        List<NodeRecord> nodes = nodes(etcd, settings.namespace(), scope);
+        List<NodeRecord> nodes = nodes(etcd, namespace, scope);
         return nodes == null ? null : new EtcdMembership(read.members(), answering, nodes);
     }
 

@@ -1,0 +1,92 @@
+package io.tamada.features.topology;
+
+import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.time.Monotonic;
+import io.tamada.dcs.codec.ClusterConfigCodec;
+import io.tamada.features.operations.model.PlanResult;
+import io.tamada.features.topology.change.ClusterGateway;
+import io.tamada.features.topology.plan.FailbackTimer;
+import io.tamada.features.topology.plan.SettingsEdit;
+import io.tamada.features.topology.plan.TopologySettings;
+import io.tamada.platform.settings.ClusterSettings;
+import io.tamada.platform.settings.SettingValues;
+import io.tamada.rest.api.ProblemException;
+import java.time.Duration;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Makes the changes that are due at a later time: the end of the poolers' grace period, and an
+/// automatic failback.
+final class LeaderTasks {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LeaderTasks.class);
+
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(10);
+
+    private final ClusterGateway gateway;
+    private final FailbackTimer failback = new FailbackTimer();
+    private @Nullable Monotonic nextPoolingAttempt;
+
+    LeaderTasks(ClusterGateway gateway) {
+        this.gateway = gateway;
+    }
+
+    void observe(ClusterView view, SettingValues values, Monotonic now) {
+        boolean isLeader = gateway.isLeader(view);
+        String preferred = isLeader ? values.find(TopologySettings.PREFERRED_NODE) : null;
+        if (failback.isDue(view, preferred, values.get(TopologySettings.HOLD_DOWN), now)
+                && preferred != null) {
+            var _ = gateway.context().threads().start("failback", () -> failBack(preferred));
+        }
+        if (isLeader
+                && hasGracePeriodEnded(values)
+                && (nextPoolingAttempt == null || now.isAtOrAfter(nextPoolingAttempt))) {
+            nextPoolingAttempt = now.plus(RETRY_INTERVAL);
+            var _ = gateway.context().threads().start("grace-period", this::endPooling);
+        }
+    }
+
+    /// The time is stored for any leader to read, so it can only be one of the wall clock.
+    private static boolean hasGracePeriodEnded(SettingValues values) {
+        Instant end = TopologySettings.poolingEnd(values);
+        return end != null && !Instant.now().isBefore(end);
+    }
+
+    private void failBack(String preferred) {
+        try {
+            String operation = gateway.operations().lockHolder(PlanResult.Planned.SERVERS_LOCK);
+            if (operation == null) {
+                LOG.info("Switching over to the preferred member {}", preferred);
+                gateway.switchOver(gateway.name(), preferred, "automatic failback");
+            } else {
+                LOG.info(
+                        "The failback to {} is postponed, because operation {} is running",
+                        preferred,
+                        operation);
+            }
+        } catch (ProblemException failure) {
+            LOG.warn(
+                    "The failback to {} has failed, and is tried again after the hold-down: {}",
+                    preferred,
+                    failure.getMessage());
+        }
+    }
+
+    private void endPooling() {
+        try {
+            if (gateway.view().config() instanceof ClusterConfig config
+                    && hasGracePeriodEnded(ClusterConfigCodec.values(config))) {
+                gateway.edit(
+                        SettingsEdit.NONE
+                                .set(ClusterSettings.POOLING_ENABLED.key(), false)
+                                .remove(TopologySettings.POOLING_END.key()),
+                        "end of the grace period");
+            }
+        } catch (ProblemException failure) {
+            LOG.warn("Pooling cannot be turned off yet: {}", failure.getMessage());
+        }
+    }
+}

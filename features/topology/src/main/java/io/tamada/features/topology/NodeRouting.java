@@ -1,0 +1,112 @@
+package io.tamada.features.topology;
+
+import io.tamada.config.AgentSettings;
+import io.tamada.features.api.FeatureContext;
+import io.tamada.features.topology.plan.NodeReport;
+import io.tamada.features.topology.plan.TopologySettings;
+import io.tamada.haproxy.ProxySettings;
+import io.tamada.haproxy.RestCheck;
+import io.tamada.node.NodeServices;
+import io.tamada.node.SupervisedHaproxy;
+import io.tamada.platform.settings.SettingValues;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/// Runs HAProxy on this node while the dynamic configuration asks for it.
+final class NodeRouting {
+
+    private final FeatureContext context;
+    private final Path directory;
+
+    /// The HAProxy of a container with the variable `HAPROXY`, which always runs.
+    private final @Nullable SupervisedHaproxy permanent;
+
+    private volatile @Nullable SupervisedHaproxy own;
+    private boolean hasLookedForLeftover;
+
+    NodeRouting(FeatureContext context) {
+        this.context = context;
+        this.directory = context.stateDirectory().resolve("topology");
+        NodeServices node = context.node();
+        this.permanent = node == null ? null : node.proxy();
+    }
+
+    void apply(SettingValues values) throws IOException {
+        boolean wanted = TopologySettings.runsProxy(values, context.settings().name().value());
+        boolean mayBeRunning =
+                !hasLookedForLeftover && Files.exists(directory.resolve("haproxy.cfg"));
+        hasLookedForLeftover = true;
+        if (permanent == null && own == null && (wanted || mayBeRunning)) {
+            own = adopt();
+        }
+        SupervisedHaproxy proxy = proxy();
+        if (proxy != null) {
+            proxy.setBalance(values.get(TopologySettings.BALANCE));
+            proxy.setWanted(wanted || permanent != null);
+        }
+    }
+
+    private SupervisedHaproxy adopt() throws IOException {
+        AgentSettings settings = context.settings();
+        SettingValues values = settings.values();
+        // A node of tamada setup also answers health checks without TLS, which costs much less.
+        RestCheck check =
+                settings.rest().tls() == null || settings.tamada().node() != null
+                        ? RestCheck.plain()
+                        : new RestCheck(
+                                RestCheck.CheckMethod.OPTIONS,
+                                new RestCheck.Transport.Tls(null),
+                                null);
+        var proxy =
+                new SupervisedHaproxy(
+                        new ProxySettings.ProxyListen(
+                                settings.rest().listen().host(),
+                                values.get(TopologySettings.WRITE_PORT),
+                                values.get(TopologySettings.READ_PORT),
+                                values.get(TopologySettings.STATISTICS_PORT)),
+                        check,
+                        Files.createDirectories(directory),
+                        context::snapshot);
+        proxy.adopt();
+        return proxy;
+    }
+
+    private @Nullable SupervisedHaproxy proxy() {
+        return permanent == null ? own : permanent;
+    }
+
+    @Nullable String problem() {
+        SupervisedHaproxy proxy = proxy();
+        return proxy == null ? null : proxy.problem();
+    }
+
+    NodeReport report(boolean hasProvisioner) {
+        SupervisedHaproxy proxy = proxy();
+        SupervisedHaproxy.ProxyTraffic traffic = proxy == null ? null : proxy.traffic();
+        return new NodeReport(
+                hasProvisioner,
+                SupervisedHaproxy.findExecutable() != null,
+                proxy == null || traffic == null
+                        ? null
+                        : new NodeReport.ProxyReport(
+                                proxy.listen().writePort(),
+                                proxy.listen().readPort(),
+                                proxy.listen().statisticsPort(),
+                                traffic.primaries(),
+                                traffic.standbys(),
+                                traffic.sessions()),
+                problem());
+    }
+
+    void close(boolean stopsProxy) throws InterruptedException {
+        SupervisedHaproxy proxy = own;
+        if (proxy != null) {
+            if (stopsProxy) {
+                proxy.stop();
+            }
+            proxy.close();
+        }
+    }
+}

@@ -1,0 +1,90 @@
+package io.tamada.features.topology;
+
+import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.loop.Snapshot;
+import io.tamada.dcs.codec.ClusterConfigCodec;
+import io.tamada.features.api.Diagnosis;
+import io.tamada.features.api.Feature;
+import io.tamada.features.api.FeatureContext;
+import io.tamada.features.topology.change.ClusterGateway;
+import io.tamada.features.topology.change.Provisioner;
+import io.tamada.features.topology.plan.NodeReport;
+import io.tamada.features.topology.plan.TopologySettings;
+import io.tamada.platform.settings.SettingValues;
+import java.io.IOException;
+
+/// Runs this node's HAProxy and the leader's timed tasks. It has no thread while they are unused.
+public final class TopologyFeature implements Feature {
+
+    private final FeatureContext context;
+    private final ClusterGateway gateway;
+    private final NodeRouting routing;
+    private final LeaderTasks tasks;
+
+    private String lastConfig = "";
+    private SettingValues values = ClusterConfigCodec.values(ClusterConfig.DEFAULTS);
+
+    TopologyFeature(FeatureContext context) {
+        this.context = context;
+        this.gateway = new ClusterGateway(context);
+        this.routing = new NodeRouting(context);
+        this.tasks = new LeaderTasks(gateway);
+    }
+
+    public ClusterGateway gateway() {
+        return gateway;
+    }
+
+    public NodeReport report() {
+        return routing.report(Provisioner.isConfigured(context));
+    }
+
+    @Override
+    public void observe(Snapshot snapshot) throws IOException {
+        // Until etcd has responded, an adopted HAProxy is left as it is.
+        ClusterView view = snapshot.view();
+        if (view == null) {
+            return;
+        }
+        if (!snapshot.config().json().equals(lastConfig)) {
+            lastConfig = snapshot.config().json();
+            values = ClusterConfigCodec.values(snapshot.config());
+        }
+        routing.apply(values);
+        tasks.observe(view, values, snapshot.at());
+    }
+
+    @Override
+    public void check(Diagnosis diagnosis) {
+        String problem = routing.problem();
+        if (problem != null) {
+            diagnosis.fail("HAProxy", problem, "Correct the cause; the agent keeps trying.");
+        }
+        Snapshot snapshot = context.snapshot();
+        ClusterView view = snapshot == null ? null : snapshot.view();
+        if (snapshot == null || view == null || !gateway.isLeader(view)) {
+            return;
+        }
+        if (!snapshot.config().automaticFailover()) {
+            diagnosis.warn(
+                    "automatic failover",
+                    "it is off, so no standby takes over if the primary fails",
+                    "To turn it on, run tamada expand ha.");
+        }
+        SettingValues now = ClusterConfigCodec.values(snapshot.config());
+        if (now.get(TopologySettings.ROUTING)
+                && view.memberNames(it -> TopologySettings.runsProxy(now, it.name().value()))
+                        .isEmpty()) {
+            diagnosis.fail(
+                    "HAProxy",
+                    "none of the nodes in tamada.routing.nodes is running",
+                    "Name a running node there with tamada edit-config.");
+        }
+    }
+
+    @Override
+    public void close(CloseReason reason) throws InterruptedException {
+        routing.close(reason == CloseReason.SERVER_STOPPED);
+    }
+}

@@ -1,0 +1,101 @@
+package io.tamada.features.topology.api;
+
+import io.micronaut.http.HttpStatus;
+import io.micronaut.http.annotation.Body;
+import io.micronaut.http.annotation.Controller;
+import io.micronaut.http.annotation.Get;
+import io.micronaut.http.annotation.Post;
+import io.micronaut.http.annotation.Status;
+import io.tamada.features.api.RunningFeatures;
+import io.tamada.features.topology.change.JoinTokens;
+import io.tamada.features.topology.plan.TopologyPlan;
+import io.tamada.features.topology.plan.TopologyRequest;
+import io.tamada.rest.api.AccessLevel;
+import io.tamada.rest.api.Caller;
+import io.tamada.rest.api.RequiresAccess;
+
+/// Shows and changes the topology.
+@Controller(TopologyDocument.PATH)
+@RequiresAccess(AccessLevel.AUTHENTICATED)
+final class TopologyController {
+
+    private final RunningFeatures features;
+
+    TopologyController(RunningFeatures features) {
+        this.features = features;
+    }
+
+    private TopologyService service() {
+        return TopologyService.of(features);
+    }
+
+    /// Returns the stage of the cluster and the state of its layers.
+    @Get
+    @RequiresAccess(AccessLevel.PUBLIC)
+    TopologyDocument getTopology() {
+        return service().topology();
+    }
+
+    /// Lists the role, the state and the lag of every node.
+    @Get("/health")
+    @RequiresAccess(AccessLevel.PUBLIC)
+    StageBodies.TopologyHealth getTopologyHealth() {
+        return service().health();
+    }
+
+    /// Lists the changes of the topology that are possible now.
+    @Get("/plans")
+    @RequiresAccess(AccessLevel.PUBLIC)
+    TopologyService.PossibleChanges listTopologyPlans() {
+        return service().plans();
+    }
+
+    /// Describes a change of the topology without making it.
+    @Post("/plan")
+    TopologyPlan planTopologyChange(@Body TopologyRequest request) {
+        return service().plan(request);
+    }
+
+    /// Starts any change of the topology.
+    @Post
+    @Status(HttpStatus.ACCEPTED)
+    TopologyService.StartedChange changeTopology(Caller caller, @Body TopologyRequest request) {
+        return service().start(request, caller.actor());
+    }
+
+    /// Starts adding or removing connection pooling.
+    @Post("/pooling")
+    @Status(HttpStatus.ACCEPTED)
+    TopologyService.StartedChange changePooling(Caller caller, @Body StageBodies.PoolingBody body) {
+        return service().start(body.request(), caller.actor());
+    }
+
+    /// Starts adding read replicas, or removing all of them.
+    @Post("/replicas")
+    @Status(HttpStatus.ACCEPTED)
+    TopologyService.StartedChange changeReplicas(
+            Caller caller, @Body StageBodies.ReplicasBody body) {
+        return service().start(body.request(), caller.actor());
+    }
+
+    /// Starts enabling or disabling high availability.
+    @Post("/ha")
+    @Status(HttpStatus.ACCEPTED)
+    TopologyService.StartedChange changeHighAvailability(
+            Caller caller, @Body StageBodies.HighAvailabilityBody body) {
+        return service().start(body.request(), caller.actor());
+    }
+
+    /// Performs a switchover, and responds when it has finished.
+    @Post("/switchover")
+    StageBodies.SwitchoverDocument switchOverToNode(
+            Caller caller, @Body StageBodies.TargetNodeBody body) {
+        return service().switchOver(body.targetNode(), caller.actor());
+    }
+
+    /// Returns the command that starts the node for which an expansion is waiting.
+    @Post("/join-command")
+    JoinTokens.JoinInvitation getJoinCommand() {
+        return service().invitation();
+    }
+}

@@ -1,0 +1,118 @@
+package io.tamada.features.topology.api;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.NullNode;
+import graphql.ExecutionInput;
+import graphql.GraphQL;
+import graphql.GraphqlErrorBuilder;
+import graphql.analysis.MaxQueryComplexityInstrumentation;
+import graphql.execution.DataFetcherResult;
+import graphql.schema.DataFetcher;
+import graphql.schema.idl.RuntimeWiring;
+import graphql.schema.idl.SchemaGenerator;
+import graphql.schema.idl.SchemaParser;
+import io.tamada.rest.api.ApiJson;
+import io.tamada.rest.api.ProblemException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.BiFunction;
+
+/// Connects the schema `topology.graphqls` to [GraphqlResolvers]. No other class uses the library.
+final class TopologyGraphql {
+
+    /// This is enough for the introspection query of the usual tools.
+    private static final int MAX_FIELDS = 500;
+
+    private static final GraphQL ENGINE = engine();
+
+    private TopologyGraphql() {}
+
+    static GraphqlController.GraphqlResponse execute(
+            GraphqlController.GraphqlRequest request, GraphqlResolvers resolvers) {
+        JsonNode variables =
+                Objects.requireNonNullElse(request.variables(), NullNode.getInstance());
+        if (!variables.isNull() && !variables.isObject()) {
+            throw ProblemException.invalidRequest("variables: expected a JSON object");
+        }
+        ExecutionInput input =
+                ExecutionInput.newExecutionInput(request.query())
+                        .operationName(request.operationName())
+                        .variables(
+                                variables.isNull()
+                                        ? Map.of()
+                                        : ApiJson.MAPPER.convertValue(
+                                                variables,
+                                                new TypeReference<Map<String, Object>>() {}))
+                        .root(resolvers)
+                        .build();
+        JsonNode result = ApiJson.MAPPER.valueToTree(ENGINE.execute(input).toSpecification());
+        return new GraphqlController.GraphqlResponse(result.get("data"), result.get("errors"));
+    }
+
+    private static GraphQL engine() {
+        RuntimeWiring wiring =
+                RuntimeWiring.newRuntimeWiring()
+                        .type(
+                                "Query",
+                                type ->
+                                        type.dataFetcher(
+                                                "postgresTopology",
+                                                field(GraphqlResolvers::topology)))
+                        .type(
+                                "Mutation",
+                                type ->
+                                        type.dataFetcher(
+                                                        "postgresEnablePooling",
+                                                        field(GraphqlResolvers::enablePooling))
+                                                .dataFetcher(
+                                                        "postgresAddReplica",
+                                                        field(GraphqlResolvers::addReplica))
+                                                .dataFetcher(
+                                                        "postgresEnableHA",
+                                                        field(
+                                                                GraphqlResolvers
+                                                                        ::enableHighAvailability))
+                                                .dataFetcher(
+                                                        "postgresSwitchover",
+                                                        field(GraphqlResolvers::switchOver)))
+                        .build();
+        try (InputStream schema =
+                Objects.requireNonNull(
+                        TopologyGraphql.class.getResourceAsStream("topology.graphqls"))) {
+            return GraphQL.newGraphQL(
+                            new SchemaGenerator()
+                                    .makeExecutableSchema(new SchemaParser().parse(schema), wiring))
+                    .instrumentation(new MaxQueryComplexityInstrumentation(MAX_FIELDS))
+                    .build();
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+    }
+
+    /// A refusal becomes a GraphQL error with the code that the REST API would return.
+    private static DataFetcher<DataFetcherResult<Object>> field(
+            BiFunction<GraphqlResolvers, JsonNode, Object> resolver) {
+        return environment -> {
+            DataFetcherResult.Builder<Object> result = DataFetcherResult.newResult();
+            try {
+                GraphqlResolvers resolvers = Objects.requireNonNull(environment.getRoot());
+                Object value =
+                        resolver.apply(
+                                resolvers, ApiJson.MAPPER.valueToTree(environment.getArguments()));
+                return result.data(GraphqlResolvers.CAMEL_CASE.convertValue(value, Object.class))
+                        .build();
+            } catch (ProblemException refusal) {
+                return result.error(
+                                GraphqlErrorBuilder.newError(environment)
+                                        .message("%s", refusal.problem().detail())
+                                        .extensions(Map.of("code", refusal.problem().code()))
+                                        .build())
+                        .build();
+            }
+        };
+    }
+}

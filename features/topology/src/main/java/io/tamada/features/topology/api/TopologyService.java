@@ -1,0 +1,172 @@
+package io.tamada.features.topology.api;
+
+import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.member.Member;
+import io.tamada.features.api.RunningFeatures;
+import io.tamada.features.operations.command.OperationDocument;
+import io.tamada.features.operations.model.DurableOperation;
+import io.tamada.features.operations.model.PlanResult;
+import io.tamada.features.topology.TopologyFeature;
+import io.tamada.features.topology.change.ChangeHistory;
+import io.tamada.features.topology.change.ChangePlanning;
+import io.tamada.features.topology.change.ClusterGateway;
+import io.tamada.features.topology.change.JoinTokens;
+import io.tamada.features.topology.change.TopologyOperation;
+import io.tamada.features.topology.plan.ClusterShape;
+import io.tamada.features.topology.plan.MonthlyCost;
+import io.tamada.features.topology.plan.PlanRefusal;
+import io.tamada.features.topology.plan.TopologyPlan;
+import io.tamada.features.topology.plan.TopologyRequest;
+import io.tamada.features.topology.plan.TopologySettings;
+import io.tamada.rest.api.ApiJson;
+import io.tamada.rest.api.ProblemException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Implements the requests of the REST and GraphQL endpoints. Its methods throw a
+/// [ProblemException] if a request is refused.
+public record TopologyService(ClusterGateway gateway) {
+
+    /// An operation that has been started, and its plan.
+    public record StartedChange(OperationDocument operation, TopologyPlan plan) {}
+
+    /// The changes that are possible now, with their default options.
+    ///
+    /// @param monthlyCost the cost of the present topology; absent unless prices are configured.
+    public record PossibleChanges(@Nullable MonthlyCost monthlyCost, List<TopologyPlan> plans) {}
+
+    static TopologyService of(RunningFeatures features) {
+        return new TopologyService(features.get(TopologyFeature.class).gateway());
+    }
+
+    /// Returns this service if the name is that of this cluster.
+    TopologyService named(String service) {
+        if (!service.equals(gateway.scope())) {
+            throw new ProblemException(
+                    404,
+                    "not_found",
+                    "There is no such service. The service ID is the name of the cluster, "
+                            + gateway.scope()
+                            + ".");
+        }
+        return this;
+    }
+
+    TopologyDocument topology() {
+        // An operation that has succeeded must not be shown with the shape that preceded it.
+        ChangeHistory history = ChangeHistory.read(gateway);
+        ClusterShape shape = gateway.shape(/* probesEtcd= */ false);
+        return TopologyDocument.of(shape, history, gateway.etcdVersion(shape.etcd()));
+    }
+
+    StageBodies.TopologyHealth health() {
+        ClusterShape shape = gateway.shape(/* probesEtcd= */ false);
+        return new StageBodies.TopologyHealth(
+                gateway.scope(),
+                shape.nodes().stream().map(node -> healthOf(node, shape)).toList());
+    }
+
+    private static StageBodies.MemberHealth healthOf(String node, ClusterShape shape) {
+        Member member = shape.view().member(node);
+        boolean isLeader = node.equals(shape.leader());
+        String state = member == null ? "unreachable" : member.state().text();
+        return new StageBodies.MemberHealth(
+                node,
+                isLeader ? "leader" : "replica",
+                !isLeader && shape.isServing(node) ? Member.STREAMING : state,
+                shape.lagBytes(node));
+    }
+
+    PossibleChanges plans() {
+        ChangePlanning planning = ChangePlanning.survey(gateway);
+        ClusterShape shape = planning.shape();
+        List<TopologyRequest> requests = new ArrayList<>();
+        if (shape.footprint().stage() < 3 || !shape.values().get(TopologySettings.ROUTING)) {
+            requests.add(TopologyRequest.builder(TopologyRequest.HA).build());
+        }
+        requests.addFirst(
+                TopologyRequest.builder(TopologyRequest.REPLICAS)
+                        .count(shape.nodes().size())
+                        .build());
+        requests.addFirst(TopologyRequest.builder(TopologyRequest.POOLING).build());
+        requests.add(TopologyRequest.builder(TopologyRequest.SHRINK).build());
+        if (shape.nodes().size() > 1) {
+            requests.add(TopologyRequest.builder(TopologyRequest.REMOVE_POOLING).build());
+        }
+        List<TopologyPlan> plans = new ArrayList<>();
+        for (TopologyRequest request : requests) {
+            try {
+                plans.add(planning.describe(request, planning.change(request)));
+            } catch (PlanRefusal _) {
+                // POST /v1/topology/plan gives the reason.
+            }
+        }
+        long dataBytes = gateway.primary().sizes(shape.view()).dataBytes();
+        return new PossibleChanges(MonthlyCost.of(shape.footprint(), dataBytes), plans);
+    }
+
+    TopologyPlan plan(TopologyRequest request) {
+        try {
+            ChangePlanning planning = ChangePlanning.survey(gateway);
+            return planning.describe(request, planning.verifiedChange(request));
+        } catch (PlanRefusal refusal) {
+            throw refusal.problem();
+        }
+    }
+
+    StartedChange start(TopologyRequest request, String actor) {
+        String running = gateway.operations().lockHolder(PlanResult.Planned.SERVERS_LOCK);
+        if (running != null) {
+            throw new ProblemException(
+                    409,
+                    "operation_conflict",
+                    "Operation %s is running. Wait for it, or run tamada operation cancel %1$s."
+                            .formatted(running));
+        }
+        TopologyPlan plan = plan(request);
+        String id =
+                gateway.operations()
+                        .submit(TopologyOperation.KIND, ApiJson.MAPPER.valueToTree(request), actor);
+        DurableOperation operation = Objects.requireNonNull(gateway.operations().find(id));
+        return new StartedChange(OperationDocument.of(operation, null, plan.warnings()), plan);
+    }
+
+    StageBodies.SwitchoverDocument switchOver(String target, String actor) {
+        ClusterView view = gateway.view();
+        if (view.member(target) == null) {
+            throw ProblemException.invalidRequest(
+                    "target_node: found no running member of this name, expected one of "
+                            + String.join(", ", view.memberNames(_ -> true)));
+        }
+        Member leader = view.leaderMember();
+        if (leader == null) {
+            throw PlanRefusal.impossible("The cluster has no leader. Run tamada failover.")
+                    .problem();
+        }
+        gateway.switchOver(leader.name().value(), target, actor);
+        Member next = gateway.view().leaderMember();
+        String newLeader = next == null ? "" : next.name().value();
+        return new StageBodies.SwitchoverDocument(
+                newLeader.equals(target), leader.name().value(), newLeader);
+    }
+
+    JoinTokens.JoinInvitation invitation() {
+        String node = ChangeHistory.read(gateway).awaitedNode();
+        if (node == null) {
+            throw PlanRefusal.impossible(
+                            "No expansion is waiting for a node. Run tamada expand first.")
+                    .problem();
+        }
+        JoinTokens.JoinInvitation invitation = new JoinTokens(gateway).invite(node);
+        if (invitation == null) {
+            throw new ProblemException(
+                    409,
+                    "no_join_command",
+                    "This cluster was not created by tamada setup, so it has no join command. Start a node with the settings of the other nodes and with the name %s (in a container, NODE_NAME=%1$s)."
+                            .formatted(node));
+        }
+        return invitation;
+    }
+}

@@ -1,0 +1,123 @@
+package io.tamada.features.topology.change;
+
+import io.tamada.core.member.Member;
+import io.tamada.core.member.MemberState;
+import io.tamada.core.wal.Lsn;
+import io.tamada.features.operations.model.DurableOperation;
+import io.tamada.features.operations.model.OperationStep;
+import io.tamada.features.operations.model.StepAction;
+import io.tamada.features.operations.model.StepCheck;
+import io.tamada.features.topology.plan.ClusterShape;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/// Has a node created, by the provisioner or by the operator, and waits until it streams.
+final class AddNodeStep extends TopologyStep {
+
+    static final String JOIN_HINT = "tamada expand join-command shows how";
+
+    /// A standby that is closer to the leader than one WAL segment has caught up.
+    private static final long CAUGHT_UP_BYTES = 16L << 20;
+
+    /// Each phase counts as more progress than any number of bytes in the phase before.
+    private static final long PHASE = 1L << 60;
+
+    private final Provisioner provisioner;
+    private final StepAction undo;
+
+    AddNodeStep(ClusterGateway gateway, Provisioner provisioner, StepAction undo) {
+        super(gateway);
+        this.provisioner = provisioner;
+        this.undo = undo;
+    }
+
+    @Override
+    public boolean canRunHere(DurableOperation operation, OperationStep step) {
+        return NodeTarget.of(step).canRunOn(gateway.context());
+    }
+
+    @Override
+    StepCheck inspect(DurableOperation operation, OperationStep step) {
+        String node = NodeTarget.of(step).node();
+        ClusterShape shape = gateway.shape(/* probesEtcd= */ false);
+        Provisioner.CallState call = provisioner.state(keyOf(operation));
+        boolean hasJoined = shape.nodes().contains(node);
+        boolean isReady = isCaughtUp(shape, node);
+        if (!step.executed()) {
+            return StepCheck.execute("Preparing to add %s.".formatted(node));
+        } else if (isReady && call != Provisioner.CallState.RUNNING) {
+            new JoinTokens(gateway).revoke(node);
+            return StepCheck.done(node + " is streaming from the primary.");
+        } else if (Provisioner.isConfigured(gateway.context())
+                && (call == Provisioner.CallState.FAILED
+                        || (call == Provisioner.CallState.NONE && !hasJoined))) {
+            return StepCheck.execute("Calling the provisioner for %s.".formatted(node));
+        }
+        Member member = shape.view().member(node);
+        long progress;
+        String message;
+        if (!hasJoined) {
+            progress = 0;
+            message =
+                    call == Provisioner.CallState.NONE
+                            ? "Start the node %s on a new machine; %s.".formatted(node, JOIN_HINT)
+                            : "Waiting for %s to join the cluster.".formatted(node);
+        } else if (member != null
+                && member.state() == MemberState.RUNNING
+                && member.replayedLocation() instanceof Lsn replayed) {
+            progress = 2 * PHASE + replayed.bytesSince(Lsn.ZERO);
+            message =
+                    isReady
+                            ? "Waiting for the provisioner to exit."
+                            : "Waiting for %s to catch up.".formatted(node);
+        } else {
+            PrimaryQueries.CloneProgress clone = gateway.primary().cloneProgress(shape.view());
+            progress = PHASE + clone.copiedBytes();
+            message = describe(node, member, clone);
+        }
+        String stall = stall(operation, shape, isReady ? 2 * PHASE : progress);
+        return stall == null
+                ? StepCheck.waiting(message)
+                : StepCheck.fail(stall + " " + message.replace("; " + JOIN_HINT, ""));
+    }
+
+    private static boolean isCaughtUp(ClusterShape shape, String node) {
+        long lag = shape.lagBytes(node);
+        return shape.isServing(node) && lag >= 0 && lag < CAUGHT_UP_BYTES;
+    }
+
+    /// Every change of the message is a write to etcd, so the progress is rounded to a tenth.
+    private static String describe(
+            String node, @Nullable Member member, PrimaryQueries.CloneProgress clone) {
+        if (member == null) {
+            return "Waiting for the agent of %s to register.".formatted(node);
+        }
+        String reason = member.rejoin() == null ? "" : member.rejoin().reason();
+        if (clone.totalBytes() > 0 && reason.isEmpty()) {
+            return "%s has copied %d%% of the data."
+                    .formatted(
+                            node, Math.min(10, clone.copiedBytes() * 10 / clone.totalBytes()) * 10);
+        }
+        return "%s is in the state '%s'%s."
+                .formatted(node, member.state().text(), reason.isEmpty() ? "" : ": " + reason);
+    }
+
+    @Override
+    void apply(DurableOperation operation, OperationStep step) throws IOException {
+        if (Provisioner.isConfigured(gateway.context())) {
+            String node = NodeTarget.of(step).node();
+            provisioner.reportFailure(keyOf(operation));
+            JoinTokens.JoinInvitation invitation = new JoinTokens(gateway).invite(node);
+            provisioner.start(
+                    keyOf(operation),
+                    Provisioner.ADD,
+                    node,
+                    invitation == null ? "" : invitation.command());
+        }
+    }
+
+    @Override
+    public StepAction undo() {
+        return undo;
+    }
+}

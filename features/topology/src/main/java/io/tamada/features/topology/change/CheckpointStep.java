@@ -1,0 +1,102 @@
+package io.tamada.features.topology.change;
+
+import io.tamada.core.cluster.EventKind;
+import io.tamada.features.operations.model.DurableOperation;
+import io.tamada.features.operations.model.OperationState;
+import io.tamada.features.operations.model.OperationStep;
+import io.tamada.features.operations.model.StepAction;
+import io.tamada.features.operations.model.StepCheck;
+import io.tamada.rest.api.ApiJson;
+import java.util.List;
+import java.util.Map;
+
+/// Takes the backup with which a change begins. Its undo action, which is the last one to run,
+/// records the rollback as an event.
+final class CheckpointStep extends TopologyStep {
+
+    /// The note with the label of the backup.
+    static final String BACKUP_LABEL = "backup_label";
+
+    private static final String BACKUP_KIND = "backup";
+    private static final String ROLLBACK_RECORDED = "rollback_recorded";
+
+    CheckpointStep(ClusterGateway gateway) {
+        super(gateway);
+    }
+
+    private static String noteOf(DurableOperation operation) {
+        return "checkpoint of operation " + operation.id();
+    }
+
+    @Override
+    StepCheck inspect(DurableOperation operation, OperationStep step) {
+        ChangeSummary summary = ChangeSummary.of(operation);
+        String recorded = "The cluster is at stage %d.".formatted(summary.fromStage());
+        if (!summary.backsUp()) {
+            // Only a step that has been executed is undone.
+            return step.executed() ? StepCheck.done(recorded) : StepCheck.execute(recorded);
+        }
+        List<DurableOperation> backups = gateway.operations().listOfKind(BACKUP_KIND);
+        for (DurableOperation backup : backups) {
+            if (backup.parameters().path("note").asText().equals(noteOf(operation))) {
+                return resultOf(backup);
+            }
+        }
+        return backups.stream().anyMatch(backup -> !backup.state().isFinished())
+                ? StepCheck.waiting("Waiting for another backup to finish.")
+                : StepCheck.execute("Starting a backup.");
+    }
+
+    private static StepCheck resultOf(DurableOperation backup) {
+        if (!backup.state().isFinished()) {
+            return StepCheck.waiting(
+                    "Waiting for the backup (operation %s).".formatted(backup.id()));
+        }
+        return backup.state() == OperationState.SUCCEEDED
+                ? StepCheck.done(backup.result())
+                        .noting(
+                                Map.of(
+                                        BACKUP_LABEL,
+                                        backup.notes().getOrDefault("backup", backup.id())))
+                : StepCheck.fail(
+                        "The backup has not succeeded. %s To continue without one, use --no-backup."
+                                .formatted(backup.result()));
+    }
+
+    @Override
+    void apply(DurableOperation operation, OperationStep step) {
+        if (ChangeSummary.of(operation).backsUp()) {
+            var _ =
+                    gateway.operations()
+                            .submit(
+                                    BACKUP_KIND,
+                                    ApiJson.MAPPER
+                                            .createObjectNode()
+                                            .put("note", noteOf(operation)),
+                                    operation.actor());
+        }
+    }
+
+    @Override
+    public StepAction undo() {
+        return new TopologyStep(gateway) {
+            @Override
+            StepCheck inspect(DurableOperation operation, OperationStep step) {
+                String message = "The change has been rolled back. No data was deleted.";
+                return operation.notes().containsKey(ROLLBACK_RECORDED)
+                        ? StepCheck.done(message)
+                        : StepCheck.execute("Recording the rollback.")
+                                .noting(Map.of(ROLLBACK_RECORDED, "true"));
+            }
+
+            @Override
+            void apply(DurableOperation operation, OperationStep step) {
+                record(
+                        EventKind.TOPOLOGY_ROLLED_BACK,
+                        "%s was rolled back. %s"
+                                .formatted(ChangeSummary.of(operation).text(), operation.result()),
+                        operation);
+            }
+        };
+    }
+}

@@ -1,0 +1,56 @@
+package io.tamada.features.topology.change;
+
+import io.tamada.core.cluster.EventKind;
+import io.tamada.features.operations.model.DurableOperation;
+import io.tamada.features.operations.model.OperationStep;
+import io.tamada.features.operations.model.StepCheck;
+import io.tamada.features.topology.plan.ClusterShape;
+import io.tamada.features.topology.plan.TopologyHealthRules;
+import java.util.Map;
+
+/// Waits until the cluster works as configured, and records the change as an event.
+final class HealthCheckStep extends TopologyStep {
+
+    /// The note that the cluster has not become healthy although the change cannot be undone.
+    private static final String GIVEN_UP = "unhealthy";
+
+    private static final String RECORDED = "change_recorded";
+
+    HealthCheckStep(ClusterGateway gateway) {
+        super(gateway);
+    }
+
+    @Override
+    StepCheck inspect(DurableOperation operation, OperationStep step) {
+        if (operation.notes().containsKey(RECORDED)) {
+            String problem = operation.notes().get(GIVEN_UP);
+            return problem == null
+                    ? StepCheck.done("The cluster is healthy.")
+                    : StepCheck.skip(
+                            "The change cannot be undone, and the cluster is not healthy: "
+                                    + problem);
+        }
+        ClusterShape shape = gateway.shape(/* probesEtcd= */ true);
+        String problem =
+                TopologyHealthRules.problem(
+                        shape,
+                        ChangeSummary.of(operation).nodes(),
+                        gateway.ask(shape.view().members(), "GET", "/pooler", null).keySet());
+        StepCheck record = StepCheck.execute("Recording the change.");
+        if (problem == null) {
+            return record.noting(Map.of(RECORDED, "true"));
+        }
+        String stall = stall(operation, shape, 0);
+        if (stall == null) {
+            return StepCheck.waiting(problem);
+        }
+        return operation.isPastPointOfNoReturn()
+                ? record.noting(Map.of(RECORDED, "true", GIVEN_UP, problem))
+                : StepCheck.fail(stall + " " + problem);
+    }
+
+    @Override
+    void apply(DurableOperation operation, OperationStep step) {
+        record(EventKind.TOPOLOGY_CHANGED, ChangeSummary.of(operation).text(), operation);
+    }
+}

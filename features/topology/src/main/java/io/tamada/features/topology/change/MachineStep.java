@@ -1,0 +1,70 @@
+package io.tamada.features.topology.change;
+
+import io.tamada.features.operations.model.DurableOperation;
+import io.tamada.features.operations.model.OperationStep;
+import io.tamada.features.operations.model.StepCheck;
+import io.tamada.features.topology.plan.ClusterShape;
+import java.io.IOException;
+
+/// Calls the provisioner to stop or to delete a node that has left the cluster. The cluster does
+/// not depend on the result, so the step is skipped with advice if the provisioner keeps failing.
+final class MachineStep extends TopologyStep {
+
+    private static final int ATTEMPTS = 3;
+
+    private final Provisioner provisioner;
+    private final String verb;
+
+    MachineStep(ClusterGateway gateway, Provisioner provisioner, String verb) {
+        super(gateway);
+        this.provisioner = provisioner;
+        this.verb = verb;
+    }
+
+    @Override
+    public boolean canRunHere(DurableOperation operation, OperationStep step) {
+        return NodeTarget.of(step).canRunOn(gateway.context());
+    }
+
+    @Override
+    StepCheck inspect(DurableOperation operation, OperationStep step) {
+        String node = NodeTarget.of(step).node();
+        ClusterShape shape = gateway.shape(/* probesEtcd= */ false);
+        String advice = " If the machine of %s exists, %s it yourself.".formatted(node, verb);
+        if (!shape.view().hasLeft(node) || shape.nodes().contains(node)) {
+            return StepCheck.skip(
+                    "%s is still in the cluster, so the provisioner is not called."
+                            .formatted(node));
+        } else if (!Provisioner.isConfigured(gateway.context())) {
+            return StepCheck.skip("No node with a provisioner is running." + advice);
+        }
+        return switch (provisioner.state(keyOf(operation))) {
+            case SUCCEEDED ->
+                    StepCheck.done(
+                            (verb.equals(Provisioner.STOP)
+                                            ? "%s is not in the cluster and is stopped. Its data is kept."
+                                            : "The provisioner has deleted %s.")
+                                    .formatted(node));
+            case RUNNING -> {
+                String stall = stall(operation, shape, 0);
+                if (stall == null) {
+                    yield StepCheck.waiting(
+                            "Waiting for the provisioner to %s %s.".formatted(verb, node));
+                }
+                provisioner.killUnless("");
+                yield StepCheck.skip("The provisioner has not exited. " + stall + advice);
+            }
+            case NONE, FAILED ->
+                    step.failures() < ATTEMPTS
+                            ? StepCheck.execute(
+                                    "Calling the provisioner to %s %s.".formatted(verb, node))
+                            : StepCheck.skip(step.error() + advice);
+        };
+    }
+
+    @Override
+    void apply(DurableOperation operation, OperationStep step) throws IOException {
+        provisioner.reportFailure(keyOf(operation));
+        provisioner.start(keyOf(operation), verb, NodeTarget.of(step).node(), "");
+    }
+}

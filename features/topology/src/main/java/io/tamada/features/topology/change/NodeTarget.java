@@ -1,0 +1,27 @@
+package io.tamada.features.topology.change;
+
+import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.loop.Snapshot;
+import io.tamada.features.api.FeatureContext;
+import io.tamada.features.operations.model.OperationStep;
+import io.tamada.rest.api.ApiJson;
+import java.util.List;
+
+/// The target of a step that adds or removes a node.
+///
+/// @param provisioners the nodes whose files name a provisioner.
+record NodeTarget(String node, List<String> provisioners) {
+
+    static NodeTarget of(OperationStep step) {
+        return ApiJson.MAPPER.convertValue(ApiJson.parse(step.target()), NodeTarget.class);
+    }
+
+    /// An agent without a provisioner takes the step only while no agent with one is running, so
+    /// that the operation can end even if those nodes are lost.
+    boolean canRunOn(FeatureContext context) {
+        Snapshot snapshot = context.snapshot();
+        ClusterView view = snapshot == null ? null : snapshot.view();
+        return provisioners.contains(context.settings().name().value())
+                || (view != null && provisioners.stream().allMatch(it -> view.member(it) == null));
+    }
+}

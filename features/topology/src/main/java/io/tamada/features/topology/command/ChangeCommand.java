@@ -1,0 +1,132 @@
+package io.tamada.features.topology.command;
+
+import io.tamada.command.ApiResult;
+import io.tamada.command.DcsCommand;
+import io.tamada.command.DcsOptions;
+import io.tamada.command.DcsOptions.CommandException;
+import io.tamada.command.DocumentFormatOption;
+import io.tamada.command.ExitCodes;
+import io.tamada.core.time.Durations;
+import io.tamada.features.operations.command.NoWaitOption;
+import io.tamada.features.operations.command.OperationClient;
+import io.tamada.features.topology.api.TopologyDocument;
+import io.tamada.features.topology.api.TopologyService;
+import io.tamada.features.topology.change.TopologyOperation;
+import io.tamada.features.topology.plan.TopologyPlan;
+import io.tamada.features.topology.plan.TopologyRequest;
+import io.tamada.features.topology.plan.TopologyRequestBuilder;
+import io.tamada.rest.api.Problem;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// The base class of the commands that change the topology. It prints the plan, asks for
+/// confirmation, and follows the operation.
+abstract class ChangeCommand extends DcsCommand {
+
+    @Option(
+            names = "--cluster",
+            paramLabel = "NAME",
+            description = "Name of the cluster. Default: scope in the configuration file.")
+    private @Nullable String cluster;
+
+    @Option(
+            names = "--plan",
+            description =
+                    "Print what would change and what it needs, and change nothing. Default: off.")
+    private boolean onlyPlans;
+
+    @Option(
+            names = {"-y", "--yes", "--force"},
+            description = "Do not prompt for confirmation. Default: prompt.")
+    private boolean yes;
+
+    @Option(
+            names = "--no-backup",
+            description =
+                    "Do not take a backup first. Default: take one if the cluster has a repository.")
+    private boolean noBackup;
+
+    @Mixin private NoWaitOption noWait = new NoWaitOption();
+
+    @Mixin private DocumentFormatOption output = new DocumentFormatOption();
+
+    abstract TopologyRequestBuilder request() throws CommandException;
+
+    @Override
+    public final void run(DcsOptions store) throws CommandException {
+        TopologyRequest request = request().noBackup(noBackup ? Boolean.TRUE : null).build();
+        TopologyClient client = new TopologyClient(store, cluster);
+        ApiResult<TopologyPlan> planned = client.send("POST", "/plan", request, TopologyPlan.class);
+        if (planned instanceof ApiResult.Rejected<TopologyPlan>(Problem problem)
+                && problem.code().equals("nothing_to_do")) {
+            print(output.write(client.topology(), problem.detail() + "\n"));
+            return;
+        }
+        TopologyPlan plan = TopologyClient.value(planned);
+        if (onlyPlans) {
+            print(output.write(plan, TopologyText.plan(plan)));
+            return;
+        }
+        report(TopologyText.plan(plan) + "\n");
+        if (!yes && !dialogue().confirm("Continue?")) {
+            throw new CommandException(1, "Nothing was changed. To omit the prompt, use --yes.");
+        }
+        var started =
+                TopologyClient.value(
+                        client.send(
+                                "POST", "", plan.request(), TopologyService.StartedChange.class));
+        String id = started.operation().id();
+        if (!noWait.waits()) {
+            print(
+                    output.write(
+                            started.operation(),
+                            "Started operation %s. Follow it with: tamada operation wait %1$s\n"
+                                    .formatted(id)));
+            return;
+        }
+        report(
+                "Started operation %s. It continues if you interrupt this command. To roll it back, run: tamada operation cancel %1$s\n"
+                        .formatted(id));
+        try (OperationClient operations = client.operations(line -> progress(line, client))) {
+            operations.await(id);
+        }
+        TopologyDocument topology = client.topology();
+        print(output.write(topology, "\n" + TopologyText.topology(topology)));
+    }
+
+    private void report(String text) {
+        if (output.isForPeople()) {
+            print(text);
+        }
+    }
+
+    private void progress(String line, TopologyClient client) {
+        report(line);
+        if (line.contains(TopologyOperation.JOIN_HINT)) {
+            String advice;
+            try {
+                advice = TopologyText.invitation(client.invitation());
+            } catch (CommandException unavailable) {
+                advice = unavailable.getMessage() + "\n";
+            }
+            if (output.isForPeople()) {
+                print("\n" + advice + "\n");
+            } else {
+                warn(advice);
+            }
+        }
+    }
+
+    /// @param option the name of the option, for the error message.
+    static @Nullable Long seconds(String option, @Nullable String text) throws CommandException {
+        Duration time = text == null ? null : Durations.parse(text);
+        if (text != null && time == null) {
+            throw new CommandException(
+                    ExitCodes.BAD_CONFIGURATION,
+                    "%s: found '%s', expected a time such as 30s or 1h".formatted(option, text));
+        }
+        return time == null ? null : time.toSeconds();
+    }
+}

@@ -1,0 +1,282 @@
+package io.tamada.features.topology.command;
+
+import io.tamada.command.CommandGroup;
+import io.tamada.command.DcsCommand;
+import io.tamada.command.DcsOptions;
+import io.tamada.command.DcsOptions.CommandException;
+import io.tamada.command.DocumentFormatOption;
+import io.tamada.command.ExitCodes;
+import io.tamada.command.HelpGroup;
+import io.tamada.features.topology.api.TopologyDocument;
+import io.tamada.features.topology.api.TopologyService;
+import io.tamada.features.topology.plan.TopologyRequest;
+import io.tamada.features.topology.plan.TopologyRequestBuilder;
+import io.tamada.platform.settings.SettingType;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// `tamada expand` and its subcommands.
+@HelpGroup(CommandGroup.NODES)
+@Command(
+        name = "expand",
+        description = {
+            "Add pooling, read replicas or high availability to the cluster.",
+            "Writes do not stop. A change that fails is rolled back. Without a subcommand, the command shows the present stage, the addresses for clients, and the possible expansions."
+        },
+        synopsisSubcommandLabel = "[COMMAND]",
+        subcommands = {
+            ExpandCommand.ExpandPooling.class,
+            ExpandCommand.ExpandReplicas.class,
+            ExpandCommand.ExpandHighAvailability.class,
+            ExpandCommand.PrintInvitation.class,
+            ExpandCommand.RollBackExpansion.class
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  tamada expand", "  tamada expand ha --plan"})
+public final class ExpandCommand extends DcsCommand {
+
+    @Option(
+            names = "--cluster",
+            paramLabel = "NAME",
+            description = "Name of the cluster. Default: scope in the configuration file.")
+    private @Nullable String cluster;
+
+    @Mixin private DocumentFormatOption output = new DocumentFormatOption();
+
+    @Override
+    public void run(DcsOptions store) throws CommandException {
+        var client = new TopologyClient(store, cluster);
+        TopologyDocument topology = client.topology();
+        print(output.write(topology, TopologyText.topology(topology)));
+        if (output.isForPeople() && topology.endpoint() != null) {
+            var changes = client.send("GET", "/plans", null, TopologyService.PossibleChanges.class);
+            print("\n" + TopologyText.expansions(TopologyClient.value(changes)));
+        }
+    }
+
+    abstract static class ExpandSubcommand extends ChangeCommand {
+
+        @Option(
+                names = {"-h", "--help"},
+                usageHelp = true,
+                description = "Show this help message and exit.")
+        boolean help;
+    }
+
+    @Command(
+            name = "pooling",
+            description = "Run PgBouncer on every node (stage 1).",
+            footerHeading = "%nExamples:%n",
+            footer = {"  tamada expand pooling", "  tamada expand pooling --max-clients 500"})
+    static final class ExpandPooling extends ExpandSubcommand {
+
+        @Option(
+                names = "--mode",
+                paramLabel = "MODE",
+                description =
+                        "Pool mode: transaction, session or statement. Default: unchanged (initially transaction).")
+        private @Nullable String mode;
+
+        @Option(
+                names = "--pool-size",
+                paramLabel = "N",
+                description =
+                        "Maximum number of server connections of each pooler, for each user and database. Default: unchanged (initially 20).")
+        private @Nullable Integer poolSize;
+
+        @Option(
+                names = "--max-clients",
+                paramLabel = "N",
+                description =
+                        "Maximum number of client connections of each pooler. Default: unchanged (initially 100).")
+        private @Nullable Integer maxClients;
+
+        @Option(
+                names = "--reserve",
+                paramLabel = "N",
+                description =
+                        "Number of additional server connections for clients that have waited for one second. Default: unchanged (initially 5).")
+        private @Nullable Integer reserve;
+
+        @Override
+        TopologyRequestBuilder request() {
+            return TopologyRequest.builder(TopologyRequest.POOLING)
+                    .poolMode(mode)
+                    .defaultPoolSize(poolSize)
+                    .maxClientConnections(maxClients)
+                    .reservePoolSize(reserve);
+        }
+    }
+
+    /// A subcommand that can add nodes.
+    abstract static class NodeExpansion extends ExpandSubcommand {
+
+        @Option(
+                names = "--names",
+                paramLabel = "NAME",
+                split = ",",
+                description =
+                        "Names of the new nodes, separated by commas. Default: the next numbers, such as db2 after db1.")
+        private @Nullable List<String> names;
+
+        @Option(
+                names = "--replication",
+                paramLabel = "MODE",
+                description =
+                        "Replication mode: async, sync (commits wait for one standby) or sync-all. Default: unchanged.")
+        private @Nullable String replication;
+
+        @Option(
+                names = "--load-balancing",
+                paramLabel = "METHOD",
+                description =
+                        "How HAProxy distributes connections over the standbys: source, round-robin or least-connections. Default: unchanged (initially source).")
+        private @Nullable String balance;
+
+        @Option(names = "--no-haproxy", description = "Do not start HAProxy. Default: start it.")
+        private boolean noHaproxy;
+
+        final TopologyRequestBuilder request(String change) {
+            return TopologyRequest.builder(change)
+                    .names(names == null ? null : names.stream().map(String::strip).toList())
+                    .replicationMode(replication)
+                    .loadBalancing(balance)
+                    .enableHaproxy(noHaproxy ? Boolean.FALSE : null);
+        }
+    }
+
+    @Command(
+            name = "replicas",
+            description = {
+                "Add read replicas behind HAProxy (stage 2).",
+                "The first replicas of a single server do not take over automatically."
+            },
+            footerHeading = "%nExamples:%n",
+            footer = {
+                "  tamada expand replicas 1",
+                "  tamada expand replicas 2 --load-balancing least-connections"
+            })
+    static final class ExpandReplicas extends NodeExpansion {
+
+        @Parameters(
+                arity = "0..1",
+                paramLabel = "N",
+                description =
+                        "Number of replicas afterward, from 1 to 5. Default: the present number, and at least 1.")
+        private @Nullable Integer count;
+
+        @Override
+        TopologyRequestBuilder request() {
+            return request(TopologyRequest.REPLICAS).count(count);
+        }
+    }
+
+    @Command(
+            name = "ha",
+            description = {
+                "Enable high availability (stage 3).",
+                "The cluster gets at least three nodes, automatic failover, and HAProxy on every node."
+            },
+            footerHeading = "%nExamples:%n",
+            footer = {
+                "  tamada expand ha --replication sync",
+                "  tamada expand ha --failover-time 10s --failback db1"
+            })
+    static final class ExpandHighAvailability extends NodeExpansion {
+
+        @Option(
+                names = "--failover-time",
+                paramLabel = "TIME",
+                description =
+                        "Time after which a failed leader is replaced (ttl), from 3s to 1h. Default: unchanged.")
+        private @Nullable String failoverTime;
+
+        @Option(
+                names = "--maximum-lag",
+                paramLabel = "SIZE",
+                description =
+                        "Lag up to which a standby may be promoted, such as 0, 10MB or unlimited. Default: unchanged (initially 1MB).")
+        private @Nullable String maximumLag;
+
+        @Option(
+                names = "--failback",
+                paramLabel = "NODE|off",
+                description =
+                        "Node to which the leader switches over automatically when that node is healthy. Default: unchanged (initially off).")
+        private @Nullable String failback;
+
+        @Override
+        TopologyRequestBuilder request() throws CommandException {
+            Long seconds = seconds("--failover-time", failoverTime);
+            boolean isOff = "off".equalsIgnoreCase(failback);
+            return request(TopologyRequest.HA)
+                    .failoverSeconds(
+                            seconds == null ? null : Math.clamp(seconds, 0, Integer.MAX_VALUE))
+                    .maximumLagOnFailover(maximumLag == null ? null : bytes(maximumLag))
+                    .autoFailback(failback == null ? null : !isOff)
+                    .preferredNode(isOff ? null : failback);
+        }
+
+        private static long bytes(String text) throws CommandException {
+            Long bytes =
+                    text.equalsIgnoreCase("unlimited")
+                            ? Long.valueOf(-1)
+                            : new SettingType.SizeType(true).parse(text);
+            if (bytes == null) {
+                throw new CommandException(
+                        ExitCodes.BAD_CONFIGURATION,
+                        "--maximum-lag: found '%s', expected a size such as 10MB, or unlimited"
+                                .formatted(text));
+            }
+            return bytes;
+        }
+    }
+
+    @Command(
+            name = "join-command",
+            description = {
+                "Print the command that starts the node for which an expansion is waiting.",
+                "The command contains a token that works once. If the token has been used, a new one is issued."
+            },
+            footerHeading = "%nExamples:%n",
+            footer = {"  tamada expand join-command"})
+    static final class PrintInvitation extends DcsCommand {
+
+        @Option(
+                names = {"-h", "--help"},
+                usageHelp = true,
+                description = "Show this help message and exit.")
+        boolean help;
+
+        @Option(
+                names = "--cluster",
+                paramLabel = "NAME",
+                description = "Name of the cluster. Default: scope in the configuration file.")
+        private @Nullable String cluster;
+
+        @Override
+        public void run(DcsOptions store) throws CommandException {
+            print(new TopologyClient(store, cluster).invitation().command() + "\n");
+        }
+    }
+
+    @Command(
+            name = "rollback",
+            description = {
+                "Reverse the latest expansion, within 30 minutes after it has succeeded.",
+                "The settings are restored, and the new nodes leave the cluster. No data is deleted."
+            },
+            footerHeading = "%nExamples:%n",
+            footer = {"  tamada expand rollback --plan"})
+    static final class RollBackExpansion extends ExpandSubcommand {
+
+        @Override
+        TopologyRequestBuilder request() {
+            return TopologyRequest.builder(TopologyRequest.ROLLBACK);
+        }
+    }
+}

@@ -1,0 +1,213 @@
+package io.tamada.features.topology.plan;
+
+import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.core.cluster.SyncState;
+import io.tamada.core.member.MemberName;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Plans the changes that remove something from a cluster.
+record ShrinkRules(ClusterShape shape, String leader, TopologyRequest request, Instant now) {
+
+    private static final Duration DEFAULT_GRACE = Duration.ofHours(1);
+
+    private static final String HA_WARNING =
+            "Disabling HA will remove automatic failover. Your database will have reduced fault tolerance.";
+    private static final String REPLICAS_WARNING =
+            "Removing replicas will reduce read capacity and eliminate disaster recovery standby.";
+    private static final String POOLING_WARNING =
+            "Removing connection pooling may cause connection issues if your application opens many database connections.";
+
+    TopologyChange shrink() throws PlanRefusal {
+        Footprint before = shape.footprint();
+        int stage = targetStage(before);
+        if (before.nodes().size() == 1) {
+            if (stage >= before.stage()) {
+                throw PlanRefusal.needless(
+                        "The cluster is at stage %d already.".formatted(before.stage()));
+            }
+            return removePooling();
+        }
+        String primary = primary();
+        int replicas =
+                stage < 2
+                        ? 0
+                        : Objects.requireNonNullElse(
+                                request.count(),
+                                before.stage() == 3 ? 1 : before.nodes().size() - 1);
+        if (replicas >= before.nodes().size()) {
+            throw PlanRefusal.invalid(
+                    "count",
+                    Integer.toString(replicas),
+                    "at most the present number of replicas, " + (before.nodes().size() - 1));
+        }
+        List<String> ranked = byValue(primary);
+        List<String> kept = ranked.subList(0, replicas + 1).stream().sorted().toList();
+        List<String> warnings = new ArrayList<>();
+        SettingsEdit first = synchronousFor(replicas).and(routingFor(kept, stage));
+        SettingsEdit last = SettingsEdit.NONE;
+        if (stage < 2) {
+            // A node that is later joined by hand gets the usual behavior.
+            last = last.remove(ExpansionRules.AUTOMATIC_FAILOVER);
+        } else if (stage == 2 && before.stage() == 3) {
+            first = first.set(ExpansionRules.AUTOMATIC_FAILOVER, false);
+        }
+        if (before.stage() == 3 && stage < 3) {
+            warnings.add(HA_WARNING);
+        }
+        String preferred = shape.values().find(TopologySettings.PREFERRED_NODE);
+        if (preferred != null && (stage < 3 || !kept.contains(preferred))) {
+            first = first.remove(TopologySettings.PREFERRED_NODE.key());
+        }
+        if (stage < 2) {
+            warnings.add(REPLICAS_WARNING);
+        }
+        if (stage == 0 && !before.poolers().isEmpty()) {
+            last = last.and(poolingEnd());
+            warnings.add(POOLING_WARNING);
+        }
+        return TopologyChange.titled(title(before.stage(), stage))
+                .newLeader(primary.equals(leader) ? null : primary)
+                .first(first)
+                // A node that is down leaves first, because it counts against etcd's majority.
+                .removed(List.copyOf(ranked.subList(replicas + 1, ranked.size()).reversed()))
+                .last(last)
+                .warnings(warnings)
+                .build();
+    }
+
+    /// Removing only some replicas keeps high availability while enough nodes remain.
+    private int targetStage(Footprint before) throws PlanRefusal {
+        Integer stage = request.toStage();
+        Integer count = request.count();
+        if (stage != null && count != null && stage < 2) {
+            throw PlanRefusal.invalid(
+                    "count",
+                    count.toString(),
+                    "none, because stage %d has no replicas".formatted(stage));
+        } else if (stage != null) {
+            return stage;
+        } else if (count != null) {
+            return before.stage() == 3 && count + 1 >= ClusterShape.HA_NODES ? 3 : 2;
+        }
+        return Math.max(0, before.stage() - 1);
+    }
+
+    private static String title(int from, int to) {
+        if (from == to) {
+            return "Remove replicas";
+        } else if (to == 2) {
+            return "Disable high availability";
+        }
+        return to == 1 ? "Remove all replicas" : "Return to a single server";
+    }
+
+    private String primary() throws PlanRefusal {
+        String keep = Objects.requireNonNullElse(request.keep(), leader);
+        if (!shape.nodes().contains(keep)) {
+            throw PlanRefusal.invalid(
+                    "keep", "'" + keep + "'", "one of " + String.join(", ", shape.nodes()));
+        }
+        return keep;
+    }
+
+    /// Orders the nodes so that those that should stay come first. Removing a synchronous standby
+    /// would make commits wait.
+    private List<String> byValue(String primary) {
+        SyncState sync = shape.view().sync();
+        List<String> provisioners = shape.provisioners();
+        return shape.nodes().stream()
+                .sorted(
+                        Comparator.comparing((String node) -> !node.equals(primary))
+                                .thenComparing(node -> !shape.isServing(node))
+                                .thenComparing(
+                                        node ->
+                                                provisioners.contains(primary)
+                                                        || !provisioners.contains(node))
+                                .thenComparing(
+                                        node -> sync == null || !sync.lists(new MemberName(node))))
+                .toList();
+    }
+
+    private SettingsEdit synchronousFor(int replicas) {
+        ClusterConfig.SyncSettings present = shape.config().synchronous();
+        if (!present.isOn() || present.nodeCount() <= replicas) {
+            return SettingsEdit.NONE;
+        }
+        return replicas == 0
+                ? SettingsEdit.NONE
+                        .set(ExpansionRules.SYNCHRONOUS_MODE, false)
+                        .remove(ExpansionRules.SYNCHRONOUS_COUNT)
+                : SettingsEdit.NONE.set(ExpansionRules.SYNCHRONOUS_COUNT, replicas);
+    }
+
+    private SettingsEdit routingFor(List<String> kept, int stage) {
+        String nodes = TopologySettings.ROUTING_NODES.key();
+        List<String> proxies = shape.footprint().proxies();
+        if (stage < 2) {
+            return SettingsEdit.NONE.remove(TopologySettings.ROUTING.key()).remove(nodes);
+        } else if (stage == 3 || proxies.isEmpty()) {
+            return SettingsEdit.NONE;
+        }
+        return SettingsEdit.NONE.set(
+                nodes,
+                List.of(
+                        kept.stream()
+                                .filter(proxies::contains)
+                                .findFirst()
+                                .orElse(kept.getFirst())));
+    }
+
+    TopologyChange removePooling() throws PlanRefusal {
+        boolean isEnding = shape.footprint().poolers().isEmpty();
+        if (!shape.config().pooling().enabled() || (isEnding && request.graceSeconds() == null)) {
+            throw PlanRefusal.needless("Pooling is off, or its grace period has begun.");
+        }
+        return TopologyChange.titled("Remove connection pooling")
+                .last(poolingEnd())
+                .warnings(List.of(POOLING_WARNING))
+                .build();
+    }
+
+    private SettingsEdit poolingEnd() {
+        String end = TopologySettings.POOLING_END.key();
+        long grace = Objects.requireNonNullElse(request.graceSeconds(), DEFAULT_GRACE.toSeconds());
+        return grace == 0
+                ? SettingsEdit.NONE.set(ExpansionRules.POOLING, false).remove(end)
+                : SettingsEdit.NONE.set(
+                        end, now.plusSeconds(grace).truncatedTo(ChronoUnit.SECONDS).toString());
+    }
+
+    TopologyChange rollback(@Nullable Checkpoint checkpoint) throws PlanRefusal {
+        if (checkpoint == null) {
+            throw PlanRefusal.impossible(
+                    "No expansion has succeeded in the last %d minutes. To remove nodes or pooling, run tamada shrink."
+                            .formatted(Checkpoint.LIFETIME.toMinutes()));
+        }
+        List<String> removed =
+                checkpoint.addedNodes().reversed().stream()
+                        .filter(shape.nodes()::contains)
+                        .toList();
+        List<String> kept = byValue(leader).stream().filter(it -> !removed.contains(it)).toList();
+        if (kept.isEmpty()) {
+            throw PlanRefusal.impossible(
+                    "The cluster has none of the nodes that it had before the expansion.");
+        }
+        return TopologyChange.titled("Roll back to stage " + checkpoint.stage())
+                .newLeader(kept.contains(leader) ? null : kept.getFirst())
+                .first(checkpoint.last())
+                .removed(removed)
+                .keepsData(true)
+                .last(checkpoint.first())
+                .warnings(
+                        List.of(
+                                "Clients of the addresses that the expansion has added are disconnected. No data is deleted."))
+                .build();
+    }
+}

@@ -1,0 +1,103 @@
+package io.tamada.features.topology.plan;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tamada.rest.api.ApiJson;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/// Turns a request into a change, or refuses it.
+public final class TopologyPlanner {
+
+    /// What a plan depends on besides the cluster's shape.
+    ///
+    /// @param checkpoint null if there is no expansion to roll back.
+    /// @param whyNodesAreFixed why no node may be added; null if nodes may be.
+    /// @param whyNodesAreNeeded why no node may be removed; null if nodes may be.
+    public record PlanConditions(
+            Instant now,
+            @Nullable Checkpoint checkpoint,
+            @Nullable String whyNodesAreFixed,
+            @Nullable String whyNodesAreNeeded) {}
+
+    private TopologyPlanner() {}
+
+    public static TopologyChange plan(
+            TopologyRequest given, ClusterShape shape, PlanConditions conditions)
+            throws PlanRefusal {
+        TopologyRequest request = RequestCheck.checked(given);
+        if (shape.config().pause()) {
+            throw PlanRefusal.impossible("The cluster is paused. Run tamada resume first.");
+        }
+        String leader = shape.leader();
+        if (leader == null || !shape.isServing(leader)) {
+            throw PlanRefusal.impossible(
+                    "The cluster has no running primary. tamada why shows the reason.");
+        }
+        var expansion = new ExpansionRules(shape, leader, request);
+        var shrinking = new ShrinkRules(shape, leader, request, conditions.now());
+        TopologyChange change =
+                withoutNeedlessSettings(
+                        switch (request.change()) {
+                            case TopologyRequest.POOLING -> expansion.pooling();
+                            case TopologyRequest.REPLICAS -> expansion.replicas();
+                            case TopologyRequest.HA -> expansion.highAvailability();
+                            case TopologyRequest.SHRINK -> shrinking.shrink();
+                            case TopologyRequest.REMOVE_POOLING -> shrinking.removePooling();
+                            default -> shrinking.rollback(conditions.checkpoint());
+                        },
+                        shape);
+        if (change.settings().values().isEmpty()
+                && change.added().isEmpty()
+                && change.removed().isEmpty()) {
+            throw PlanRefusal.needless("The cluster has this topology already.");
+        }
+        checkNodes(change, shape, conditions);
+        return change;
+    }
+
+    private static TopologyChange withoutNeedlessSettings(
+            TopologyChange change, ClusterShape shape) {
+        SettingsEdit first = change.first().pendingIn(ApiJson.parse(shape.config().json()));
+        JsonNode between = ApiJson.parse(first.appliedTo(shape.config()).json());
+        return TopologyChangeBuilder.builder(change)
+                .first(first)
+                .last(change.last().pendingIn(between))
+                .build();
+    }
+
+    private static void checkNodes(
+            TopologyChange change, ClusterShape shape, PlanConditions conditions)
+            throws PlanRefusal {
+        boolean onlyPooling =
+                change.added().isEmpty()
+                        && change.removed().isEmpty()
+                        && change.settings().values().keySet().stream()
+                                .allMatch(key -> key.startsWith("tamada.pooling."));
+        if (!onlyPooling && conditions.whyNodesAreFixed() != null) {
+            throw PlanRefusal.impossible(conditions.whyNodesAreFixed());
+        }
+        if (!change.removed().isEmpty() && conditions.whyNodesAreNeeded() != null) {
+            throw PlanRefusal.impossible(conditions.whyNodesAreNeeded());
+        }
+        Footprint after = change.appliedTo(shape.footprint());
+        for (String node : after.nodes()) {
+            if (change.added().contains(node)) {
+                continue;
+            }
+            NodeReport report = shape.reports().get(node);
+            if (!shape.isServing(node)) {
+                throw PlanRefusal.impossible(
+                        "%s is down or is not streaming. Repair it first or, if it is lost, run tamada leave %1$s."
+                                .formatted(node));
+            } else if (report == null) {
+                throw PlanRefusal.impossible(
+                        "%s is unreachable, or runs Patroni or an earlier release of Tamada. Every member must run this release."
+                                .formatted(node));
+            } else if (after.proxies().contains(node) && !report.haproxyInstalled()) {
+                throw PlanRefusal.impossible(
+                        "HAProxy is not installed on %s. Install the package haproxy there, or use --no-haproxy."
+                                .formatted(node));
+            }
+        }
+    }
+}
