@@ -66,12 +66,15 @@ public record NodeValues(Map<String, Object> byKey) implements SettingValues {
         Map<String, Object> values = new HashMap<>();
         for (SettingDefinition<?> setting : FEATURES.settingsAt(key)) {
             Object value = entry.find(setting);
-            if (value == null && setting.isRequired()) {
+            // An invalid value has been reported already.
+            if (setting.isRequired() && entry.value(setting) == null) {
                 entry.missing(
                         setting,
-                        setting.type() instanceof SettingType.CheckedTextType text
-                                ? text.expected()
-                                : "a value");
+                        switch (setting.type()) {
+                            case SettingType.CheckedTextType text -> text.expected();
+                            case SettingType.CheckedNamesType names -> names.expected();
+                            default -> "a value";
+                        });
             }
             values.compute(setting.key(), (_, _) -> value == null ? setting.defaultValue() : value);
         }

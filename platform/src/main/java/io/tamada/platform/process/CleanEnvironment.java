@@ -41,6 +41,7 @@ public final class CleanEnvironment {
                     "RESTAPI_PASSWORD",
                     "TAMADA_WEBHOOK_URL",
                     "TAMADA_WEBHOOK_SECRET",
+                    "TAMADA_EMAIL_PASSWORD",
                     "LOCATION_API_URLS");
 
     private CleanEnvironment() {}

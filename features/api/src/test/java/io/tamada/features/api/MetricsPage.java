@@ -65,6 +65,8 @@ public final class MetricsPage {
                             Counters are exported with the value 0 before their first increment, so that `increase()` sees that increment.
                             `tamada_events_total` appears once the agent has read the [events](events.md) from etcd. It describes the whole
                             cluster, so aggregate it with `max`, not with `sum`. The same applies to `patroni_failover_count`.
+
+                            For an [email destination](../how-to/email.md), the label `webhook` is `email:NAME`.
                             """),
                     new PageSection(
                             "features/pooler",

@@ -10,7 +10,9 @@ import io.tamada.dcs.PatroniControlStore;
 import io.tamada.dcs.grpc.EtcdConnection;
 import io.tamada.features.api.AgentEvent;
 import io.tamada.features.api.ClusterEventRecorder;
+import io.tamada.features.api.Diagnosis;
 import io.tamada.features.api.Feature;
+import io.tamada.features.api.Feature.CloseReason;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.observability.events.ClusterEvent;
 import io.tamada.features.observability.events.EventLog;
@@ -209,6 +211,11 @@ public final class Observability implements Feature, ClusterEventRecorder, Event
     @Override
     public void refreshMetrics() {
         Objects.requireNonNull(meters).refresh();
+    }
+
+    @Override
+    public void check(Diagnosis diagnosis) {
+        events.check(diagnosis);
     }
 
     private void publishTotals(EventLog log) {

@@ -6,9 +6,11 @@ import io.tamada.features.api.FeatureProvider;
 import io.tamada.features.observability.command.EventsCommand;
 import io.tamada.features.observability.command.WatchCommand;
 import io.tamada.features.observability.command.WhyCommand;
+import io.tamada.features.observability.events.EmailSettings;
 import io.tamada.features.observability.events.WebhookSettings;
 import io.tamada.platform.settings.SettingDefinition;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// Declares the observability feature.
 public final class ObservabilityProvider implements FeatureProvider {
@@ -25,7 +27,7 @@ public final class ObservabilityProvider implements FeatureProvider {
 
     @Override
     public List<SettingDefinition<?>> settings() {
-        return WebhookSettings.ALL;
+        return Stream.concat(WebhookSettings.ALL.stream(), EmailSettings.ALL.stream()).toList();
     }
 
     @Override

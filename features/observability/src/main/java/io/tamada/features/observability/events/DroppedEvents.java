@@ -43,8 +43,8 @@ public final class DroppedEvents {
     void notDelivered(String webhook, DropReason reason, ClusterEvent event, String detail) {
         undelivered.merge(new DropKey(webhook, reason), 1L, Long::sum);
         LOG.warn(
-                "webhook {}: dropped event {} ({}), because {}",
-                webhook,
+                "{}: dropped event {} ({}), because {}",
+                EventDestination.label(webhook),
                 event.seq(),
                 event.kind(),
                 detail);
@@ -55,9 +55,9 @@ public final class DroppedEvents {
         long count = lastSeq - firstSeq + 1;
         undelivered.merge(new DropKey(webhook, DropReason.OVERFLOW), count, Long::sum);
         LOG.warn(
-                "webhook {}: dropped {} undelivered events ({} to {}), because etcd keeps only the"
+                "{}: dropped {} undelivered events ({} to {}), because etcd keeps only the"
                         + " newest {}",
-                webhook,
+                EventDestination.label(webhook),
                 count,
                 firstSeq,
                 lastSeq,

@@ -88,9 +88,9 @@ public record EventLog(
     }
 
     /// A new webhook gets the events from now on. No cursor is left beyond the end of the log.
-    EventLog knowing(List<Webhook> hooks) {
+    EventLog knowing(List<EventDestination> destinations) {
         Map<String, Long> cursors = new TreeMap<>(delivered);
-        hooks.forEach(hook -> cursors.merge(hook.name(), last(), Math::min));
+        destinations.forEach(destination -> cursors.merge(destination.name(), last(), Math::min));
         return withDelivered(cursors);
     }
 
@@ -109,12 +109,12 @@ public record EventLog(
     }
 
     /// Moves a webhook's cursor forward. A cursor from an earlier numbering is ignored.
-    EventLog deliveredTo(String hook, Cursor cursor) {
+    EventLog deliveredTo(String destination, Cursor cursor) {
         if (!includes(cursor)) {
             return this;
         }
         Map<String, Long> cursors = new TreeMap<>(delivered);
-        cursors.computeIfPresent(hook, (_, seq) -> Math.max(seq, cursor.seq()));
+        cursors.computeIfPresent(destination, (_, seq) -> Math.max(seq, cursor.seq()));
         return withDelivered(cursors);
     }
 }

@@ -9,6 +9,7 @@ import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.port.ClusterStore.WriteResult;
 import io.tamada.dcs.PatroniControlStore;
+import io.tamada.features.api.Diagnosis;
 import io.tamada.rest.api.ApiJson;
 import java.time.Instant;
 import java.util.Comparator;
@@ -25,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Keeps this member's copy of the [EventLog] up to date, adds new events to the log in etcd, and
-/// passes the stored events to the webhooks. Only [#synchronize] waits for etcd.
+/// passes the stored events to their destinations. Only [#synchronize] waits for etcd.
 public final class EventRecorder {
 
     private static final Logger LOG = LoggerFactory.getLogger(EventRecorder.class);
@@ -66,17 +67,37 @@ public final class EventRecorder {
         this.deliveries =
                 new WebhookDeliveries(
                         dropped,
-                        (hook, event) -> {
-                            WebhookResult result =
-                                    WebhookRequest.send(
-                                            hook, settings.get().scope(), event, System.getenv());
+                        (destination, event) -> {
+                            WebhookResult result = send(destination, settings.get().scope(), event);
                             onDelivery.accept(
-                                    hook.name(),
+                                    destination.name(),
                                     result.kind() == WebhookResult.DeliveryStatus.DELIVERED);
                             return result;
                         },
                         senders,
                         requestSynchronization);
+    }
+
+    private static WebhookResult send(
+            EventDestination destination, String scope, ClusterEvent event) {
+        return switch (destination) {
+            case Webhook hook -> WebhookRequest.send(hook, scope, event, System.getenv());
+            case EmailDestination email -> EmailRequest.send(email, scope, event);
+        };
+    }
+
+    /// Reports unusable email settings, and deliveries that are failing on this member.
+    public void check(Diagnosis diagnosis) {
+        for (EmailDestination email : EmailSettings.of(settings.get())) {
+            String problem = email.problem();
+            if (problem != null) {
+                diagnosis.warn(
+                        EventDestination.label(email.name()),
+                        "no events can be sent, because " + problem,
+                        "correct tamada.email, then run tamada reload");
+            }
+        }
+        deliveries.check(diagnosis);
     }
 
     public EventLog log() {
@@ -161,9 +182,10 @@ public final class EventRecorder {
             ObservedCycle now) {
         boolean publishes = isPublisher(now.snapshot().view(), settings.get().name());
         boolean delivers = publishes || announcer.replacesLeader();
-        List<Webhook> hooks = delivers ? WebhookSettings.of(settings.get()) : List.of();
-        deliveries.offer(hooks, log());
-        EventLog next = deliveries.recordProgress(log().knowing(hooks));
+        List<EventDestination> destinations =
+                delivers ? EventDestination.allOf(settings.get()) : List.of();
+        deliveries.offer(destinations, log());
+        EventLog next = deliveries.recordProgress(log().knowing(destinations));
         next = announcer.apply(next, now.snapshot(), Instant.now());
         List<PendingCommand> waiting = commands.stream().limit(COMMANDS_PER_WRITE).toList();
         for (PendingCommand command : waiting) {

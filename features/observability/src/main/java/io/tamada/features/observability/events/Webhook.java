@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 /// @param key the Base64 key for Standard Webhooks signatures; null if requests are not signed.
 /// @param kinds the kinds of events that are sent; empty for all.
 public record Webhook(
-        String name, Secret url, WebhookFormat format, @Nullable Secret key, List<String> kinds) {
+        String name, Secret url, WebhookFormat format, @Nullable Secret key, List<String> kinds)
+        implements EventDestination {
 
     public enum WebhookFormat {
         CLOUDEVENTS,

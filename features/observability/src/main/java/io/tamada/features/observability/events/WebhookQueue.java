@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The events that wait for one webhook, and the rules for retrying or dropping them. This class
-/// has no clock and sends nothing; [WebhookSender] does that and synchronizes all calls.
+/// The events that wait for one webhook or email destination, and the rules for retrying or
+/// dropping them. This class has no clock and sends nothing; [WebhookSender] does that and
+/// synchronizes all calls.
 ///
 /// Events are sent in order. If the oldest event keeps failing with an ambiguous status, later
 /// events are tried as probes. A probe that succeeds shows that the receiver works, so the events
@@ -63,7 +64,7 @@ final class WebhookQueue {
     }
 
     /// Takes the new events from the stored log.
-    void fill(Webhook hook, EventLog log) {
+    void fill(EventDestination destination, EventLog log) {
         Long stored = log.delivered().get(name);
         if (stored == null) {
             taken = null;
@@ -80,7 +81,8 @@ final class WebhookQueue {
             cursor = log.cursorAt(news.getFirst().seq() - 1);
         }
         for (ClusterEvent event : news) {
-            boolean wanted = hook.kinds().isEmpty() || hook.kinds().contains(event.kind());
+            boolean wanted =
+                    destination.kinds().isEmpty() || destination.kinds().contains(event.kind());
             if (wanted
                     && entries.stream().noneMatch(entry -> entry.event.id().equals(event.id()))) {
                 entries.add(new QueuedEvent(event, cursor));
@@ -140,7 +142,7 @@ final class WebhookQueue {
         entries.remove(entry);
         probes.clear();
         if (backoffSeconds > 0) {
-            LOG.info("webhook {}: the receiver accepts events again", name);
+            LOG.info("{}: the receiver accepts events again", EventDestination.label(name));
         }
         backoffSeconds = 0;
     }
@@ -164,7 +166,10 @@ final class WebhookQueue {
 
     private Duration backOff(WebhookResult result) {
         if (backoffSeconds == 0) {
-            LOG.warn("webhook {}: delivery failed and will be retried: {}", name, result.detail());
+            LOG.warn(
+                    "{}: delivery failed and will be retried: {}",
+                    EventDestination.label(name),
+                    result.detail());
         }
         backoffSeconds = Math.clamp(2 * backoffSeconds, 1, MAX_BACKOFF_SECONDS);
         return Duration.ofSeconds(Math.max(backoffSeconds, result.retryAfter().toSeconds()));
@@ -173,9 +178,9 @@ final class WebhookQueue {
     private void disable() {
         disabled = true;
         LOG.warn(
-                "webhook {}: the receiver answered 410 Gone, so the webhook is disabled; correct or"
+                "{}: the receiver answered 410 Gone, so the webhook is disabled; correct or"
                         + " remove it in tamada.webhooks on every node, then run tamada reload",
-                name);
+                EventDestination.label(name));
         dropAllIfDisabled();
     }
 

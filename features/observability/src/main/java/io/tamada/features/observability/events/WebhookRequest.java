@@ -41,6 +41,9 @@ final class WebhookRequest {
                     .map(InetAddress::ofLiteral)
                     .toList();
 
+    static final String REFUSED_ADDRESS =
+            "the receiver's address is refused because it is link-local, multicast or that of a cloud metadata service";
+
     private WebhookRequest() {}
 
     /// @param environment the agent's environment variables, which may select a proxy.
@@ -51,8 +54,7 @@ final class WebhookRequest {
             URL url = URI.create(hook.url().reveal()).toURL();
             proxy = WebhookProxy.select(url, environment);
             if (hasRefusedAddress(url, proxy)) {
-                return WebhookResult.unavailable(
-                        "the receiver's address is refused because it is link-local, multicast or that of a cloud metadata service");
+                return WebhookResult.unavailable(REFUSED_ADDRESS);
             }
             return post(client(proxy), hook, event.id(), body(hook.format(), scope, event));
         } catch (IOException | GeneralSecurityException | RuntimeException failure) {

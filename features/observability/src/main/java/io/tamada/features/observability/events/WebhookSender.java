@@ -9,38 +9,40 @@ import org.jspecify.annotations.Nullable;
 final class WebhookSender {
 
     private final WebhookQueue queue;
-    private final BiFunction<Webhook, ClusterEvent, WebhookResult> transport;
+    private final BiFunction<EventDestination, ClusterEvent, WebhookResult> transport;
     private final Executor executor;
     private final Runnable onProgress;
-    private Webhook hook;
+    private EventDestination destination;
     private boolean running;
+    private int consecutiveFailures;
     private long nextAttemptNanos = System.nanoTime();
 
     WebhookSender(
-            Webhook hook,
+            EventDestination destination,
             DroppedEvents dropped,
-            BiFunction<Webhook, ClusterEvent, WebhookResult> transport,
+            BiFunction<EventDestination, ClusterEvent, WebhookResult> transport,
             Executor executor,
             Runnable onProgress) {
         this.executor = executor;
-        this.hook = hook;
-        this.queue = new WebhookQueue(hook.name(), dropped);
+        this.destination = destination;
+        this.queue = new WebhookQueue(destination.name(), dropped);
         this.transport = transport;
         this.onProgress = onProgress;
     }
 
     /// Queues the new events of the log and returns without waiting for the receiver.
     @SuppressWarnings("ReferenceEquality") // Every reload creates a new object, even an equal one.
-    synchronized void offer(Webhook configured, EventLog log) {
-        if (configured != hook) {
+    synchronized void offer(EventDestination configured, EventLog log) {
+        if (configured != destination) {
             queue.enable();
-            if (!configured.equals(hook)) {
+            if (!configured.equals(destination)) {
+                consecutiveFailures = 0;
                 nextAttemptNanos = System.nanoTime();
                 notifyAll();
             }
-            hook = configured;
+            destination = configured;
         }
-        queue.fill(hook, log);
+        queue.fill(destination, log);
         if (!running && queue.next() != null) {
             executor.execute(this::run);
             running = true;
@@ -50,21 +52,27 @@ final class WebhookSender {
     /// Stops sending, because the webhook was removed or another member sends now.
     synchronized void release() {
         queue.release();
+        consecutiveFailures = 0;
         notifyAll();
     }
 
     /// Returns the log with this webhook's cursor moved past the completed events.
     synchronized EventLog recordProgress(EventLog log) {
         EventLog.Cursor completed = queue.completed();
-        return completed == null ? log : log.deliveredTo(hook.name(), completed);
+        return completed == null ? log : log.deliveredTo(destination.name(), completed);
     }
 
-    private record DeliveryAttempt(Webhook hook, WebhookQueue.QueuedEvent entry) {}
+    /// The number of attempts that have failed since the last delivery.
+    synchronized int consecutiveFailures() {
+        return consecutiveFailures;
+    }
+
+    private record DeliveryAttempt(EventDestination destination, WebhookQueue.QueuedEvent entry) {}
 
     private void run() {
         try {
             for (DeliveryAttempt attempt = awaitNext(); attempt != null; attempt = awaitNext()) {
-                finish(attempt, transport.apply(attempt.hook(), attempt.entry().event));
+                finish(attempt, transport.apply(attempt.destination(), attempt.entry().event));
                 onProgress.run();
             }
         } catch (RuntimeException | Error failure) {
@@ -84,7 +92,7 @@ final class WebhookSender {
                     entry = queue.next()) {
                 long remainingNanos = nextAttemptNanos - System.nanoTime();
                 if (remainingNanos <= 0) {
-                    return new DeliveryAttempt(hook, entry);
+                    return new DeliveryAttempt(destination, entry);
                 }
                 TimeUnit.NANOSECONDS.timedWait(this, remainingNanos);
             }
@@ -97,7 +105,11 @@ final class WebhookSender {
 
     /// The result of an attempt does not apply to a configuration that has changed meanwhile.
     private synchronized void finish(DeliveryAttempt attempt, WebhookResult result) {
-        if (attempt.hook().equals(hook)) {
+        if (attempt.destination().equals(destination)) {
+            consecutiveFailures =
+                    result.kind() == WebhookResult.DeliveryStatus.DELIVERED
+                            ? 0
+                            : consecutiveFailures + 1;
             nextAttemptNanos =
                     System.nanoTime() + queue.attempted(attempt.entry(), result).toNanos();
         }

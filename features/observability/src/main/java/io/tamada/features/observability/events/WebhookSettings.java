@@ -23,12 +23,12 @@ public final class WebhookSettings {
     private static final List<String> KNOWN_KINDS =
             Stream.of(EventKind.values()).map(EventKind::label).toList();
 
+    static final SettingType<List<String>> EVENT_KINDS =
+            SettingType.checkedList(
+                    "event kinds from the list " + KNOWN_KINDS, KNOWN_KINDS::contains);
+
     private static final SettingDefinition<List<String>> KINDS =
-            SettingDefinition.node(
-                            "tamada.webhooks.*.kinds",
-                            SettingType.checkedList(
-                                    "event kinds from the list " + KNOWN_KINDS,
-                                    KNOWN_KINDS::contains))
+            SettingDefinition.node("tamada.webhooks.*.kinds", EVENT_KINDS)
                     .withDefault(List.of())
                     .describedAs(
                             """

@@ -14,9 +14,8 @@ import io.tamada.core.decision.RuleId;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.postgres.ServerTask;
 import io.tamada.features.observability.events.DroppedEvents;
+import io.tamada.features.observability.events.EventDestination;
 import io.tamada.features.observability.events.EventRecorder;
-import io.tamada.features.observability.events.Webhook;
-import io.tamada.features.observability.events.WebhookSettings;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -152,7 +151,7 @@ public final class Meters {
     private Counter deliveries(String webhook, boolean succeeded) {
         return counter(
                 "tamada.webhook.deliveries",
-                "Number of attempts by this agent to deliver an event to a webhook, by result (succeeded or failed).",
+                "Number of attempts by this agent to deliver an event to a webhook or by email, by result (succeeded or failed).",
                 "webhook",
                 webhook,
                 "result",
@@ -181,11 +180,11 @@ public final class Meters {
                         .register(registry);
             }
         }
-        WebhookSettings.of(settings.get()).forEach(this::registerWebhookCounters);
+        EventDestination.allOf(settings.get()).forEach(this::registerWebhookCounters);
     }
 
     /// Called at each scrape, because a reload can add a webhook.
-    private void registerWebhookCounters(Webhook hook) {
+    private void registerWebhookCounters(EventDestination hook) {
         deliveries(hook.name(), true);
         deliveries(hook.name(), false);
         for (DroppedEvents.DropReason reason : DroppedEvents.DropReason.values()) {
@@ -198,7 +197,7 @@ public final class Meters {
                                 dropped -> (double) dropped.undelivered(hook.name(), reason))
                         .tags(tags)
                         .description(
-                                "Number of events that this agent dropped instead of delivering them to a webhook, by reason (refused, gone or overflow).")
+                                "Number of events that this agent dropped instead of delivering them to a webhook or by email, by reason (refused, gone or overflow).")
                         .register(registry);
             }
         }

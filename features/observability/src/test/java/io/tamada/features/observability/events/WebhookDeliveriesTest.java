@@ -107,10 +107,11 @@ class WebhookDeliveriesTest {
         WebhookDeliveries deliveries =
                 new WebhookDeliveries(
                         dropped,
-                        (hook, event) -> WebhookRequest.send(hook, "shop", event, Map.of()),
+                        (hook, event) ->
+                                WebhookRequest.send((Webhook) hook, "shop", event, Map.of()),
                         task -> Thread.ofPlatform().daemon().start(task),
                         attempts::release);
-        List<Webhook> hooks = List.of(hook("http://" + address + "/"));
+        List<EventDestination> hooks = List.of(hook("http://" + address + "/"));
         EventLog log = EventLog.EMPTY.knowing(hooks).plus(List.of(EVENT), Instant.EPOCH);
 
         deliveries.offer(hooks, log);
