@@ -6,6 +6,7 @@ import io.tamada.features.insights.LogExcerpt.LogSeverity;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.ProblemException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +22,10 @@ final class LogSearch {
     private final LogSeverity minimum;
     private final String wanted;
     private final int limit;
+
+    /// These entries are not masked yet, because masking is slow and most are displaced again.
     private final ArrayDeque<LogExcerptEntry> found = new ArrayDeque<>();
+
     private boolean more;
 
     /// @param contains text that an entry must contain, in either case.
@@ -38,12 +42,9 @@ final class LogSearch {
 
     /// The text must also match after masking, so that a search cannot reveal a password.
     void offer(LogSeverity level, String text) {
-        if (level.compareTo(minimum) < 0 || !matches(text)) {
-            return;
-        }
-        String masked = PasswordMask.apply(text, MAX_ENTRY_LENGTH);
-        if (matches(masked)) {
-            found.add(new LogExcerptEntry(level, masked));
+        if (level.compareTo(minimum) >= 0
+                && (wanted.isEmpty() || (matches(text) && matches(masked(text))))) {
+            found.add(new LogExcerptEntry(level, text));
         }
         if (found.size() > limit) {
             found.removeFirst();
@@ -52,15 +53,29 @@ final class LogSearch {
     }
 
     private boolean matches(String text) {
-        return wanted.isEmpty() || text.toLowerCase(Locale.ROOT).contains(wanted);
+        return text.toLowerCase(Locale.ROOT).contains(wanted);
+    }
+
+    private static String masked(String text) {
+        return PasswordMask.apply(text, MAX_ENTRY_LENGTH);
     }
 
     LogExcerpt result(String member, LogExcerpt.LogSource source, @Nullable String note) {
-        long bytes = found.stream().mapToLong(entry -> ApiJson.bytes(entry).length).sum();
-        while (bytes > MAX_BYTES) {
-            bytes -= ApiJson.bytes(found.removeFirst()).length;
-            more = true;
+        List<LogExcerptEntry> newestFirst = new ArrayList<>();
+        int bytes = 0;
+        for (LogExcerptEntry entry : found.reversed()) {
+            var shown = new LogExcerptEntry(entry.level(), masked(entry.text()));
+            bytes += ApiJson.bytes(shown).length;
+            if (bytes > MAX_BYTES) {
+                break;
+            }
+            newestFirst.add(shown);
         }
-        return new LogExcerpt(member, source, more, note, List.copyOf(found));
+        return new LogExcerpt(
+                member,
+                source,
+                more || newestFirst.size() < found.size(),
+                note,
+                newestFirst.reversed());
     }
 }
