@@ -12,7 +12,6 @@ import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
-/// Reads the metrics, the queries, the logs and the settings of a primary through its standby.
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
@@ -22,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+/// Reads the metrics, the queries, the logs and the settings of a primary through its standby.
 @Tag("slow")
 class InsightsTest {
 

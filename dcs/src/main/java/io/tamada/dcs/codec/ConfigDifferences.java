@@ -3,9 +3,9 @@ package io.tamada.dcs.codec;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Objects;
 import java.util.TreeSet;
-/// Compares two versions of the dynamic configuration. A list is compared as one value.
 import org.jspecify.annotations.Nullable;
 
+/// Compares two versions of the dynamic configuration. A list is compared as one value.
 public final class ConfigDifferences {
 
     /// Receives a setting that differs. A value is null if the setting is absent.

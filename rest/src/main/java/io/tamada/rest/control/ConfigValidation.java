@@ -6,10 +6,10 @@ import io.tamada.core.loop.Snapshot;
 import io.tamada.core.loop.SnapshotHolder;
 import io.tamada.core.member.Member;
 import java.nio.charset.StandardCharsets;
-/// Decides whether a dynamic configuration may be stored.
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
+/// Decides whether a dynamic configuration may be stored.
 public record ConfigValidation(ConfigCheck check, SnapshotHolder snapshots) {
 
     /// This allows thousands of lines of pg_hba. Every member reads the whole configuration between

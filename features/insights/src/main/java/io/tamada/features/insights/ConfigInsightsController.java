@@ -16,7 +16,6 @@ import io.tamada.features.api.RunningFeatures;
 import io.tamada.platform.settings.ClusterSettings;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlSession;
-/// Supports the editing of the dynamic configuration, which `PATCH /config` changes.
 import io.tamada.rest.api.AccessLevel;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.ProblemException;
@@ -30,6 +29,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
+/// Supports the editing of the dynamic configuration, which `PATCH /config` changes.
 @Controller("/v1/config")
 final class ConfigInsightsController {
 

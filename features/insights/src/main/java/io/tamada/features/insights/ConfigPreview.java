@@ -7,12 +7,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
 /// What a change of the dynamic configuration would do.
 ///
 /// @param errors why `PATCH /config` would refuse the change; empty if the change is valid.
 /// @param warnings problems that do not prevent the change, such as an unknown key.
-import org.jspecify.annotations.Nullable;
-
 record ConfigPreview(List<SettingDifference> changes, List<String> errors, List<String> warnings) {
 
     private static final String PARAMETERS = "postgresql.parameters.";

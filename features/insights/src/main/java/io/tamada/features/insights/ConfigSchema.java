@@ -1,8 +1,6 @@
 package io.tamada.features.insights;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-/// The settings of the dynamic configuration that a form can edit. Older names, settings without
-/// effect, and settings below a name that the user chooses are left out.
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.tamada.platform.settings.SettingDefinition;
 import io.tamada.platform.settings.SettingEffect;
@@ -15,6 +13,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
+/// The settings of the dynamic configuration that a form can edit. Older names, settings without
+/// effect, and settings below a name that the user chooses are left out.
 record ConfigSchema(List<SettingDescription> settings) {
 
     private static final Pattern LINK = Pattern.compile("\\[([^\\[\\]]*)\\]\\([^)]*\\)");

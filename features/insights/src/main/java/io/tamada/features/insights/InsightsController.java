@@ -7,7 +7,6 @@ import io.micronaut.http.annotation.QueryValue;
 import io.tamada.features.api.RunningFeatures;
 import io.tamada.features.insights.LogExcerpt.LogSeverity;
 import io.tamada.features.insights.LogExcerpt.LogSource;
-/// Shows the load, the queries and the logs of any member.
 import io.tamada.platform.log.AgentLog;
 import io.tamada.platform.os.FileFailure;
 import io.tamada.postgres.server.ServerInspection;
@@ -24,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
+/// Shows the load, the queries and the logs of any member.
 @Controller("/v1")
 final class InsightsController {
 

@@ -1,12 +1,12 @@
 package io.tamada.features.insights;
 
 import io.tamada.core.loop.Snapshot;
-/// Records the metric history. Everything else in this feature runs only during a request.
 import io.tamada.features.api.Feature;
 import io.tamada.features.api.FeatureContext;
 import java.time.Duration;
 import java.time.Instant;
 
+/// Records the metric history. Everything else in this feature runs only during a request.
 final class InsightsFeature implements Feature {
 
     private final FeatureContext context;

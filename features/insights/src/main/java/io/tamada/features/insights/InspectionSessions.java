@@ -3,9 +3,9 @@ package io.tamada.features.insights;
 import io.tamada.features.api.LocalInstance;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlSession;
-/// Opens the sessions in which this feature reads the statistics of the local server.
 import java.time.Duration;
 
+/// Opens the sessions in which this feature reads the statistics of the local server.
 final class InspectionSessions {
 
     private static final Duration STATEMENT_TIMEOUT = Duration.ofSeconds(5);

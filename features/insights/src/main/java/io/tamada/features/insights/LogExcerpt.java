@@ -1,14 +1,14 @@
 package io.tamada.features.insights;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
 /// The newest entries of a log that match a filter.
 ///
 /// @param more whether older matching entries were left out.
 /// @param note why entries may be missing.
 /// @param entries the entries, oldest first.
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-
 record LogExcerpt(
         String member,
         LogSource source,

@@ -2,7 +2,6 @@ package io.tamada.features.insights;
 
 import io.tamada.features.insights.LogExcerpt.LogExcerptEntry;
 import io.tamada.features.insights.LogExcerpt.LogSeverity;
-/// Receives the entries of a log in order, and keeps the newest ones that match a filter.
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.ProblemException;
 import java.util.ArrayDeque;
@@ -11,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
+/// Receives the entries of a log in order, and keeps the newest ones that match a filter.
 final class LogSearch {
 
     private static final int MAX_CONTAINS_LENGTH = 200;

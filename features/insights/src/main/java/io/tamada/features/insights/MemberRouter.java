@@ -10,7 +10,6 @@ import io.tamada.core.member.MemberName;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.platform.http.PeerRequest;
 import io.tamada.platform.http.WebRequests;
-/// Answers a read on this member, or relays it to the member that the client has named.
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.Caller;
 import io.tamada.rest.api.ProblemException;
@@ -20,6 +19,7 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
+/// Answers a read on this member, or relays it to the member that the client has named.
 final class MemberRouter {
 
     private static final Duration RELAY_TIMEOUT = Duration.ofSeconds(10);

@@ -12,13 +12,13 @@ import io.tamada.core.wal.Lsn;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-/// Keeps the samples of the last hour, and derives rates from the counters of successive samples.
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
+/// Keeps the samples of the last hour, and derives rates from the counters of successive samples.
 final class MetricSeries {
 
     static final Duration INTERVAL = Duration.ofSeconds(10);

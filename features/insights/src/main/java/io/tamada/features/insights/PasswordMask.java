@@ -1,14 +1,14 @@
 package io.tamada.features.insights;
 
 import io.tamada.dcs.codec.Secrets;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
 /// Masks passwords in statements and log entries. It recognizes them by the words before them, so
 /// it cannot find a password in a list of values.
 ///
 /// If the end of a password is uncertain, because of escapes, nested quotes or truncation, the
 /// whole rest of the text is omitted.
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-
 final class PasswordMask {
 
     private static final String MASK = Secrets.HIDDEN;

@@ -1,10 +1,10 @@
 package io.tamada.features.insights;
 
 import io.tamada.platform.settings.SettingType;
-/// Validates the query parameters of this feature's endpoints.
 import io.tamada.rest.api.ProblemException;
 import org.jspecify.annotations.Nullable;
 
+/// Validates the query parameters of this feature's endpoints.
 final class QueryParameters {
 
     private QueryParameters() {}

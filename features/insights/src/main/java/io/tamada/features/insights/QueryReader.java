@@ -5,9 +5,9 @@ import io.tamada.postgres.sql.SqlRow;
 import io.tamada.postgres.sql.SqlSession;
 import java.util.List;
 import java.util.stream.Stream;
-/// Reads `pg_stat_activity` and `pg_stat_statements` of the local server.
 import org.jspecify.annotations.Nullable;
 
+/// Reads `pg_stat_activity` and `pg_stat_statements` of the local server.
 final class QueryReader {
 
     enum QueryOrder {

@@ -1,7 +1,6 @@
 package io.tamada.features.insights;
 
 import io.tamada.features.insights.LogExcerpt.LogSeverity;
-/// Reads the end of PostgreSQL's log file, and groups its lines into entries.
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -11,6 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
+/// Reads the end of PostgreSQL's log file, and groups its lines into entries.
 final class ServerLogReader {
 
     static final int TAIL_BYTES = 2 << 20;

@@ -8,15 +8,15 @@ import io.tamada.postgres.sql.SqlSession;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /// Adds the values that need a query to the [MetricSeries]. Its thread and its connection exist
 /// only from a request until an hour after the last one.
 ///
 /// The status query of the HA loop does not collect these values, because reading the cumulative
 /// statistics can block for seconds before PostgreSQL 15.
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 final class ServerSampler {
 
     private static final Logger LOG = LoggerFactory.getLogger(ServerSampler.class);

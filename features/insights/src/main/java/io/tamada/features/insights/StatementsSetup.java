@@ -1,13 +1,13 @@
 package io.tamada.features.insights;
 
 import io.tamada.command.ShellWord;
-/// Explains how to enable `pg_stat_statements`.
-///
-/// @param steps the steps that remain, in order.
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
+/// Explains how to enable `pg_stat_statements`.
+///
+/// @param steps the steps that remain, in order.
 record StatementsSetup(String reason, List<StatementsSetupStep> steps) {
 
     private static final String NAME = "pg_stat_statements";

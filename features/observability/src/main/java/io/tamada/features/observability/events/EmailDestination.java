@@ -1,14 +1,14 @@
 package io.tamada.features.observability.events;
 
 import io.tamada.config.Secret;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
 /// One entry of `tamada.email`.
 ///
 /// @param name the name of the entry, after [#PREFIX].
 /// @param username null if the server requires no authentication.
 /// @param caFile null to trust the certificate authorities of the Java runtime.
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-
 record EmailDestination(
         String name,
         String host,

@@ -26,11 +26,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.eclipse.angus.mail.smtp.SMTPSendFailedException;
-/// Sends one event by SMTP. No other class uses the mail library, so the library is loaded only
-/// when the first message is sent.
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+/// Sends one event by SMTP. No other class uses the mail library, so the library is loaded only
+/// when the first message is sent.
 final class EmailRequest {
 
     private static final Logger LOG = LoggerFactory.getLogger(EmailRequest.class);

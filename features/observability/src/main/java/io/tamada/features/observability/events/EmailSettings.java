@@ -5,12 +5,12 @@ import io.tamada.config.Secret;
 import io.tamada.platform.settings.SettingDefinition;
 import io.tamada.platform.settings.SettingType;
 import io.tamada.platform.settings.SettingValues;
-/// Declares and reads the section `tamada.email` of a node's file. Every `tamada` process loads
-/// this class, so it must not use the mail library.
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
 
+/// Declares and reads the section `tamada.email` of a node's file. Every `tamada` process loads
+/// this class, so it must not use the mail library.
 public final class EmailSettings {
 
     private static final Pattern ADDRESS =
