@@ -2,6 +2,7 @@ package io.tamada.dcs.codec;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -47,7 +48,7 @@ public final class ConfigDifferences {
         return node == null || node.isObject();
     }
 
-    private static void addNames(@Nullable JsonNode node, TreeSet<String> names) {
+    private static void addNames(@Nullable JsonNode node, Set<String> names) {
         if (node != null) {
             node.fieldNames().forEachRemaining(names::add);
         }
