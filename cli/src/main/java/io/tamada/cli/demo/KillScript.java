@@ -32,7 +32,12 @@ record KillScript(Path directory) {
                     case $place in "$dir/$node" | "$dir/$node"/*) ;; *) continue ;; esac
                 else
                     # The kernel hides the working directory of an agent that has changed its user.
-                    case " $(tr '\\0' ' ' <"$process/cmdline") " in *" $dir/$node.yml "*) ;; *) printf ' -' && continue ;; esac
+                    # A command such as `tamada -c node1.yml shrink` is not part of the node.
+                    case " $(tr '\\0' ' ' <"$process/cmdline") " in
+                        *" -c $dir/$node.yml "* | *" --config-file $dir/$node.yml "*) continue ;;
+                        *" $dir/$node.yml "*) ;;
+                        *) printf ' -' && continue ;;
+                    esac
                 fi 2>/dev/null
                 # Skip shells, because a user may be inspecting the node's directory.
                 read -r name 2>/dev/null <"$process/comm" || continue
