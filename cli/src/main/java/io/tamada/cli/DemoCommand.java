@@ -27,6 +27,7 @@ import picocli.CommandLine.Spec;
         footer = {
             "  tamada demo",
             "  tamada demo --nodes 3 --for 60s --kill-every 20s",
+            "  tamada demo --nodes 1",
             "  tamada demo --backups",
             "  tamada demo --clusters",
             "  tamada demo --resize 5"
@@ -39,7 +40,8 @@ final class DemoCommand implements Callable<Integer> {
             names = "--nodes",
             paramLabel = "N",
             defaultValue = "3",
-            description = "Number of nodes, from 1 to 7. Default: ${DEFAULT-VALUE}.")
+            description =
+                    "Number of nodes, from 1 to 7. With 1, you can grow the cluster with tamada expand, and the REST API requires a password, which the demo prints. Default: ${DEFAULT-VALUE}.")
     private int nodes;
 
     @Option(

@@ -10,7 +10,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +26,9 @@ final class DemoCluster {
 
     /// The backup repository, below the directory of the demo.
     static final String REPOSITORY = "backups";
+
+    /// The demo prints commands with this node's file, so the file is kept if the node is removed.
+    private static final String FIRST_NODE = "node1";
 
     /// An agent needs longer to exit because it first stops PostgreSQL, with a checkpoint.
     private static final Duration AGENT_STOP = Duration.ofSeconds(20);
@@ -40,6 +47,13 @@ final class DemoCluster {
     /// The nodes that were asked to stop and have not exited yet.
     private final List<DemoNode> leaving = new ArrayList<>();
 
+    /// The nodes that have exited after they left the cluster, and whose data is kept.
+    private final Map<String, DemoNode> stopped = new HashMap<>();
+
+    /// The names of the leaving nodes whose data is to be deleted.
+    private final Set<String> unwanted = new HashSet<>();
+
+    private final ProvisionerRequests requests;
     private final ProxySettings proxy;
     private final HaproxyRuntime runtime;
     private ProxySlots slots = ProxySlots.of(List.of(), Demo.MAX_NODES);
@@ -53,6 +67,7 @@ final class DemoCluster {
         this.directory = directory;
         this.ports = ports;
         this.secrets = DemoSecrets.random();
+        this.requests = new ProvisionerRequests(directory);
         this.agentAccount =
                 switch (settings.agentAccount()) {
                     case AS_STARTED -> new DemoAccount.Own();
@@ -71,13 +86,27 @@ final class DemoCluster {
                         .withRuntimeSocket(socket)
                         .withPooledPort(settings.pooling() ? ports.pooled() : 0);
         for (int index = 0; index < settings.nodes(); index++) {
-            nodes.add(node(index));
+            nodes.add(node(unusedName()));
         }
     }
 
-    private DemoNode node(int index) {
+    private String unusedName() {
+        int number = 1;
+        while (has("node" + number) || keepsDataOf("node" + number)) {
+            number++;
+        }
+        return "node" + number;
+    }
+
+    /// Returns a node with the first ports that no other node has.
+    private DemoNode node(String name) {
+        List<Integer> taken = nodes.stream().map(DemoNode::restPort).toList();
+        int index = 0;
+        while (taken.contains(ports.rest().get(index))) {
+            index++;
+        }
         return new DemoNode(
-                "node" + (index + 1),
+                name,
                 ports.postgres().get(index),
                 ports.rest().get(index),
                 directory,
@@ -87,6 +116,31 @@ final class DemoCluster {
 
     List<DemoNode> nodes() {
         return List.copyOf(nodes);
+    }
+
+    boolean has(String name) {
+        return nodes.stream().anyMatch(node -> node.name().equals(name));
+    }
+
+    boolean isStopping(String name) {
+        return leaving.stream().anyMatch(node -> node.name().equals(name));
+    }
+
+    boolean isStoppingNodes() {
+        return !leaving.isEmpty();
+    }
+
+    boolean keepsDataOf(String name) {
+        return stopped.containsKey(name);
+    }
+
+    ProvisionerRequests requests() {
+        return requests;
+    }
+
+    /// Returns the file with which commands find the cluster.
+    Path configFile() {
+        return directory.root().resolve(FIRST_NODE + ".yml");
     }
 
     DemoSecrets secrets() {
@@ -159,6 +213,7 @@ final class DemoCluster {
     void startNodes() throws DemoFailure {
         try {
             directory.file("kill", new KillScript(directory.root()).render());
+            requests.open();
             if (settings.backups()) {
                 directory.directory(REPOSITORY);
             }
@@ -191,7 +246,10 @@ final class DemoCluster {
                                 settings.pooling(),
                                 poolerPort(node),
                                 settings.backups() ? directory.root().resolve(REPOSITORY) : null,
-                                settings.clusters())
+                                settings.clusters(),
+                                settings.hasApiPassword(),
+                                requests.command(),
+                                ports.routing().get(ports.rest().indexOf(node.restPort())))
                         .render());
     }
 
@@ -204,47 +262,83 @@ final class DemoCluster {
             return;
         }
         while (nodes.size() > count) {
-            DemoNode last = nodes.removeLast();
-            last.terminate();
-            leaving.add(last);
+            retire(nodes.getLast().name(), /* deletesData= */ true);
         }
+        while (nodes.size() < count) {
+            add(unusedName());
+        }
+    }
+
+    /// Starts a new node. No other node may be stopping.
+    void add(String name) throws DemoFailure {
+        DemoNode next = node(name);
         try {
-            while (nodes.size() < count) {
-                DemoNode next = node(nodes.size());
-                createDirectory(next);
-                next.start();
-                nodes.add(next);
-            }
+            createDirectory(next);
         } catch (IOException unwritable) {
             throw unwritable(unwritable);
+        }
+        next.start();
+        nodes.add(next);
+    }
+
+    /// Asks a node to stop for good, if it exists. [#supervise] completes the work.
+    void retire(String name, boolean deletesData) {
+        for (DemoNode node : nodes()) {
+            if (node.name().equals(name)) {
+                nodes.remove(node);
+                node.terminate();
+                leaving.add(node);
+            }
+        }
+        if (deletesData && stopped.remove(name) instanceof DemoNode node) {
+            leaving.add(node);
+        }
+        if (deletesData && isStopping(name)) {
+            unwanted.add(name);
         }
     }
 
     /// Updates HAProxy's servers without a restart, and deletes the files of removed nodes.
     ///
-    /// @return the names of the removed nodes that have exited since the last call.
+    /// @return a message for each node that has been stopped or removed since the last call.
     List<String> supervise() throws DemoFailure {
+        for (DemoNode node : nodes()) {
+            if (node.hasLeft()) {
+                retire(node.name(), /* deletesData= */ false);
+            }
+        }
         if (!List.copyOf(slots.taken().values()).equals(members())
                 && runtime.reconcile(slots, members())
                         instanceof Reconciliation.Done(ProxySlots now, _)) {
             slots = now;
         }
-        var names = new ArrayList<String>();
+        var messages = new ArrayList<String>();
         for (DemoNode node : List.copyOf(leaving)) {
             if (node.hasEnded()) {
                 // If the agent was killed in the meantime, it may have left processes behind.
                 node.kill();
-                try {
-                    directory.delete(node.name());
-                    directory.delete(node.name() + ".yml");
-                } catch (IOException undeletable) {
-                    throw unwritable(undeletable);
-                }
                 leaving.remove(node);
-                names.add(node.name());
+                if (unwanted.remove(node.name())) {
+                    deleteFiles(node.name());
+                    messages.add(node.name() + " was removed");
+                } else {
+                    stopped.put(node.name(), node);
+                    messages.add(node.name() + " has left the cluster and is stopped");
+                }
             }
         }
-        return names;
+        return messages;
+    }
+
+    private void deleteFiles(String name) throws DemoFailure {
+        try {
+            directory.delete(name);
+            if (!name.equals(FIRST_NODE)) {
+                directory.delete(name + ".yml");
+            }
+        } catch (IOException undeletable) {
+            throw unwritable(undeletable);
+        }
     }
 
     /// Writes the leader's name to the file that the script `kill leader` reads.

@@ -1,6 +1,8 @@
 package io.tamada.cli.demo;
 
 import io.tamada.cli.cluster.ReportedCluster;
+import io.tamada.config.NodeDirectory;
+import io.tamada.node.DepartureFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -74,7 +76,7 @@ final class DemoNode {
     ///
     /// @throws DemoFailure if the agent exited with an error.
     boolean markDown() throws DemoFailure {
-        if (down || agent == null || agent.isRunning()) {
+        if (down || agent == null || agent.isRunning() || hasLeft()) {
             return false;
         }
         int code = agent.exitCode();
@@ -83,6 +85,12 @@ final class DemoNode {
         }
         leave();
         return true;
+    }
+
+    /// Whether the node has been removed from the cluster. Its agent then refuses to start.
+    boolean hasLeft() {
+        Path state = NodeDirectory.of(root.resolve(name).resolve("data")).path();
+        return new DepartureFiles(state).whyNotStart() != null;
     }
 
     boolean isDown() {

@@ -17,6 +17,7 @@ import java.util.function.IntPredicate;
 /// @param postgres one port for each node, up to the maximum number of nodes.
 /// @param pooled the port that HAProxy routes to the poolers. The next port is used too, as it is
 ///     for each of `poolers`.
+/// @param routing the ports of each node's own HAProxy, which `tamada expand` turns on.
 /// @param notices a message for each port that differs from its default.
 record DemoPorts(
         int write,
@@ -28,12 +29,17 @@ record DemoPorts(
         List<Integer> postgres,
         int pooled,
         List<Integer> poolers,
+        List<RoutingPorts> routing,
         List<String> notices) {
 
     private static final int FIRST_REST = 8008;
     private static final int FIRST_POSTGRES = 5442;
     private static final int FIRST_POOLER = 6442;
+    private static final int FIRST_ROUTING = 5000;
+    private static final int FIRST_STATISTICS = 8405;
     private static final int HIGHEST = 65_535;
+
+    record RoutingPorts(int write, int read, int statistics) {}
 
     DemoPorts {
         rest = List.copyOf(rest);
@@ -69,6 +75,11 @@ record DemoPorts(
         while (poolers.size() < Demo.MAX_NODES) {
             poolers.add(choice.pair(FIRST_POOLER));
         }
+        var routing = new ArrayList<RoutingPorts>();
+        while (routing.size() < Demo.MAX_NODES) {
+            int first = choice.pair(FIRST_ROUTING);
+            routing.add(new RoutingPorts(first, first + 1, choice.of("HAProxy", FIRST_STATISTICS)));
+        }
         return new DemoPorts(
                 write,
                 read,
@@ -79,6 +90,7 @@ record DemoPorts(
                 postgres,
                 pooled,
                 List.copyOf(poolers),
+                List.copyOf(routing),
                 notices);
     }
 
@@ -98,8 +110,8 @@ record DemoPorts(
 
         /// Reserves two consecutive ports and returns the first.
         int pair(int port) throws DemoFailure {
-            int first = of("a pooler", port);
-            return of("a pooler", first + 1) == first + 1 ? first : pair(first + 2);
+            int first = of("a pair of ports", port);
+            return of("a pair of ports", first + 1) == first + 1 ? first : pair(first + 2);
         }
 
         /// Reserves `port` if it is free, or else the next free port that is not the default of

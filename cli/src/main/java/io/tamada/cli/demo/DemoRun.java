@@ -42,6 +42,7 @@ final class DemoRun {
     private final DemoWriter writer;
     private final DemoBackups backups;
     private final TableRescue rescue;
+    private final DemoProvisioner provisioner;
     private final CountDownLatch done = new CountDownLatch(1);
     private volatile boolean stopping;
 
@@ -75,6 +76,7 @@ final class DemoRun {
                         settings.pooling() ? ports.pooled() : ports.write(), cluster.secrets());
         this.backups = new DemoBackups(ports.rest());
         this.rescue = new TableRescue(settings, directory, database, backups, screen);
+        this.provisioner = new DemoProvisioner(cluster.requests(), cluster, screen);
     }
 
     static DemoRun prepare(DemoSettings settings, Screen screen, Keyboard keyboard)
@@ -227,9 +229,16 @@ final class DemoRun {
         if (cluster.nodes().size() != wanted) {
             cluster.resize(wanted);
         }
-        for (String name : cluster.supervise()) {
-            screen.print(DemoClock.now() + "  " + name + " was removed");
+    }
+
+    /// Follows the changes that `tamada expand`, `tamada shrink` and `tamada leave` make.
+    private void followTopology() throws DemoFailure {
+        int before = cluster.nodes().size();
+        for (String message : cluster.supervise()) {
+            screen.print(DemoClock.now() + "  " + message);
         }
+        provisioner.serve();
+        wanted = Math.clamp(wanted + cluster.nodes().size() - before, 1, Demo.MAX_NODES);
     }
 
     private boolean awaitHealthy(Duration timeout) throws DemoFailure, InterruptedException {
@@ -327,6 +336,7 @@ final class DemoRun {
 
     private void observe() throws DemoFailure {
         cluster.requireServices();
+        followTopology();
         for (DemoNode node : cluster.nodes()) {
             if (node.markDown()) {
                 nodeDown(node);
@@ -428,17 +438,27 @@ final class DemoRun {
                         "")) {
             screen.print(line);
         }
+        if (settings.nodes() == 1) {
+            screen.print("To grow to high availability and back, run these in another shell:");
+            for (String change :
+                    List.of("expand pooling", "expand replicas 1", "expand ha", "shrink")) {
+                screen.print("  tamada -c %s %s".formatted(cluster.configFile(), change));
+            }
+            screen.print("The dashboard offers the same changes at " + dashboard() + "#scale");
+        }
         if (settings.backups()) {
             screen.print(
                     "The backups are in %s. To see them: tamada -c %s backup status"
                             .formatted(
                                     directory.root().resolve(DemoCluster.REPOSITORY),
-                                    directory.root().resolve("node1.yml")));
+                                    cluster.configFile()));
         }
         if (settings.clusters()) {
             screen.print(
                     "To create another cluster on these nodes: tamada -c %s cluster create shop"
-                            .formatted(directory.root().resolve("node1.yml")));
+                            .formatted(cluster.configFile()));
+        }
+        if (settings.hasApiPassword()) {
             screen.print(
                     "The login of the dashboard is tamada, with the password "
                             + cluster.secrets().api());
@@ -449,7 +469,7 @@ final class DemoRun {
                             .formatted(user, ports.pooled(), ports.pooled() + 1));
             screen.print(
                     "A switchover does not interrupt it: tamada -c %s drill switchover"
-                            .formatted(directory.root().resolve("node1.yml")));
+                            .formatted(cluster.configFile()));
         }
     }
 

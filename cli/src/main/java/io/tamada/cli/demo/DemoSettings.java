@@ -31,6 +31,11 @@ record DemoSettings(
         agentCommand = List.copyOf(agentCommand);
     }
 
+    /// The endpoints for dedicated clusters and for a change of the topology require a password.
+    boolean hasApiPassword() {
+        return clusters || nodes == 1;
+    }
+
     enum DirectoryPolicy {
         REMOVED,
         KEPT

@@ -17,7 +17,10 @@ record NodeYaml(
         boolean pooling,
         int poolerPort,
         @Nullable Path repository,
-        boolean clusters) {
+        boolean clusters,
+        boolean hasApiPassword,
+        String provisioner,
+        DemoPorts.RoutingPorts routing) {
 
     String render() {
         NewCluster times =
@@ -42,6 +45,10 @@ record NodeYaml(
         # This node's poolers use this port (read-write) and the next one (read-only).
         tamada:
           pooler: {port: %15$d}%16$s
+          # The ports of this node's own HAProxy, which `tamada expand replicas` turns on.
+          routing: {write_port: %18$d, read_port: %19$d, statistics_port: %20$d}
+          # `tamada expand` and `tamada shrink` run this command to add and remove nodes.
+          provisioner: %21$s
 
         bootstrap:
           # Read once, by the node that creates the cluster, and then stored in etcd.
@@ -127,10 +134,14 @@ record NodeYaml(
                         pooling,
                         poolerPort,
                         backupSection() + nodeSection(),
-                        clusters
+                        hasApiPassword
                                 ? "\n  authentication: {username: tamada, password: %s}"
                                         .formatted(secrets.api())
-                                : "");
+                                : "",
+                        routing.write(),
+                        routing.read(),
+                        routing.statistics(),
+                        provisioner);
     }
 
     private String nodeSection() {

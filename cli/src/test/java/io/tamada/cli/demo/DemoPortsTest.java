@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class DemoPortsTest {
@@ -23,6 +24,14 @@ final class DemoPortsTest {
                                 List.of(5442, 5443, 5444, 5445, 5446, 5447, 5448),
                                 6432,
                                 List.of(6442, 6444, 6446, 6448, 6450, 6452, 6454),
+                                IntStream.range(0, 7)
+                                        .mapToObj(
+                                                node ->
+                                                        new DemoPorts.RoutingPorts(
+                                                                5000 + 2 * node,
+                                                                5001 + 2 * node,
+                                                                8405 + node))
+                                        .toList(),
                                 List.of()));
     }
 

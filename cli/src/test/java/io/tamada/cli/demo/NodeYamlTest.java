@@ -76,7 +76,10 @@ final class NodeYamlTest {
                         false,
                         6442,
                         Path.of("/tmp/tamada-demo-1/backups"),
-                        /* clusters= */ true)
+                        /* clusters= */ true,
+                        /* hasApiPassword= */ true,
+                        "sh /tmp/tamada-demo-1/provisioner",
+                        new DemoPorts.RoutingPorts(5000, 5001, 8405))
                 .render();
     }
 }
