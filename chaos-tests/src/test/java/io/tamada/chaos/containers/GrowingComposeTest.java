@@ -147,6 +147,8 @@ class GrowingComposeTest {
                 TIMEOUT,
                 () -> !Compose.peek(() -> run(plan)).startsWith("error: "),
                 () -> Compose.peek(() -> run(plan)) + logs());
+        // In synchronous mode, only the synchronous standby could become the primary.
+        change("node3", "expand ha --replication async", 3);
         change("node3", "shrink --keep node3", 2);
         change("node3", "shrink", 1);
         change("node3", "shrink --grace 0s", 0);
