@@ -6,6 +6,7 @@ import io.tamada.chaos.Thorough;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -78,7 +79,7 @@ class DemoTopologyTest {
 
     @Test
     void theDemoGrowsAndShrinks() {
-        Path directory = file().getParent();
+        Path directory = Objects.requireNonNull(file().getParent());
         String login = "-u tamada:" + printed("with the password (\\w+)\n");
         assertThat(request(login + " -d '{\"change\": \"ha\"}'", "/v1/topology/plan"))
                 .contains("\"to_stage\":3");

@@ -290,8 +290,9 @@ final class DemoCluster {
                 leaving.add(node);
             }
         }
-        if (deletesData && stopped.remove(name) instanceof DemoNode node) {
-            leaving.add(node);
+        DemoNode kept = deletesData ? stopped.remove(name) : null;
+        if (kept != null) {
+            leaving.add(kept);
         }
         if (deletesData && isStopping(name)) {
             unwanted.add(name);
