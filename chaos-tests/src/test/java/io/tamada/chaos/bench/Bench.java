@@ -25,6 +25,7 @@ public final class Bench {
                     + "       bench --backups GIGABYTES ROUNDS\n"
                     + "       bench --databases COUNT\n"
                     + "       bench --clusters [ROUNDS]\n"
+                    + "       bench --topology GIGABYTES\n"
                     + "       bench --upgrade GIGABYTES TABLES\n"
                     + "       bench --whole-nodes TTL MINUTES ROUNDS";
 
@@ -97,6 +98,10 @@ public final class Bench {
         }
         if (arguments.length == 2 && arguments[0].equals("--databases")) {
             DatabaseSpeed.run(Integer.parseInt(arguments[1]));
+            return;
+        }
+        if (arguments.length == 2 && arguments[0].equals("--topology")) {
+            TopologySpeed.run(Double.parseDouble(arguments[1]));
             return;
         }
         if (arguments.length == 3 && arguments[0].equals("--upgrade")) {

@@ -16,7 +16,8 @@ record JsonSettings(
         ClusterConfig.SyncSettings synchronous,
         Pause pause,
         boolean failsafe,
-        boolean useSlots) {
+        boolean useSlots,
+        boolean automaticFailover) {
 
     /// @param until when it ends by itself; null for one that somebody has to end. An operator who
     ///     ends it earlier, as with Patroni's tools, leaves that behind.
@@ -44,7 +45,7 @@ record JsonSettings(
         return """
                {"ttl":%d,"loop_wait":%d,"retry_timeout":%d,"maximum_lag_on_failover":%d,\
                "primary_start_timeout":%d,"check_timeline":%b,"pause":%b,"failsafe_mode":%b,\
-               "tamada":{"rejoin_patience":%d%s},\
+               "tamada":{"rejoin_patience":%d%s%s},\
                "synchronous_mode":"%s","synchronous_mode_strict":%b,"synchronous_node_count":%d,\
                "member_slots_ttl":%d,"slots":{"%s":{"type":"physical"}},\
                "postgresql":{"use_pg_rewind":true,"use_slots":%b,\
@@ -60,6 +61,7 @@ record JsonSettings(
                         failsafe,
                         TIMEOUT.toSeconds(),
                         pause.note(),
+                        automaticFailover ? "" : ",\"automatic_failover\":false",
                         synchronous.mode().name().toLowerCase(Locale.ROOT),
                         synchronous.strict(),
                         synchronous.nodeCount(),
@@ -87,7 +89,8 @@ record JsonSettings(
                 synchronous,
                 now,
                 failsafe,
-                useSlots);
+                useSlots,
+                automaticFailover);
     }
 
     JsonSettings with(LeaseTiming other) {
@@ -100,7 +103,8 @@ record JsonSettings(
                 synchronous,
                 pause,
                 failsafe,
-                useSlots);
+                useSlots,
+                automaticFailover);
     }
 
     JsonSettings synchronous(ClusterConfig.SyncSettings other) {
@@ -113,7 +117,8 @@ record JsonSettings(
                 other,
                 pause,
                 failsafe,
-                useSlots);
+                useSlots,
+                automaticFailover);
     }
 
     JsonSettings checkingTimeline(boolean now) {
@@ -126,7 +131,22 @@ record JsonSettings(
                 synchronous,
                 pause,
                 failsafe,
-                useSlots);
+                useSlots,
+                automaticFailover);
+    }
+
+    JsonSettings withoutAutomaticFailover() {
+        return new JsonSettings(
+                timing,
+                maximumLag,
+                primaryStartTimeoutSeconds,
+                checkTimeline,
+                removeOnRewindFailure,
+                synchronous,
+                pause,
+                failsafe,
+                useSlots,
+                false);
     }
 
     JsonSettings allowing(long lag) {
@@ -139,6 +159,7 @@ record JsonSettings(
                 synchronous,
                 pause,
                 failsafe,
-                useSlots);
+                useSlots,
+                automaticFailover);
     }
 }

@@ -77,7 +77,8 @@ record Options(Cluster cluster, SimTimings pace, Course course, FaultRates weath
                     new ClusterConfig.SyncSettings(synchronousMode, strict, syncNodes, -1),
                     JsonSettings.Pause.NONE,
                     failsafe,
-                    useSlots);
+                    useSlots,
+                    true);
         }
     }
 
