@@ -99,6 +99,7 @@ class VariablesDocumentTest {
             | `PATRONICTL_CONFIG_FILE` | commands with `--config-file` | The configuration file. It takes precedence over the default locations. |
             | `DCS_URL` | commands with `--dcs-url` | The address of etcd, as `HOST:PORT` or `etcd3://HOST:PORT/NAMESPACE`. It overrides the file. |
             | `SUDO_USER` | commands that change the cluster | The user who is recorded as the author of a change. By default, it is the user who runs the command. |
+            | `TAMADA_JOIN_TOKEN` | `setup` | A single-use token with which a joining node fetches the cluster secret. `tamada expand` prints it. |
             | `TAMADA_SECRET` | `setup` | The cluster secret. If it is not set, the first node generates a secret, and a joining node prompts for it. |
             | `TAMADA_BACKUP_S3_KEY`, `TAMADA_BACKUP_S3_SECRET`, `TAMADA_BACKUP_PASSPHRASE` | commands that are given a backup repository, such as `backup setup` | The S3 keys and the passphrase of the repository. If one is needed and not set, the command prompts for it. |
             | `TAMADA_NEW_SECRET` | `ca-certificate --new-secret` | The cluster secret that is to replace the current one. If it is not set, the command prompts for it. |

@@ -55,7 +55,8 @@ class TopologyFailureTest {
         System.out.println(change.output());
         assertThat(change.output())
                 .contains(reasons)
-                .contains("has been rolled back. No data was deleted.");
+                ;
+        assertThat(change.output().lines().toList().getLast()).endsWith("has been rolled back. No data was deleted.");
         cluster.finish(writer);
         assertThat(cluster.topology().path("stage").asInt(-1)).isEqualTo(stage);
         nodes.await("tamada -c db1.yml events --cluster | grep 'was rolled back'");
@@ -235,7 +236,7 @@ class TopologyFailureTest {
         nodes.assertRefused(1, "leave", 1, "automatic failover is off");
 
         powerOff(1);
-        nodes.await("tamada -c db2.yml list >members && ! grep db1 members");
+        nodes.await("tamada -c db2.yml list 2>&1 | grep 'Missing member: db1'");
         nodes.tamada(2, "failover --candidate db3 --force");
         nodes.await("tamada -c db2.yml list | grep 'db3.*Leader.*running'");
 

@@ -1,4 +1,5 @@
 package io.tamada.features.topology.change;
+import java.util.Map;
 
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationStep;
@@ -8,7 +9,10 @@ import java.io.IOException;
 /// Takes a new node out of the cluster again, and has it stopped. Its data is kept.
 final class UndoAddNodeStep extends TopologyStep {
 
-    private final Provisioner provisioner;
+    /// The note with what a rollback could not do.
+ static final String LEFTOVERS = "leftovers";
+
+ private final Provisioner provisioner;
     private final LeaveStep leave;
     private final MachineStep stop;
 
@@ -30,10 +34,11 @@ final class UndoAddNodeStep extends TopologyStep {
         provisioner.killUnless(keyOf(operation));
         new JoinTokens(gateway).revoke(NodeTarget.of(step).node());
         StepCheck left = leave.inspect(operation, step);
-        return left.finding() != StepCheck.StepFinding.DONE
-                        || NodeTarget.of(step).provisioners().isEmpty()
-                ? left
-                : stop.inspect(operation, step);
+        StepCheck result = left.finding() != StepCheck.StepFinding.DONE || NodeTarget.of(step).provisioners().isEmpty() ? left : stop.inspect(operation, step);
+        String earlier = operation.notes().getOrDefault(LEFTOVERS, "");
+        return result.finding() == StepCheck.StepFinding.SKIP
+                ? result.noting(Map.of(LEFTOVERS, earlier + " " + result.message()))
+                : result;
     }
 
     @Override

@@ -1,4 +1,6 @@
 package io.tamada.features.topology.command;
+import io.tamada.features.operations.model.StepState;
+import io.tamada.features.operations.command.OperationDocument;
 
 import io.tamada.command.ApiResult;
 import io.tamada.command.DcsCommand;
@@ -90,10 +92,22 @@ abstract class ChangeCommand extends DcsCommand {
                 "Started operation %s. It continues if you interrupt this command. To roll it back, run: tamada operation cancel %1$s\n"
                         .formatted(id));
         try (OperationClient operations = client.operations(line -> progress(line, client))) {
-            operations.await(id);
+            await(operations, id);
         }
         TopologyDocument topology = client.topology();
         print(output.write(topology, "\n" + TopologyText.topology(topology)));
+    }
+
+    /// The last message of a rollback says how far it has come.
+    private static void await(OperationClient operations, String id) throws CommandException {
+        try {
+            operations.await(id);
+        } catch (CommandException failure) {
+            OperationDocument.StepDocument first = failure.isOfStore ? null : operations.document(id).steps().getFirst();
+            throw first == null || !first.state().equals(StepState.UNDONE.label())
+                    ? failure
+                    : new CommandException(1, failure.getMessage() + "\n" + first.message());
+        }
     }
 
     private void report(String text) {

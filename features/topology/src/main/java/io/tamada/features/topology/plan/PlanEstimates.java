@@ -136,6 +136,9 @@ public record PlanEstimates(long dataBytes, long walBytes, long bufferBytes) {
                                         node, stays ? "restarted" : "stopped", proxy.sessions()));
             }
         }
+        if (shape.footprint().proxies().isEmpty() && !after.proxies().isEmpty()) {
+            warnings.add("PostgreSQL sees the clients of HAProxy with the address of its node. Make sure that pg_hba does not trust that address.");
+        }
         if (!change.added().isEmpty() && !hasProvisioner(shape, after)) {
             warnings.add(
                     "No provisioner is configured, so the operation waits until you start each new node.");
