@@ -27,14 +27,16 @@ function connection(user: string): Connection {
 }
 
 let requests = 0;
+let generation = "a";
 const agent = await mockAgent(({ url, method }) => {
   if (!url.startsWith("/v1/databases")) return undefined;
   requests++;
   if (url.endsWith("/undrop")) return [409, { detail: "The database old has been dropped." }];
+  if (url.endsWith("/rotate")) generation = "b";
   if (method !== "GET") return [200, {}];
   if (url === "/v1/databases/shop") return [200, SHOP_DETAILS];
   if (url === "/v1/databases") return [200, { databases: DATABASES }];
-  return [200, connection(url.endsWith("?application=web") ? "shop_web_a" : "shop_a")];
+  return [200, connection(url.endsWith("?application=web") ? `shop_web_${generation}` : `shop_${generation}`)];
 });
 
 async function checkActions(page: Page) {
@@ -56,6 +58,7 @@ async function checkActions(page: Page) {
   await confirm(page, "Attach", "reports is attached");
   await choose(page, "Actions: shop", "Rotate the logins…");
   await confirm(page, "Rotate", "has new logins");
+  await see(page, "postgresql://shop_b:••••••••@");
   await choose(page, "Actions: shop", "Revoke the previous logins…");
   await confirm(page, "Revoke", "have been revoked");
   await choose(page, "Actions: shop", "Detach web…");
@@ -114,7 +117,7 @@ try {
 
   await openTab(page, "Overview");
   await press(page, "Connect");
-  await see(page, "postgresql://shop_a:••••••••@");
+  await see(page, "postgresql://shop_b:••••••••@");
   await press(page, "Close");
 
   await openTab(page, "Databases");

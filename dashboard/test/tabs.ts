@@ -121,7 +121,7 @@ async function checkKeyboardAndShell() {
   await press(page, "Switch cluster: main");
   assert.equal(
     await page.getByRole("menuitem", { name: "billing" }).getAttribute("href"),
-    "http://192.0.2.11:20001/ui#overview",
+    "https://192.0.2.11:20001/ui#overview",
   );
   await look(page, "switcher");
   await page.keyboard.press("Escape");
@@ -252,6 +252,20 @@ async function checkScale() {
   ]);
 }
 
+async function checkLinkBack() {
+  for (const [referer, links] of [
+    ["http://127.0.0.1:8008/", 1],
+    ["http://elsewhere.example/", 0],
+  ] as const) {
+    const second = await context.newPage();
+    await second.goto(agent.url, { referer });
+    await press(second, "Switch cluster: main");
+    await see(second, "Log in to list the clusters");
+    assert.equal(await second.getByRole("menuitem", { name: "Back to the cluster" }).count(), links, referer);
+    await second.close();
+  }
+}
+
 async function checkThemeAndLogout() {
   await press(page, "Theme");
   await page.getByRole("menuitemradio", { name: "Dark" }).click();
@@ -273,6 +287,7 @@ try {
     checkSettings,
     checkScale,
     checkFailover,
+    checkLinkBack,
     checkThemeAndLogout,
   ]) {
     responses = {};

@@ -129,7 +129,7 @@ function AttachForm({ name }: { name: string }) {
 }
 
 /** @param rotating whether previous logins are in their grace period. */
-export function DatabaseMenu({ database, rotating }: { database: Database; rotating?: boolean }) {
+export function DatabaseMenu({ database, rotating, text }: { database: Database; rotating?: boolean; text?: string }) {
   const { open } = useConsole();
   const { name, state, drop_at, applications } = database;
   const item = (text: string, action: (cluster: Overview) => Action, destructive = false) => (
@@ -142,7 +142,7 @@ export function DatabaseMenu({ database, rotating }: { database: Database; rotat
     </MenuItem>
   );
   return (
-    <Menu label={`Actions: ${name}`}>
+    <Menu label={`Actions: ${name}`} button={text}>
       {state === "unmanaged" && item("Adopt", (cluster) => create(cluster, name, [], true))}
       {state === "ready" && (
         <>

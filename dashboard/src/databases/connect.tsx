@@ -61,13 +61,14 @@ function masked(text: string, { variables }: Connection): string {
 }
 
 export function Connect({ database }: { database: Database }) {
-  const { login } = useConsole();
-  const [application, setApplication] = useState("");
+  const { login, version } = useConsole();
+  const [chosen, setApplication] = useState("");
+  const application = database.applications.includes(chosen) ? chosen : "";
   const [driver, setDriver] = useState("URL");
   const [showsPasswords, setShowsPasswords] = useState(false);
   const query = application && `?application=${encodeURIComponent(application)}`;
   const path = `${databasePath(database.name)}/variables${query}`;
-  const { value: connection, error } = useDocument<Connection>(path, { login, version: database.applications.join() });
+  const { value: connection, error } = useDocument<Connection>(path, { login, version });
   const text = connection && DRIVERS[driver]?.(connection, Object.keys(connection.jdbc_urls)[0] ?? "");
   return (
     <div class="stack">

@@ -101,7 +101,7 @@ function OneDatabase({ name }: { name: string }) {
       <a class="button" href={link("databases")}>
         All databases
       </a>
-      {value && <DatabaseMenu database={value.database} rotating={rotating} />}
+      {value && <DatabaseMenu database={value.database} rotating={rotating} text="Actions" />}
     </>
   );
   return (

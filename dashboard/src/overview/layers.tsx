@@ -79,7 +79,7 @@ export function Diagram({ topology }: { topology?: Topology }) {
   const scale = <a href={link("scale")}>Open Scale</a>;
   // A proxy that has not checked this agent is known only from the topology.
   const unseen = proxies.length > 0 ? [] : (topology?.routing.nodes ?? []);
-  const pools = poolers ? members.map(({ name }) => name) : [];
+  const pools = poolers ? members : [];
   return (
     <Edges edges={edgesOf(cluster)}>
       <Layer
@@ -105,11 +105,11 @@ export function Diagram({ topology }: { topology?: Topology }) {
         ))}
       </Layer>
       <Layer title="Pooling" software="PgBouncer" note={!poolers && <span>Connection pooling is off. {scale}</span>}>
-        {pools.map((name) => (
+        {pools.map(({ name, trouble }) => (
           <li key={name} class="node" aria-label={`Pooler on ${name}`} data-node={`pool ${name}`}>
             <h4>{name}</h4>
             {!poolers?.some(({ member }) => member === name) && (
-              <Status status={["warning", "has no running pooler"]} />
+              <Status status={[trouble ? "warning" : "info", "has not reported its state"]} />
             )}
             {poolers
               ?.filter(({ member }) => member === name)

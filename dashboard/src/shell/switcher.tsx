@@ -9,11 +9,11 @@ import { LoginForm } from "./login";
 
 const TONES: Record<string, Tone> = { running: "good", degraded: "warning", unavailable: "critical", creating: "busy" };
 
-/** The REST API of a dedicated cluster listens on the port after that of PostgreSQL. */
+/** The REST API of a dedicated cluster always uses TLS, and listens on the port after that of PostgreSQL. */
 function dashboardOf({ members, port }: ClusterInfo): string | undefined {
   const hosts = members.flatMap(({ host, state }) => (host && state !== "absent" ? [host] : []));
   const host = hosts.find((one) => one === location.hostname) ?? hosts[0];
-  return host && `${location.protocol}//${address(host, port + 1)}/ui`;
+  return host && `https://${address(host, port + 1)}/ui`;
 }
 
 /** A dedicated cluster does not know its host cluster. Returns the dashboard on these machines that has linked here. */
