@@ -1,14 +1,17 @@
 // Checks the Backups view against a mock agent, because a demo cluster has no week of history and no damaged archive.
 // Run dashboard/build first, and then: npm run browse-backups. Screenshots go to target/.
 import assert from "node:assert/strict";
-import type { BackupOverview } from "../src/api/types";
+import type { BackupOverview, Operation } from "../src/api/types";
 import { mockAgent } from "./agent";
 import { ARCHIVER, backup, DAMAGED, HEALTHY, hoursAgo, UNCONFIGURED } from "./backup-samples";
 import { choose, confirm, HOSTILE, launchChromium, logIn, look, openTab, press, see, watchForErrors } from "./pages";
+import { OPERATION } from "./samples";
 
 let response: [number, object] = [200, UNCONFIGURED];
 let requests = 0;
-const agent = await mockAgent(({ url }) => {
+let operations: Operation[] = [];
+const agent = await mockAgent(({ url, method }) => {
+  if (method === "GET" && url === "/v1/operations") return [200, { operations }];
   if (!url.startsWith("/v1/backups")) return undefined;
   requests++;
   return response;
@@ -72,6 +75,10 @@ async function checkActions() {
   assert.ok(await page.getByRole("button", { name: "Delete", exact: true }).isDisabled());
   await page.getByLabel("Type the cluster's name").fill("main");
   await confirm(page, "Delete", "Running");
+  const relisted = page.waitForRequest("**/v1/backups?max_age=3");
+  operations = [{ ...OPERATION, kind: "backup", state: "succeeded" }];
+  await relisted;
+  operations = [];
   assert.deepEqual(agent.changes, [
     ["POST /v1/operations", { kind: "backup", parameters: { full: false, keep: true, note: "before the upgrade" } }],
     ["POST /v1/operations", { kind: "backup-proof", parameters: {} }],

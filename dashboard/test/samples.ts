@@ -278,6 +278,7 @@ const SHRINK: Api.TopologyPlan = {
   title: "Disable high availability",
   from_stage: 3,
   to_stage: 2,
+  new_nodes: [],
   adds: [],
   removes: ["The node db3"],
   settings: ["Automatic failover is turned off"],

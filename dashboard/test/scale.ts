@@ -31,6 +31,10 @@ async function apply(name: string, stage: number) {
   const response = await accepted;
   assert.equal(response.status(), 202, await response.text());
   const { operation } = await response.json();
+  if (name === "ha") {
+    await see(page, /[2-9] of \d+ steps/);
+    await look(page, "scale-ha-progress");
+  }
   const outcome = page.locator(`[data-operation="${operation.id}"]`);
   await outcome.waitFor({ timeout: CHANGE_TIMEOUT_MS });
   assert.match(await outcome.innerText(), /^The last change succeeded/);
@@ -68,13 +72,17 @@ try {
   await look(page, "scale-stage-0");
   await expand("pooling", 1);
   await expand("replicas", 2);
+  await openTab(page, "Overview");
+  await see(page, "automatic failover is off");
+  await look(page, "scale-overview-2");
+  await openTab(page, "Scale");
   await expand("ha", 3);
   await look(page, "scale-stage-3");
 
   await openTab(page, "Overview");
   await card(page, "Database").getByRole("img", { name: "good" }).nth(2).waitFor();
   await see(page, "Stage 3: high availability");
-  await look(page, "scale-overview");
+  await look(page, "scale-overview-3");
   await openTab(page, "Scale");
 
   for (const stage of [2, 1, 0]) await shrink(stage);

@@ -240,7 +240,7 @@ async function checkScale() {
   await see(page, "tamada setup --join db1");
   await press(page, "Close");
   await press(page, "Cancel and roll back…");
-  await press(page, "Cancel and roll back");
+  await press(page, "Cancel the operation");
   await see(page, "The operation continues if you close this dialog.");
   await press(page, "Close");
   const cancelled = { ...OPERATION, state: "cancelled", cancellable: false, result: "The change was rolled back." };

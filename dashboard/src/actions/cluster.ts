@@ -154,9 +154,9 @@ export function rollingRestart(cluster: Overview, pending: boolean): Action {
   };
 }
 
-export function rollBack({ id, cancellable }: Operation): Action {
+export function cancel({ id, cancellable }: Operation): Action {
   return {
-    verb: "Cancel and roll back",
+    verb: "Cancel the operation",
     conditions: [[cancellable, "The operation can be cancelled.", "The operation can no longer be cancelled."]],
     interruption: "The current step is stopped, and the steps that can be undone are undone in reverse order.",
     command: ["operation", "cancel", id],

@@ -4,7 +4,7 @@ import type { Operation } from "../api/types";
 import { useConsole } from "../shell/context";
 import { duration, sentence } from "../ui/format";
 import { Card, Details, Mark, Notice, Pending, Time, type Tone } from "../ui/parts";
-import { rollBack } from "./cluster";
+import { cancel } from "./cluster";
 import { ActionForm } from "./form";
 
 const POLL_MS = 1000;
@@ -102,25 +102,21 @@ export function FollowedOperation({ id }: { id: string }) {
   );
 }
 
-function RollBackForm({ operation }: { operation: Operation }) {
+function CancelForm({ operation }: { operation: Operation }) {
   const { operations } = useConsole();
-  return <ActionForm action={rollBack(operations.find(({ id }) => id === operation.id) ?? operation)} />;
+  return <ActionForm action={cancel(operations.find(({ id }) => id === operation.id) ?? operation)} />;
 }
 
 export function OperationCard({ operation }: { operation: Operation }) {
   const { open } = useConsole();
   const title = titleOf(operation);
-  const cancel = operation.cancellable && (
-    <button
-      type="button"
-      class="danger"
-      onClick={() => open(`Cancel: ${title}`, <RollBackForm operation={operation} />)}
-    >
-      Cancel and roll back…
+  const button = operation.cancellable && (
+    <button type="button" class="danger" onClick={() => open(`Cancel: ${title}`, <CancelForm operation={operation} />)}>
+      {operation.kind === "change-topology" ? "Cancel and roll back…" : "Cancel…"}
     </button>
   );
   return (
-    <Card title={title} actions={cancel}>
+    <Card title={title} actions={button}>
       <OperationProgress operation={operation} />
     </Card>
   );

@@ -25,6 +25,12 @@ export type ConfigPreview = Schemas["ConfigPreview"];
 export type ConfigChangeList = Schemas["ConfigChangeList"];
 export type MetricSample = MetricHistory["samples"][number];
 export type SettingSchema = Schemas["ConfigSchema"]["settings"][number];
+export type Topology = Schemas["TopologyDocument"];
+export type TopologyRequest = Schemas["TopologyRequest"];
+export type TopologyPlan = Schemas["TopologyPlan"];
+export type TopologyPlans = Schemas["TopologyService.PossibleChanges"];
+export type JoinCommand = Schemas["JoinTokens.JoinInvitation"];
+export type Cost = Schemas["MonthlyCost"];
 export type Connection = Schemas["ConnectionDocument"];
 
 /** The dynamic configuration is free-form JSON. */
@@ -32,4 +38,3 @@ export type Json = string | number | boolean | null | Json[] | Config;
 export interface Config {
   [key: string]: Json;
 }
-export type * from "./pending";

@@ -1,6 +1,7 @@
 // Shows the Backups tab: the backups, the state of WAL archiving and the last proof.
+import { useCallback } from "preact/hooks";
 import { ActionForm } from "../actions/form";
-import { ActiveOperations } from "../actions/operation";
+import { ActiveOperations, isActive } from "../actions/operation";
 import { type Loaded, useDocument } from "../api/documents";
 import type { BackupOverview } from "../api/types";
 import { useConsole } from "../shell/context";
@@ -15,11 +16,19 @@ import { Timeline } from "./timeline";
 
 const POLL_MS = 5000;
 
-/** A listing from before a failover lacks the new timeline, so it is not reused for the usual minute. */
-const nextQuery = ({ recoverable }: BackupOverview) => (recoverable === false ? "?max_age=10" : "");
+const KINDS = /^(backup|restore)/;
 
 function useBackups(): Loaded<BackupOverview> {
-  const { version } = useConsole();
+  const { version, operations } = useConsole();
+  const changedAt = operations.findLast((one) => KINDS.test(one.kind) && !isActive(one))?.updated_at;
+  // The agent reuses a listing for a minute. It then lacks a new backup, or the new timeline after a failover.
+  const nextQuery = useCallback(
+    ({ recoverable, read_at }: BackupOverview) => {
+      const isOutdated = read_at && changedAt && Date.parse(read_at) < Date.parse(changedAt);
+      return isOutdated ? "?max_age=3" : recoverable === false ? "?max_age=10" : "";
+    },
+    [changedAt],
+  );
   const { value, error, status } = useDocument<BackupOverview>("/v1/backups", { everyMs: POLL_MS, version, nextQuery });
   // Patroni responds to an unknown path with its status document.
   if (status === 404 || (value && !Array.isArray(value.backups)))
@@ -61,7 +70,7 @@ export function BackupsTab() {
           )}
         </p>
       </Banner>
-      <ActiveOperations kinds={/^(backup|restore)/} />
+      <ActiveOperations kinds={KINDS} />
       {end && (
         <Card title="Restorable window">
           <Timeline overview={overview} now={now} />

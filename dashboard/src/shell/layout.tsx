@@ -2,6 +2,7 @@
 import type { FunctionComponent } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import { isActive, titleOf } from "../actions/operation";
+import type { Overview } from "../api/types";
 import { BackupsTab } from "../backups/tab";
 import { DatabasesTab } from "../databases/tab";
 import { MetricsTab } from "../metrics/tab";
@@ -31,12 +32,17 @@ const TABS: Tab[] = [
   ["settings", SettingsTab],
 ];
 
+/** A single server always has a warning, because no member can take over. Only the overview shows that warning. */
+function isHealthySingleServer({ health, members, pause }: Overview): boolean {
+  return health === "warning" && members.length === 1 && !pause;
+}
+
 export function Layout() {
   const { cluster, error, operations, login, setLogin, open, close } = useConsole();
   const route = useRoute();
   const [tab, Content] = TABS.find(([name]) => name === route.tab) ?? OVERVIEW;
   const main = useRef<HTMLElement>(null);
-  const isHealthy = !error && cluster.health === "good";
+  const isHealthy = !error && (cluster.health === "good" || isHealthySingleServer(cluster));
   const running = operations.find(isActive);
 
   const title = `${isHealthy ? "" : "⚠ "}${cluster.scope} · ${sentence(tab, "")} · Tamada`;
