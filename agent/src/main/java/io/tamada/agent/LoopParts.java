@@ -8,9 +8,7 @@ import io.tamada.config.mapping.SettingsMapping;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.loop.DcsOutagePorts;
 import io.tamada.core.loop.HaLoop;
-import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.MemberProfile;
-import io.tamada.core.net.HostPort;
 import io.tamada.core.port.ClusterStore;
 import io.tamada.core.port.Fencing;
 import io.tamada.core.port.Poolers;
@@ -57,17 +55,8 @@ record LoopParts(
     }
 
     private MemberProfile profile(String identity) {
-        AgentSettings now = shared.settings.get();
-        MemberProfile profile =
-                SettingsMapping.profile(now, identity).withScheduledRestart(shared.restarts.json());
-        Snapshot last = shared.snapshots.latest();
-        if (last == null || !last.config().pooling().enabled()) {
-            return profile;
-        }
-        HostPort pooler =
-                new HostPort(
-                        now.postgresql().connectAddress().host(), now.tamada().pooler().port());
-        return profile.withProxyUrl("postgres://" + pooler + "/" + now.postgresql().database());
+        return SettingsMapping.profile(shared.settings.get(), identity)
+                .withScheduledRestart(shared.restarts.json());
     }
 
     private DcsOutagePorts storeLoss() {

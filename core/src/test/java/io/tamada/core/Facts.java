@@ -93,6 +93,7 @@ public final class Facts {
                 tags,
                 null,
                 null,
+                "postgres://10.0.0.1:6432/postgres",
                 createsCluster);
     }
 

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.micronaut.context.ApplicationContext;
 import io.micronaut.http.HttpMethod;
 import io.micronaut.web.router.Router;
+import io.tamada.features.api.JoinToken;
 import io.tamada.rest.health.FeatureHealthChecks;
 import io.tamada.rest.http.HealthPath;
 import io.tamada.rest.openapi.OpenApiDocument;
@@ -90,9 +91,13 @@ class OpenApiDocumentTest {
         assertThat(document.at("/paths/~1config/get/security")).hasToString("[]");
         assertThat(document.at("/paths/~1config/patch/security"))
                 .hasToString("[{\"password\":[]},{\"clientCertificate\":[]},{}]");
+        // A new machine has no credentials yet. It proves in the body that it has a join token.
+        String join = "post " + JoinToken.PATH;
+        assertThat(operations.get(join)).extracting(it -> it.path("security")).hasToString("[]");
+        assertThat(document.at("/components/schemas").findValues("proof")).hasSize(1);
         operations.forEach(
                 (name, operation) -> {
-                    if (name.contains(" /v1/") && !name.startsWith("get ")) {
+                    if (name.contains(" /v1/") && !name.startsWith("get ") && !name.equals(join)) {
                         assertThat(operation.path("security"))
                                 .as(name)
                                 .hasToString("[{\"password\":[]},{\"clientCertificate\":[]}]");

@@ -32,7 +32,7 @@ public final class ProvisionedNodes implements AutoCloseable {
             add)
                 [ ! -e before-add ] || . ./before-add
                 [ ! -e "$2.yml" ] || exit 0
-                TAMADA_PROVISIONER=$0 exec sh -c "$TAMADA_JOIN_COMMAND --yes --address 127.0.0.${2#db} --bin-dir '%s' --data-dir '$data' --output '$PWD/$2.yml'"
+                TAMADA_PROVISIONER=$0 exec sh -c "$TAMADA_JOIN_COMMAND --yes --address 127.0.0.${2#db} --bin-dir 'BIN_DIR' --data-dir '$data' --output '$PWD/$2.yml'"
                 ;;
             stop | remove)
                 for process in /proc/[0-9]*; do
@@ -56,7 +56,7 @@ public final class ProvisionedNodes implements AutoCloseable {
         Path script =
                 Files.writeString(
                         nodes.place.resolve("provisioner"),
-                        PROVISIONER.formatted(TestBinaries.POSTGRES));
+                        PROVISIONER.replace("BIN_DIR", TestBinaries.POSTGRES.toString()));
         Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwxr-xr-x"));
         nodes.first(provisions ? "TAMADA_PROVISIONER=" + script : "", "");
         password = tamada("rotate show api");

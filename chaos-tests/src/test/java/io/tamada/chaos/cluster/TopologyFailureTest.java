@@ -53,10 +53,9 @@ class TopologyFailureTest {
         Launched change = nodes.start("tamada -c db1.yml %s --yes".formatted(command));
         assertThat(change.exitWithin(ProvisionedNodes.TIMEOUT)).as(change.output()).isEqualTo(1);
         System.out.println(change.output());
-        assertThat(change.output())
-                .contains(reasons)
-                ;
-        assertThat(change.output().lines().toList().getLast()).endsWith("has been rolled back. No data was deleted.");
+        assertThat(change.output()).contains(reasons);
+        assertThat(change.output().lines().toList().getLast())
+                .endsWith("has been rolled back. No data was deleted.");
         cluster.finish(writer);
         assertThat(cluster.topology().path("stage").asInt(-1)).isEqualTo(stage);
         nodes.await("tamada -c db1.yml events --cluster | grep 'was rolled back'");

@@ -9,6 +9,7 @@ import io.tamada.config.RestSettings;
 import io.tamada.config.RotatedAccount;
 import io.tamada.config.Secret;
 import io.tamada.core.member.MemberProfile;
+import io.tamada.core.net.HostPort;
 import io.tamada.dcs.EtcdClientSettings;
 import io.tamada.platform.http.PeerTls;
 import io.tamada.postgres.hooks.Scripts;
@@ -54,6 +55,12 @@ public final class SettingsMapping {
                                 + settings.postgresql().proxyAddress()
                                 + "/"
                                 + settings.postgresql().database(),
+                "postgres://%s/%s"
+                        .formatted(
+                                new HostPort(
+                                        settings.postgresql().connectAddress().host(),
+                                        settings.tamada().pooler().port()),
+                                settings.postgresql().database()),
                 settings.bootstrap().isThere() && !settings.tamada().joins());
     }
 

@@ -178,7 +178,10 @@ final class Plans {
                 .identity(profile.identity())
                 .tags(profile.tags())
                 .scheduledRestart(profile.scheduledRestart())
-                .proxyUrl(profile.proxyUrl())
+                .proxyUrl(
+                        seen.config().pooling().enabled()
+                                ? profile.poolerUrl()
+                                : profile.proxyUrl())
                 .state(
                         seen.postgres()
                                 .process()

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// @param scheduledRestart when its server is to be restarted, and on what conditions, as JSON;
 ///     null for never.
 /// @param proxyUrl of a connection pool in front of its server; null for none.
+/// @param poolerUrl the URL that replaces `proxyUrl` while the cluster has pooling enabled.
 /// @param createsCluster whether it may make the first instance of a cluster.
 @RecordBuilder
 public record MemberProfile(
@@ -21,6 +22,7 @@ public record MemberProfile(
         MemberTags tags,
         @Nullable String scheduledRestart,
         @Nullable String proxyUrl,
+        @Nullable String poolerUrl,
         boolean createsCluster)
         implements MemberProfileBuilder.With {
 
@@ -32,6 +34,6 @@ public record MemberProfile(
             String identity,
             String version,
             MemberTags tags) {
-        this(name, connUrl, apiUrl, identity, version, tags, null, null, true);
+        this(name, connUrl, apiUrl, identity, version, tags, null, null, null, true);
     }
 }

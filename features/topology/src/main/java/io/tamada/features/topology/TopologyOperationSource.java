@@ -4,6 +4,7 @@ import io.tamada.features.api.FeatureContext;
 import io.tamada.features.operations.OperationKindSource;
 import io.tamada.features.operations.model.OperationKind;
 import io.tamada.features.topology.change.TopologyOperation;
+import io.tamada.features.topology.runtime.TopologyFeature;
 import java.util.List;
 
 /// Contributes the operation `change-topology`.

@@ -6,6 +6,7 @@ import io.tamada.features.api.FeatureProvider;
 import io.tamada.features.topology.command.ExpandCommand;
 import io.tamada.features.topology.command.ShrinkCommand;
 import io.tamada.features.topology.plan.TopologySettings;
+import io.tamada.features.topology.runtime.TopologyFeature;
 import io.tamada.platform.settings.SettingDefinition;
 import java.util.List;
 

@@ -36,7 +36,7 @@ final class GraphqlController {
         this.features = features;
     }
 
-    /// Runs a GraphQL query or mutation on the topology, if `tamada.topology.graphql` is on.
+    /// Runs a GraphQL query or mutation on the topology, if GraphQL is enabled.
     @Post
     GraphqlResponse runGraphql(Caller caller, @Body GraphqlRequest request) {
         TopologyService service = TopologyService.of(features);

@@ -1,6 +1,7 @@
 package io.tamada.features.topology.api;
 
 import io.tamada.features.topology.plan.TopologyRequest;
+import io.tamada.features.topology.plan.TopologyRequestBuilder;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -20,10 +21,12 @@ final class StageBodies {
 
         TopologyRequest request() {
             return Boolean.FALSE.equals(enabled)
-                    ? TopologyRequest.builder(TopologyRequest.REMOVE_POOLING)
+                    ? TopologyRequestBuilder.builder()
+                            .change(TopologyRequest.REMOVE_POOLING)
                             .graceSeconds(graceSeconds)
                             .build()
-                    : TopologyRequest.builder(TopologyRequest.POOLING)
+                    : TopologyRequestBuilder.builder()
+                            .change(TopologyRequest.POOLING)
                             .poolMode(poolMode)
                             .defaultPoolSize(defaultPoolSize)
                             .maxClientConnections(maxClientConnections)
@@ -42,8 +45,12 @@ final class StageBodies {
 
         TopologyRequest request() {
             return count != null && count == 0
-                    ? TopologyRequest.builder(TopologyRequest.SHRINK).toStage(1).build()
-                    : TopologyRequest.builder(TopologyRequest.REPLICAS)
+                    ? TopologyRequestBuilder.builder()
+                            .change(TopologyRequest.SHRINK)
+                            .toStage(1)
+                            .build()
+                    : TopologyRequestBuilder.builder()
+                            .change(TopologyRequest.REPLICAS)
                             .count(count)
                             .replicationMode(replicationMode)
                             .loadBalancing(loadBalancing)
@@ -65,8 +72,12 @@ final class StageBodies {
 
         TopologyRequest request() {
             return Boolean.FALSE.equals(enabled)
-                    ? TopologyRequest.builder(TopologyRequest.SHRINK).toStage(2).build()
-                    : TopologyRequest.builder(TopologyRequest.HA)
+                    ? TopologyRequestBuilder.builder()
+                            .change(TopologyRequest.SHRINK)
+                            .toStage(2)
+                            .build()
+                    : TopologyRequestBuilder.builder()
+                            .change(TopologyRequest.HA)
                             .failoverSeconds(patroniTtlSeconds)
                             .replicationMode(syncMode)
                             .maximumLagOnFailover(maximumLagOnFailover)
@@ -83,10 +94,10 @@ final class StageBodies {
     record SwitchoverDocument(boolean success, String previousLeader, String newLeader) {}
 
     /// The members of the cluster, including those that are down.
-    record TopologyHealth(String clusterName, List<MemberHealth> members) {}
+    record TopologyHealth(String clusterName, List<TopologyMember> members) {}
 
     /// @param role `leader` or `replica`.
     /// @param state `running`, `streaming`, another state of the server, or `unreachable`.
     /// @param lag in bytes; -1 if it is unknown.
-    record MemberHealth(String name, String role, String state, long lag) {}
+    record TopologyMember(String name, String role, String state, long lag) {}
 }

@@ -6,7 +6,6 @@ import io.tamada.features.api.RunningFeatures;
 import io.tamada.features.operations.command.OperationDocument;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.PlanResult;
-import io.tamada.features.topology.TopologyFeature;
 import io.tamada.features.topology.change.ChangeHistory;
 import io.tamada.features.topology.change.ChangePlanning;
 import io.tamada.features.topology.change.ClusterGateway;
@@ -17,7 +16,9 @@ import io.tamada.features.topology.plan.MonthlyCost;
 import io.tamada.features.topology.plan.PlanRefusal;
 import io.tamada.features.topology.plan.TopologyPlan;
 import io.tamada.features.topology.plan.TopologyRequest;
+import io.tamada.features.topology.plan.TopologyRequestBuilder;
 import io.tamada.features.topology.plan.TopologySettings;
+import io.tamada.features.topology.runtime.TopologyFeature;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.ProblemException;
 import java.util.ArrayList;
@@ -68,11 +69,11 @@ public record TopologyService(ClusterGateway gateway) {
                 shape.nodes().stream().map(node -> healthOf(node, shape)).toList());
     }
 
-    private static StageBodies.MemberHealth healthOf(String node, ClusterShape shape) {
+    private static StageBodies.TopologyMember healthOf(String node, ClusterShape shape) {
         Member member = shape.view().member(node);
         boolean isLeader = node.equals(shape.leader());
         String state = member == null ? "unreachable" : member.state().text();
-        return new StageBodies.MemberHealth(
+        return new StageBodies.TopologyMember(
                 node,
                 isLeader ? "leader" : "replica",
                 !isLeader && shape.isServing(node) ? Member.STREAMING : state,
@@ -84,16 +85,20 @@ public record TopologyService(ClusterGateway gateway) {
         ClusterShape shape = planning.shape();
         List<TopologyRequest> requests = new ArrayList<>();
         if (shape.footprint().stage() < 3 || !shape.values().get(TopologySettings.ROUTING)) {
-            requests.add(TopologyRequest.builder(TopologyRequest.HA).build());
+            requests.add(TopologyRequestBuilder.builder().change(TopologyRequest.HA).build());
         }
         requests.addFirst(
-                TopologyRequest.builder(TopologyRequest.REPLICAS)
+                TopologyRequestBuilder.builder()
+                        .change(TopologyRequest.REPLICAS)
                         .count(shape.nodes().size())
                         .build());
-        requests.addFirst(TopologyRequest.builder(TopologyRequest.POOLING).build());
-        requests.add(TopologyRequest.builder(TopologyRequest.SHRINK).build());
+        requests.addFirst(TopologyRequestBuilder.builder().change(TopologyRequest.POOLING).build());
+        requests.add(TopologyRequestBuilder.builder().change(TopologyRequest.SHRINK).build());
         if (shape.nodes().size() > 1) {
-            requests.add(TopologyRequest.builder(TopologyRequest.REMOVE_POOLING).build());
+            requests.add(
+                    TopologyRequestBuilder.builder()
+                            .change(TopologyRequest.REMOVE_POOLING)
+                            .build());
         }
         List<TopologyPlan> plans = new ArrayList<>();
         for (TopologyRequest request : requests) {

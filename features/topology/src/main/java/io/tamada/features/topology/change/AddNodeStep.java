@@ -64,8 +64,8 @@ final class AddNodeStep extends TopologyStep {
                             : "Waiting for %s to join the cluster.".formatted(node);
         } else if (member != null
                 && member.state() == MemberState.RUNNING
-                && member.replayedLocation() instanceof Lsn replayed) {
-            progress = 2 * PHASE + replayed.bytesSince(Lsn.ZERO);
+                && member.replayedLocation() != null) {
+            progress = 2 * PHASE + member.replayedLocation().bytesSince(Lsn.ZERO);
             message =
                     isReady
                             ? "Waiting for the provisioner to exit."

@@ -83,7 +83,11 @@ final class CheckpointStep extends TopologyStep {
             @Override
             StepCheck inspect(DurableOperation operation, OperationStep step) {
                 String leftovers = operation.notes().get(UndoAddNodeStep.LEFTOVERS);
-                String message = leftovers == null ? "The change has been rolled back. No data was deleted." : "The change has been rolled back in part. No data was deleted." + leftovers;
+                String message =
+                        leftovers == null
+                                ? "The change has been rolled back. No data was deleted."
+                                : "The change has been rolled back in part. No data was deleted."
+                                        + leftovers;
                 return operation.notes().containsKey(ROLLBACK_RECORDED)
                         ? StepCheck.done(message)
                         : StepCheck.execute("Recording the rollback.")

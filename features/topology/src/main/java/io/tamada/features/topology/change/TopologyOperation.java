@@ -123,7 +123,8 @@ public final class TopologyOperation implements OperationKind {
                         backsUp ? "Take a backup as a checkpoint" : "Record a checkpoint",
                         NO_TIMEOUT));
         addSettings(steps, FIRST_SETTINGS, change.first(), timeout);
-        if (change.newLeader() instanceof String leader) {
+        String leader = change.newLeader();
+        if (leader != null) {
             steps.add(OperationStep.of(SWITCHOVER, leader, "Switch over to " + leader, timeout));
         }
         for (String node : change.added()) {

@@ -1,6 +1,4 @@
 package io.tamada.features.topology.command;
-import io.tamada.features.operations.model.StepState;
-import io.tamada.features.operations.command.OperationDocument;
 
 import io.tamada.command.ApiResult;
 import io.tamada.command.DcsCommand;
@@ -11,6 +9,8 @@ import io.tamada.command.ExitCodes;
 import io.tamada.core.time.Durations;
 import io.tamada.features.operations.command.NoWaitOption;
 import io.tamada.features.operations.command.OperationClient;
+import io.tamada.features.operations.command.OperationDocument;
+import io.tamada.features.operations.model.StepState;
 import io.tamada.features.topology.api.TopologyDocument;
 import io.tamada.features.topology.api.TopologyService;
 import io.tamada.features.topology.change.TopologyOperation;
@@ -54,11 +54,14 @@ abstract class ChangeCommand extends DcsCommand {
 
     @Mixin private DocumentFormatOption output = new DocumentFormatOption();
 
-    abstract TopologyRequestBuilder request() throws CommandException;
+    abstract TopologyRequest request() throws CommandException;
 
     @Override
     public final void run(DcsOptions store) throws CommandException {
-        TopologyRequest request = request().noBackup(noBackup ? Boolean.TRUE : null).build();
+        TopologyRequest request =
+                TopologyRequestBuilder.builder(request())
+                        .noBackup(noBackup ? Boolean.TRUE : null)
+                        .build();
         TopologyClient client = new TopologyClient(store, cluster);
         ApiResult<TopologyPlan> planned = client.send("POST", "/plan", request, TopologyPlan.class);
         if (planned instanceof ApiResult.Rejected<TopologyPlan>(Problem problem)
@@ -103,7 +106,8 @@ abstract class ChangeCommand extends DcsCommand {
         try {
             operations.await(id);
         } catch (CommandException failure) {
-            OperationDocument.StepDocument first = failure.isOfStore ? null : operations.document(id).steps().getFirst();
+            OperationDocument.StepDocument first =
+                    failure.isOfStore ? null : operations.document(id).steps().getFirst();
             throw first == null || !first.state().equals(StepState.UNDONE.label())
                     ? failure
                     : new CommandException(1, failure.getMessage() + "\n" + first.message());

@@ -103,12 +103,14 @@ public final class ExpandCommand extends DcsCommand {
         private @Nullable Integer reserve;
 
         @Override
-        TopologyRequestBuilder request() {
-            return TopologyRequest.builder(TopologyRequest.POOLING)
+        TopologyRequest request() {
+            return TopologyRequestBuilder.builder()
+                    .change(TopologyRequest.POOLING)
                     .poolMode(mode)
                     .defaultPoolSize(poolSize)
                     .maxClientConnections(maxClients)
-                    .reservePoolSize(reserve);
+                    .reservePoolSize(reserve)
+                    .build();
         }
     }
 
@@ -140,12 +142,14 @@ public final class ExpandCommand extends DcsCommand {
         @Option(names = "--no-haproxy", description = "Do not start HAProxy. Default: start it.")
         private boolean noHaproxy;
 
-        final TopologyRequestBuilder request(String change) {
-            return TopologyRequest.builder(change)
+        final TopologyRequest request(String change) {
+            return TopologyRequestBuilder.builder()
+                    .change(change)
                     .names(names == null ? null : names.stream().map(String::strip).toList())
                     .replicationMode(replication)
                     .loadBalancing(balance)
-                    .enableHaproxy(noHaproxy ? Boolean.FALSE : null);
+                    .enableHaproxy(noHaproxy ? Boolean.FALSE : null)
+                    .build();
         }
     }
 
@@ -170,8 +174,10 @@ public final class ExpandCommand extends DcsCommand {
         private @Nullable Integer count;
 
         @Override
-        TopologyRequestBuilder request() {
-            return request(TopologyRequest.REPLICAS).count(count);
+        TopologyRequest request() {
+            return TopologyRequestBuilder.builder(request(TopologyRequest.REPLICAS))
+                    .count(count)
+                    .build();
         }
     }
 
@@ -210,15 +216,16 @@ public final class ExpandCommand extends DcsCommand {
         private @Nullable String failback;
 
         @Override
-        TopologyRequestBuilder request() throws CommandException {
+        TopologyRequest request() throws CommandException {
             Long seconds = seconds("--failover-time", failoverTime);
             boolean isOff = "off".equalsIgnoreCase(failback);
-            return request(TopologyRequest.HA)
+            return TopologyRequestBuilder.builder(request(TopologyRequest.HA))
                     .failoverSeconds(
                             seconds == null ? null : Math.clamp(seconds, 0, Integer.MAX_VALUE))
                     .maximumLagOnFailover(maximumLag == null ? null : bytes(maximumLag))
                     .autoFailback(failback == null ? null : !isOff)
-                    .preferredNode(isOff ? null : failback);
+                    .preferredNode(isOff ? null : failback)
+                    .build();
         }
 
         private static long bytes(String text) throws CommandException {
@@ -275,8 +282,8 @@ public final class ExpandCommand extends DcsCommand {
     static final class RollBackExpansion extends ExpandSubcommand {
 
         @Override
-        TopologyRequestBuilder request() {
-            return TopologyRequest.builder(TopologyRequest.ROLLBACK);
+        TopologyRequest request() {
+            return TopologyRequestBuilder.builder().change(TopologyRequest.ROLLBACK).build();
         }
     }
 }

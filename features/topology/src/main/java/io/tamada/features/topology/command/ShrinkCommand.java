@@ -49,12 +49,14 @@ public final class ShrinkCommand extends ChangeCommand {
     private @Nullable String grace;
 
     @Override
-    TopologyRequestBuilder request() throws CommandException {
+    TopologyRequest request() throws CommandException {
         boolean keepsNone = replicas != null && replicas == 0;
-        return TopologyRequest.builder(TopologyRequest.SHRINK)
+        return TopologyRequestBuilder.builder()
+                .change(TopologyRequest.SHRINK)
                 .toStage(keepsNone && (stage == null || stage == 2) ? Integer.valueOf(1) : stage)
                 .count(keepsNone ? null : replicas)
                 .keep(keep)
-                .graceSeconds(seconds("--grace", grace));
+                .graceSeconds(seconds("--grace", grace))
+                .build();
     }
 }

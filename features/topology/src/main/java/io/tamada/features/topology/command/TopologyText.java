@@ -36,7 +36,8 @@ final class TopologyText {
                 text,
                 "Duration",
                 "about " + ReadableUnits.duration(Duration.ofSeconds(plan.estimatedSeconds())));
-        if (plan.cost() instanceof MonthlyCost cost) {
+        MonthlyCost cost = plan.cost();
+        if (cost != null) {
             List<String> lines = new ArrayList<>();
             lines.add("%s %s a month%s".formatted(cost.total(), cost.currency(), difference(plan)));
             cost.items()
@@ -129,11 +130,12 @@ final class TopologyText {
                                     ? ""
                                     : ", with failback to " + ha.preferredNode()));
         }
-        if (topology.operation() instanceof OperationDocument operation
-                && operation.currentStep() != null) {
+        OperationDocument operation = topology.operation();
+        if (operation != null && operation.currentStep() != null) {
             row(text, "Changing", "see tamada operation wait " + operation.id());
         }
-        if (topology.checkpoint() instanceof TopologyDocument.CheckpointDocument checkpoint) {
+        TopologyDocument.CheckpointDocument checkpoint = topology.checkpoint();
+        if (checkpoint != null) {
             row(
                     text,
                     "Rollback",
@@ -155,8 +157,9 @@ final class TopologyText {
     }
 
     private static String difference(TopologyPlan plan) {
-        return plan.costDifference() instanceof BigDecimal difference
-                        && plan.cost() instanceof MonthlyCost cost
+        BigDecimal difference = plan.costDifference();
+        MonthlyCost cost = plan.cost();
+        return difference != null && cost != null
                 ? String.format(Locale.ROOT, " (%+.2f %s)", difference, cost.currency())
                 : "";
     }

@@ -69,24 +69,25 @@ public record ClusterShape(ClusterView view, EtcdMembership etcd, Map<String, No
         if (node.equals(leader())) {
             return 0;
         }
-        return view.member(node) instanceof Member member
-                        && member.walLocation() instanceof Lsn position
-                ? Math.max(0, view.status().optime().bytesSince(position))
-                : -1;
+        Member member = view.member(node);
+        Lsn position = member == null ? null : member.walLocation();
+        return position != null ? Math.max(0, view.status().optime().bytesSince(position)) : -1;
     }
 
     /// Returns the host of a running member with this port, or null for any other node.
     public @Nullable String addressOf(String node, int port) {
-        HostPort server =
-                view.member(node) instanceof Member member
-                        ? HostPort.ofUrl(member.connUrl(), port)
-                        : null;
+        Member member = view.member(node);
+        HostPort server = member != null ? HostPort.ofUrl(member.connUrl(), port) : null;
         return server == null ? null : new HostPort(server.host(), port).toString();
     }
 
     public List<String> provisioners() {
         return nodes().stream()
-                .filter(node -> reports.get(node) instanceof NodeReport it && it.provisioner())
+                .filter(
+                        node -> {
+                            NodeReport report = reports.get(node);
+                            return report != null && report.provisioner();
+                        })
                 .toList();
     }
 

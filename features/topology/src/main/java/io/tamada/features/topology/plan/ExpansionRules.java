@@ -27,10 +27,11 @@ record ExpansionRules(ClusterShape shape, String leader, TopologyRequest request
                         .set("tamada.pooling.default_pool_size", request.defaultPoolSize())
                         .set("tamada.pooling.max_client_conn", request.maxClientConnections())
                         .set("tamada.pooling.reserve_pool_size", request.reservePoolSize());
-        return TopologyChange.titled(
-                        shape.footprint().poolers().isEmpty()
-                                ? "Add connection pooling"
-                                : "Change the settings of the poolers")
+        return TopologyChangeBuilder.builder(
+                        TopologyChange.titled(
+                                shape.footprint().poolers().isEmpty()
+                                        ? "Add connection pooling"
+                                        : "Change the settings of the poolers"))
                 .last(settings)
                 .expands(true)
                 .build();
@@ -53,12 +54,13 @@ record ExpansionRules(ClusterShape shape, String leader, TopologyRequest request
                             : settings.set(TopologySettings.ROUTING_NODES.key(), List.of(leader));
         }
         boolean isFirst = present == 0;
-        return TopologyChange.titled(
-                        switch (added.size()) {
-                            case 0 -> "Change the settings of the replicas";
-                            case 1 -> "Add a read replica";
-                            default -> "Add %d read replicas".formatted(added.size());
-                        })
+        return TopologyChangeBuilder.builder(
+                        TopologyChange.titled(
+                                switch (added.size()) {
+                                    case 0 -> "Change the settings of the replicas";
+                                    case 1 -> "Add a read replica";
+                                    default -> "Add %d read replicas".formatted(added.size());
+                                }))
                 // A cluster that has standbys already may rely on automatic failover.
                 .first(
                         isFirst
@@ -99,10 +101,11 @@ record ExpansionRules(ClusterShape shape, String leader, TopologyRequest request
         } else if (lag != null) {
             settings = settings.set("maximum_lag_on_failover", lag < 0 ? UNLIMITED_LAG : lag);
         }
-        return TopologyChange.titled(
-                        shape.footprint().stage() == 3
-                                ? "Change the settings of high availability"
-                                : "Enable high availability")
+        return TopologyChangeBuilder.builder(
+                        TopologyChange.titled(
+                                shape.footprint().stage() == 3
+                                        ? "Change the settings of high availability"
+                                        : "Enable high availability"))
                 .added(added)
                 .last(settings)
                 .expands(true)

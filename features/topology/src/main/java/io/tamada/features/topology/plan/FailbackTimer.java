@@ -23,6 +23,7 @@ public final class FailbackTimer {
             ClusterView view, @Nullable String preferred, Duration holdDown, Monotonic now) {
         Member member = preferred == null ? null : view.member(preferred);
         Member primary = view.runningPrimary();
+        ClusterConfig config = view.config();
         boolean isReady =
                 member != null
                         && primary != null
@@ -31,7 +32,7 @@ public final class FailbackTimer {
                         && member.isStreaming()
                         && !member.tags().neverLeads()
                         && view.failover() == null
-                        && !(view.config() instanceof ClusterConfig config && config.pause());
+                        && (config == null || !config.pause());
         if (!isReady || readySince == null || !Objects.equals(preferred, awaited)) {
             readySince = isReady ? now : null;
             awaited = preferred;

@@ -137,7 +137,8 @@ public record PlanEstimates(long dataBytes, long walBytes, long bufferBytes) {
             }
         }
         if (shape.footprint().proxies().isEmpty() && !after.proxies().isEmpty()) {
-            warnings.add("PostgreSQL sees the clients of HAProxy with the address of its node. Make sure that pg_hba does not trust that address.");
+            warnings.add(
+                    "PostgreSQL sees the clients of HAProxy with the address of its node. Make sure that pg_hba does not trust that address.");
         }
         if (!change.added().isEmpty() && !hasProvisioner(shape, after)) {
             warnings.add(

@@ -72,7 +72,7 @@ record ShrinkRules(ClusterShape shape, String leader, TopologyRequest request, I
             last = last.and(poolingEnd());
             warnings.add(POOLING_WARNING);
         }
-        return TopologyChange.titled(title(before.stage(), stage))
+        return TopologyChangeBuilder.builder(TopologyChange.titled(title(before.stage(), stage)))
                 .newLeader(primary.equals(leader) ? null : primary)
                 .first(first)
                 // A node that is down leaves first, because it counts against etcd's majority.
@@ -169,7 +169,7 @@ record ShrinkRules(ClusterShape shape, String leader, TopologyRequest request, I
         if (!shape.config().pooling().enabled() || (isEnding && request.graceSeconds() == null)) {
             throw PlanRefusal.needless("Pooling is off, or its grace period has begun.");
         }
-        return TopologyChange.titled("Remove connection pooling")
+        return TopologyChangeBuilder.builder(TopologyChange.titled("Remove connection pooling"))
                 .last(poolingEnd())
                 .warnings(List.of(POOLING_WARNING))
                 .build();
@@ -199,7 +199,8 @@ record ShrinkRules(ClusterShape shape, String leader, TopologyRequest request, I
             throw PlanRefusal.impossible(
                     "The cluster has none of the nodes that it had before the expansion.");
         }
-        return TopologyChange.titled("Roll back to stage " + checkpoint.stage())
+        return TopologyChangeBuilder.builder(
+                        TopologyChange.titled("Roll back to stage " + checkpoint.stage()))
                 .newLeader(kept.contains(leader) ? null : kept.getFirst())
                 .first(checkpoint.last())
                 .removed(removed)

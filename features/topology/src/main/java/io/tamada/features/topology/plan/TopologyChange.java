@@ -25,18 +25,17 @@ public record TopologyChange(
         List<String> warnings,
         boolean expands) {
 
-    static TopologyChangeBuilder titled(String title) {
-        return TopologyChangeBuilder.builder(
-                new TopologyChange(
-                        title,
-                        SettingsEdit.NONE,
-                        null,
-                        List.of(),
-                        List.of(),
-                        /* keepsData= */ false,
-                        SettingsEdit.NONE,
-                        List.of(),
-                        /* expands= */ false));
+    static TopologyChange titled(String title) {
+        return new TopologyChange(
+                title,
+                SettingsEdit.NONE,
+                null,
+                List.of(),
+                List.of(),
+                /* keepsData= */ false,
+                SettingsEdit.NONE,
+                List.of(),
+                /* expands= */ false);
     }
 
     public SettingsEdit settings() {

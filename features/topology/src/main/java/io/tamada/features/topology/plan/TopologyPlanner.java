@@ -1,6 +1,9 @@
 package io.tamada.features.topology.plan;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tamada.core.cluster.SyncState;
+import io.tamada.core.cluster.SynchronousMode;
+import io.tamada.core.member.MemberName;
 import io.tamada.rest.api.ApiJson;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +55,23 @@ public final class TopologyPlanner {
             throw PlanRefusal.needless("The cluster has this topology already.");
         }
         checkNodes(change, shape, conditions);
+        checkNewLeader(change, shape);
         return change;
+    }
+
+    /// The switchover follows the first settings, which may turn synchronous replication off.
+    private static void checkNewLeader(TopologyChange change, ClusterShape shape)
+            throws PlanRefusal {
+        String node = change.newLeader();
+        SyncState sync = shape.view().sync();
+        if (node != null
+                && change.first().appliedTo(shape.config()).synchronous().mode()
+                        == SynchronousMode.ON
+                && (sync == null || !sync.lists(new MemberName(node)))) {
+            throw PlanRefusal.impossible(
+                    "%s cannot become the primary, because it is not a synchronous standby. Give it the highest sync_priority tag in its configuration file, and run tamada reload."
+                            .formatted(node));
+        }
     }
 
     private static TopologyChange withoutNeedlessSettings(

@@ -47,8 +47,4 @@ public record TopologyRequest(
     public static final String SHRINK = "shrink";
     public static final String REMOVE_POOLING = "remove_pooling";
     public static final String ROLLBACK = "rollback";
-
-    public static TopologyRequestBuilder builder(String change) {
-        return TopologyRequestBuilder.builder().change(change);
-    }
 }

@@ -119,6 +119,18 @@ class TopologyPlannerTest {
     }
 
     @Test
+    void inSynchronousModeOnlyASynchronousStandbyCanBecomeThePrimary() throws PlanRefusal {
+        ClusterShape shape =
+                Shapes.withView(
+                        Shapes.of("{'synchronous_mode':true}", "db1", "db2", "db3"),
+                        view -> view.withSync(new SyncState("db1", List.of("db3"), 0)));
+
+        assertThat(plan(shape, "{'change':'shrink','keep':'db3'}").newLeader()).isEqualTo("db3");
+        assertThatThrownBy(() -> plan(shape, "{'change':'shrink','keep':'db2'}"))
+                .hasMessageContaining("db2 cannot become the primary");
+    }
+
+    @Test
     void aSingleServerDoesNotWaitForAStandbyAndKeepsItsPoolerForAnHour() throws PlanRefusal {
         ClusterShape shape =
                 Shapes.of(

@@ -1,4 +1,4 @@
-package io.tamada.features.topology;
+package io.tamada.features.topology.runtime;
 
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
@@ -77,8 +77,8 @@ final class LeaderTasks {
 
     private void endPooling() {
         try {
-            if (gateway.view().config() instanceof ClusterConfig config
-                    && hasGracePeriodEnded(ClusterConfigCodec.values(config))) {
+            ClusterConfig config = gateway.view().config();
+            if (config != null && hasGracePeriodEnded(ClusterConfigCodec.values(config))) {
                 gateway.edit(
                         SettingsEdit.NONE
                                 .set(ClusterSettings.POOLING_ENABLED.key(), false)

@@ -1,4 +1,4 @@
-package io.tamada.features.topology;
+package io.tamada.features.topology.runtime;
 
 import io.tamada.config.AgentSettings;
 import io.tamada.features.api.FeatureContext;

@@ -1,4 +1,4 @@
-package io.tamada.features.topology;
+package io.tamada.features.topology.runtime;
 
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
@@ -25,7 +25,7 @@ public final class TopologyFeature implements Feature {
     private String lastConfig = "";
     private SettingValues values = ClusterConfigCodec.values(ClusterConfig.DEFAULTS);
 
-    TopologyFeature(FeatureContext context) {
+    public TopologyFeature(FeatureContext context) {
         this.context = context;
         this.gateway = new ClusterGateway(context);
         this.routing = new NodeRouting(context);
