@@ -233,6 +233,7 @@ class VariablesDocumentTest {
             | `https_proxy`, `http_proxy`, `no_proxy` | The proxy for [webhooks](../how-to/webhooks.md). The uppercase names are used if the lowercase ones are not set. |
             | `NOTIFY_SOCKET` | The socket on which the agent reports its state to systemd. systemd sets this variable. |
             | `TAMADA_TMPDIR` | The directory for the temporary files of the packaged `tamada` executable. The default is `/tmp`. |
+            | `TAMADA_CLUSTER`, `TAMADA_JOIN_COMMAND` | The agent sets these variables for a [provisioner](../how-to/provisioners.md). |
             | `TAMADA_FILLS`, `TAMADA_LC_ALL`, `TAMADA_RELEASE_ORDER` | Tamada sets these variables for its own processes. Do not set them. |
 
             The agent does not pass `PATRONI_*` and `TAMADA_*` variables, libpq's variables such as `PGHOST`, or the secrets of

@@ -420,6 +420,10 @@ public final class Facts {
                                     .withRetryTimeout(Duration.ofSeconds(retryTimeout)));
         }
 
+        public ConfigBuilder pooling() {
+            return with(c -> c.withPooling(c.pooling().withEnabled(true)));
+        }
+
         public ConfigBuilder maximumLag(long bytes) {
             return with(c -> c.withMaximumLagOnFailoverBytes(bytes));
         }

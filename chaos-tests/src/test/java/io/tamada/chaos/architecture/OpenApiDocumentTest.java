@@ -93,7 +93,7 @@ class OpenApiDocumentTest {
                 .hasToString("[{\"password\":[]},{\"clientCertificate\":[]},{}]");
         // A new machine has no credentials yet. It proves in the body that it has a join token.
         String join = "post " + JoinToken.PATH;
-        assertThat(operations.get(join)).extracting(it -> it.path("security")).hasToString("[]");
+        assertThat(document.at("/paths/~1v1~1topology~1join/post/security")).hasToString("[]");
         assertThat(document.at("/components/schemas").findValues("proof")).hasSize(1);
         operations.forEach(
                 (name, operation) -> {

@@ -21,12 +21,11 @@ final class StageBodies {
 
         TopologyRequest request() {
             return Boolean.FALSE.equals(enabled)
-                    ? TopologyRequestBuilder.builder()
-                            .change(TopologyRequest.REMOVE_POOLING)
+                    ? TopologyRequestBuilder.builder(
+                                    TopologyRequest.of(TopologyRequest.REMOVE_POOLING))
                             .graceSeconds(graceSeconds)
                             .build()
-                    : TopologyRequestBuilder.builder()
-                            .change(TopologyRequest.POOLING)
+                    : TopologyRequestBuilder.builder(TopologyRequest.of(TopologyRequest.POOLING))
                             .poolMode(poolMode)
                             .defaultPoolSize(defaultPoolSize)
                             .maxClientConnections(maxClientConnections)
@@ -45,12 +44,10 @@ final class StageBodies {
 
         TopologyRequest request() {
             return count != null && count == 0
-                    ? TopologyRequestBuilder.builder()
-                            .change(TopologyRequest.SHRINK)
+                    ? TopologyRequestBuilder.builder(TopologyRequest.of(TopologyRequest.SHRINK))
                             .toStage(1)
                             .build()
-                    : TopologyRequestBuilder.builder()
-                            .change(TopologyRequest.REPLICAS)
+                    : TopologyRequestBuilder.builder(TopologyRequest.of(TopologyRequest.REPLICAS))
                             .count(count)
                             .replicationMode(replicationMode)
                             .loadBalancing(loadBalancing)
@@ -72,12 +69,10 @@ final class StageBodies {
 
         TopologyRequest request() {
             return Boolean.FALSE.equals(enabled)
-                    ? TopologyRequestBuilder.builder()
-                            .change(TopologyRequest.SHRINK)
+                    ? TopologyRequestBuilder.builder(TopologyRequest.of(TopologyRequest.SHRINK))
                             .toStage(2)
                             .build()
-                    : TopologyRequestBuilder.builder()
-                            .change(TopologyRequest.HA)
+                    : TopologyRequestBuilder.builder(TopologyRequest.of(TopologyRequest.HA))
                             .failoverSeconds(patroniTtlSeconds)
                             .replicationMode(syncMode)
                             .maximumLagOnFailover(maximumLagOnFailover)

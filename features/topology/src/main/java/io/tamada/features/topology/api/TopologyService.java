@@ -85,20 +85,16 @@ public record TopologyService(ClusterGateway gateway) {
         ClusterShape shape = planning.shape();
         List<TopologyRequest> requests = new ArrayList<>();
         if (shape.footprint().stage() < 3 || !shape.values().get(TopologySettings.ROUTING)) {
-            requests.add(TopologyRequestBuilder.builder().change(TopologyRequest.HA).build());
+            requests.add(TopologyRequest.of(TopologyRequest.HA));
         }
         requests.addFirst(
-                TopologyRequestBuilder.builder()
-                        .change(TopologyRequest.REPLICAS)
+                TopologyRequestBuilder.builder(TopologyRequest.of(TopologyRequest.REPLICAS))
                         .count(shape.nodes().size())
                         .build());
-        requests.addFirst(TopologyRequestBuilder.builder().change(TopologyRequest.POOLING).build());
-        requests.add(TopologyRequestBuilder.builder().change(TopologyRequest.SHRINK).build());
+        requests.addFirst(TopologyRequest.of(TopologyRequest.POOLING));
+        requests.add(TopologyRequest.of(TopologyRequest.SHRINK));
         if (shape.nodes().size() > 1) {
-            requests.add(
-                    TopologyRequestBuilder.builder()
-                            .change(TopologyRequest.REMOVE_POOLING)
-                            .build());
+            requests.add(TopologyRequest.of(TopologyRequest.REMOVE_POOLING));
         }
         List<TopologyPlan> plans = new ArrayList<>();
         for (TopologyRequest request : requests) {

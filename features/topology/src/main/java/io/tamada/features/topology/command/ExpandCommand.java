@@ -104,8 +104,7 @@ public final class ExpandCommand extends DcsCommand {
 
         @Override
         TopologyRequest request() {
-            return TopologyRequestBuilder.builder()
-                    .change(TopologyRequest.POOLING)
+            return TopologyRequestBuilder.builder(TopologyRequest.of(TopologyRequest.POOLING))
                     .poolMode(mode)
                     .defaultPoolSize(poolSize)
                     .maxClientConnections(maxClients)
@@ -143,8 +142,7 @@ public final class ExpandCommand extends DcsCommand {
         private boolean noHaproxy;
 
         final TopologyRequest request(String change) {
-            return TopologyRequestBuilder.builder()
-                    .change(change)
+            return TopologyRequestBuilder.builder(TopologyRequest.of(change))
                     .names(names == null ? null : names.stream().map(String::strip).toList())
                     .replicationMode(replication)
                     .loadBalancing(balance)
@@ -283,7 +281,7 @@ public final class ExpandCommand extends DcsCommand {
 
         @Override
         TopologyRequest request() {
-            return TopologyRequestBuilder.builder().change(TopologyRequest.ROLLBACK).build();
+            return TopologyRequest.of(TopologyRequest.ROLLBACK);
         }
     }
 }

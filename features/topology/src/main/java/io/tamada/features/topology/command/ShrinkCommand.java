@@ -51,8 +51,7 @@ public final class ShrinkCommand extends ChangeCommand {
     @Override
     TopologyRequest request() throws CommandException {
         boolean keepsNone = replicas != null && replicas == 0;
-        return TopologyRequestBuilder.builder()
-                .change(TopologyRequest.SHRINK)
+        return TopologyRequestBuilder.builder(TopologyRequest.of(TopologyRequest.SHRINK))
                 .toStage(keepsNone && (stage == null || stage == 2) ? Integer.valueOf(1) : stage)
                 .count(keepsNone ? null : replicas)
                 .keep(keep)

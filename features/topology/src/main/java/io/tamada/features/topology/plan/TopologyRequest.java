@@ -47,4 +47,9 @@ public record TopologyRequest(
     public static final String SHRINK = "shrink";
     public static final String REMOVE_POOLING = "remove_pooling";
     public static final String ROLLBACK = "rollback";
+
+    /// Returns the request without any option.
+    public static TopologyRequest of(String change) {
+        return TopologyRequestBuilder.builder().change(change).build();
+    }
 }
