@@ -6,6 +6,7 @@ import io.tamada.node.etcd.AdditionalNames;
 import io.tamada.node.etcd.NodeCertificates;
 import io.tamada.platform.runtime.Waker;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -27,6 +28,9 @@ final class CertificateNameWatch {
 
     /// Null until the cluster's configuration has been read from etcd.
     private volatile @Nullable List<String> clusterNames;
+
+    private final ProxyNames proxies = new ProxyNames();
+    private volatile List<String> proxyNames = List.of();
 
     /// Only the thread of the HA loop uses this field.
     private boolean hasAgentStarted;
@@ -74,7 +78,9 @@ final class CertificateNameWatch {
     }
 
     void renew() throws IOException, InterruptedException {
-        boolean _ = certificates.renewFor(host, wanted(hostNames.resolved()));
+        List<String> found = new ArrayList<>(hostNames.resolved());
+        found.addAll(proxyNames);
+        boolean _ = certificates.renewFor(host, wanted(found));
     }
 
     /// Receives the result of every cycle of the HA loop. This method does not block.
@@ -82,6 +88,7 @@ final class CertificateNameWatch {
         ClusterView view = snapshot.view();
         if (view != null && view.config() != null) {
             clusterNamesAre(view.config().tlsNames());
+            proxyNamesAre(proxies.in(view));
         }
         if (!hasAgentStarted) {
             hasAgentStarted = true;
@@ -96,12 +103,19 @@ final class CertificateNameWatch {
         }
     }
 
+    void proxyNamesAre(List<String> names) {
+        if (!names.equals(proxyNames)) {
+            proxyNames = names;
+            waker.wake();
+        }
+    }
+
     private AdditionalNames wanted(List<String> resolved) throws IOException {
         AdditionalNames stored =
                 Objects.requireNonNullElseGet(
                         certificates.additionalNames(),
                         () -> new AdditionalNames(List.of(), List.of(), initialNames.get()));
-        // A lookup that fails must not take a name away that clients rely on.
+        // A lookup that fails, or a node that is down, must not take away a name that clients use.
         boolean isNothingNew = stored.resolved().containsAll(AdditionalNames.usable(resolved));
         return new AdditionalNames(
                 hostNames.own(),

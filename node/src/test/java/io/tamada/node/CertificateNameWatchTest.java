@@ -65,6 +65,17 @@ class CertificateNameWatchTest {
     }
 
     @Test
+    void theNameOfAnotherNodesProxyStaysWhileThatNodeIsDown() throws Exception {
+        CertificateNameWatch watch = startAgent();
+        watch.proxyNamesAre(List.of("db2", "10.0.0.2"));
+        watch.renew();
+
+        startAgent().renew();
+
+        assertThat(names()).contains("db2", "10.0.0.2", "db1.example.com");
+    }
+
+    @Test
     void aCertificateOfAnEarlierReleaseGetsTheHostNamesUnderTheSameCa() throws Exception {
         NodeCertificates earlier = certificates();
         assertThat(earlier.renewFor(HOST)).isTrue();

@@ -152,10 +152,13 @@ class TopologyFailureTest {
 
         assertTokenRefused(join + nodes.own(3));
         assertTokenRefused(join.replaceFirst("=\\w+", "=" + "0".repeat(64)) + nodes.own(2));
-        // A mistake on the new machine uses the token up.
+        assertTokenRefused(join.replace("--cluster main", "--cluster mian") + nodes.own(2));
+        // A later mistake on the new machine uses the token up.
         assertThat(nodes.attempt(join + nodes.own(2) + " --data-dir /etc").code()).isEqualTo(2);
         assertTokenRefused(join + nodes.own(2));
-        nodes.run(cluster.tamada("expand join-command") + nodes.own(2));
+        assertThat(nodes.run(cluster.tamada("expand join-command") + nodes.own(2)).output())
+                .contains("tamada expand")
+                .doesNotContain(secret);
         assertThat(expansion.exitWithin(ProvisionedNodes.TIMEOUT)).as(expansion.output()).isZero();
         System.out.println(expansion.output());
 

@@ -56,8 +56,9 @@ class TopologyJourneyTest {
         assertThat(replicated.at("/ha/automatic_failover").asBoolean(true)).isFalse();
         assertThat(
                         nodes.run(
-                                        "PGPASSWORD=$(tamada -c db1.yml rotate show superuser) psql -XAt -h 127.0.0.1 -p 5001 -U postgres -c 'SELECT pg_is_in_recovery()'")
+                                        "PGPASSWORD=$(tamada -c db1.yml rotate show superuser) psql -XAt -U postgres -c 'SELECT pg_is_in_recovery()' 'host=db1 hostaddr=127.0.0.1 port=5001 sslmode=verify-full sslrootcert=db1-ca.pem'")
                                 .lastLine())
+                .as("a standby, whose certificate has the name of the node with HAProxy")
                 .isEqualTo("t");
         AddressWriter routed = cluster.writer("routed", HAPROXY);
 

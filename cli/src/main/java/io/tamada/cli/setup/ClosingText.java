@@ -57,6 +57,16 @@ record ClosingText(
                 "  " + destination.setupCommand(service));
     }
 
+    /// Returns the text for a node that has joined with a token. The expansion is still changing
+    // the
+    /// settings, and the cluster secret is not to be shown.
+    List<String> linesDuringExpansion() {
+        return List.of(
+                "",
+                "The expansion continues by itself. To see its state, run:",
+                "  " + service.command("expand"));
+    }
+
     /// The join line is the last line, where scripts expect it.
     List<String> lines() {
         List<String> lines = new ArrayList<>();
@@ -89,6 +99,9 @@ record ClosingText(
         JoinLine join = new JoinLine(settings, service, /* showsPasswords= */ false);
         lines.add("");
         lines.add("A cluster of three nodes tolerates the failure of one node.");
+        lines.add(
+                "To add pooling, replicas and HAProxy in steps, see `%s`."
+                        .formatted(service.command("expand")));
         lines.addAll(join.requirements());
         lines.add(
                 ("To add a node, run the following command on the new machine. Keep"

@@ -5,6 +5,7 @@ import io.tamada.command.DcsOptions;
 import io.tamada.command.OperatorCommand;
 import io.tamada.command.Prompter;
 import io.tamada.command.ShellWord;
+import io.tamada.features.api.JoinToken;
 import io.tamada.features.backup.settings.BackupSettings;
 import io.tamada.platform.os.FileFailure;
 import java.io.IOException;
@@ -135,14 +136,16 @@ public final class SetupCommand extends OperatorCommand {
                             ? List.of()
                             : ClosingText.aboutBackups(
                                     destination, isBackedUp, options.restores(), service);
-            new ClosingText(
+            var closing =
+                    new ClosingText(
                             plan,
                             node.draft().settings(),
                             service,
                             node.servers(),
                             node.config(),
-                            backups)
-                    .lines()
+                            backups);
+            boolean hasToken = !System.getenv().getOrDefault(JoinToken.VARIABLE, "").isBlank();
+            (hasToken ? closing.linesDuringExpansion() : closing.lines())
                     .forEach(this::printMessage);
             if (destination != null && !noStart && !isBackedUp) {
                 throw new DcsOptions.CommandException(

@@ -34,21 +34,27 @@ final class TokenExchange {
             throw SetupPrompts.wrong(
                     JoinToken.VARIABLE, text.length() + " characters", "64 hexadecimal digits");
         }
-        if (options.join == null || options.name == null) {
+        if (options.cluster == null || options.join == null || options.name == null) {
             throw SetupPrompts.wrong(
                     JoinToken.VARIABLE,
-                    "no --join or no --name",
+                    "no --cluster, no --join or no --name",
                     "the whole line that tamada expand join-command prints");
         }
         String host = SetupPrompts.host("--join", SetupPrompts.items(options.join).getFirst());
         SetupPrompts.requireInRange("--api-port", options.apiPort, 1, SetupPrompts.MAX_PORT);
         Map<String, String> environment = new HashMap<>(given);
         environment.remove(JoinToken.VARIABLE);
-        environment.putAll(fetch(token, options.name.strip(), new HostPort(host, options.apiPort)));
+        environment.putAll(
+                fetch(
+                        token,
+                        options.cluster.strip(),
+                        options.name.strip(),
+                        new HostPort(host, options.apiPort)));
         return environment;
     }
 
-    private static Map<String, String> fetch(JoinToken token, String node, HostPort address)
+    private static Map<String, String> fetch(
+            JoinToken token, String cluster, String node, HostPort address)
             throws CommandException {
         Member member = Member.at(new MemberName("member"), "https://" + address + "/patroni");
         WebRequests.WebResult result =
@@ -57,7 +63,7 @@ final class TokenExchange {
                                 List.of(member),
                                 JoinToken.PATH,
                                 null,
-                                ApiJson.text(token.request(node)),
+                                ApiJson.text(token.request(cluster, node)),
                                 TIMEOUT)
                         .getFirst();
         return switch (result) {
@@ -73,9 +79,9 @@ final class TokenExchange {
                 throw status == 403
                         ? SetupPrompts.wrong(
                                 JoinToken.VARIABLE,
-                                "a token that has been used, has expired, or is not for the node "
-                                        + node,
-                                "a new one; on a running node, run tamada expand join-command")
+                                "a token that has been used, has expired, or is not for the node %s of the cluster %s"
+                                        .formatted(node, cluster),
+                                "the line that `tamada expand join-command` prints on a running node")
                         : new CommandException(
                                 1,
                                 "%s has not accepted the token (HTTP status %d). Try again."

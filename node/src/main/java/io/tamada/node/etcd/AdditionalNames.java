@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// Names that a certificate cannot hold are left out.
 ///
 /// @param own from the machine's host name and the node's configuration file.
-/// @param resolved the fully qualified names that DNS has for the machine.
+/// @param resolved the fully qualified names that DNS has for the machine, and the names of
+///     the nodes whose HAProxy routes to it.
 /// @param cluster from `tamada.tls_names`.
 public record AdditionalNames(List<String> own, List<String> resolved, List<String> cluster) {
 

@@ -640,6 +640,15 @@ public final class ClusterSettings {
                             such as the name of a proxy.
                             """);
 
+    public static final SettingDefinition<Boolean> ROUTING_ENABLED =
+            CATALOG.declare("tamada.routing.enabled", SettingType.BOOLEAN)
+                    .withDefault(false)
+                    .describedAs(
+                            """
+                            Makes the agents run [HAProxy](../how-to/grow-and-shrink.md#haproxy), which
+                            routes one port to the primary and another one to the standbys.
+                            """);
+
     public static final SettingDefinition<Boolean> POOLING_ENABLED =
             CATALOG.declare("tamada.pooling.enabled", SettingType.BOOLEAN)
                     .withDefault(DEFAULTS.pooling().enabled())

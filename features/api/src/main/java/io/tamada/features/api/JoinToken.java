@@ -42,12 +42,17 @@ public final class JoinToken {
         return HexFormat.of().formatHex(key);
     }
 
-    public JoinRequest request(String node) {
-        return new JoinRequest(node, SecretCipher.encrypt(key, "request/" + node, new byte[0]));
+    /// The proof includes the name of the cluster, so that a misspelled one does not use the token
+    // up.
+    public JoinRequest request(String cluster, String node) {
+        return new JoinRequest(
+                node, SecretCipher.encrypt(key, "request/" + cluster + "/" + node, new byte[0]));
     }
 
-    public boolean accepts(JoinRequest request) {
-        return SecretCipher.decrypt(key, "request/" + request.node(), request.proof()) != null;
+    public boolean accepts(String cluster, JoinRequest request) {
+        return SecretCipher.decrypt(
+                        key, "request/" + cluster + "/" + request.node(), request.proof())
+                != null;
     }
 
     public JoinResponse seal(String node, Map<String, String> variables) {

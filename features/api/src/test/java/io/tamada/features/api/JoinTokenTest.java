@@ -13,12 +13,14 @@ class JoinTokenTest {
 
     @Test
     void aRequestIsValidOnlyForItsTokenAndItsNode() {
-        JoinToken.JoinRequest request = TOKEN.request("db2");
+        JoinToken.JoinRequest request = TOKEN.request("main", "db2");
 
-        assertThat(TOKEN.accepts(request)).isTrue();
-        assertThat(OTHER.accepts(request)).isFalse();
-        assertThat(TOKEN.accepts(new JoinToken.JoinRequest("db3", request.proof()))).isFalse();
-        assertThat(TOKEN.accepts(new JoinToken.JoinRequest("db2", "?"))).isFalse();
+        assertThat(TOKEN.accepts("main", request)).isTrue();
+        assertThat(TOKEN.accepts("mian", request)).isFalse();
+        assertThat(OTHER.accepts("main", request)).isFalse();
+        assertThat(TOKEN.accepts("main", new JoinToken.JoinRequest("db3", request.proof())))
+                .isFalse();
+        assertThat(TOKEN.accepts("main", new JoinToken.JoinRequest("db2", "?"))).isFalse();
         assertThat(request.toString()).doesNotContain(TOKEN.reveal());
     }
 
@@ -29,7 +31,10 @@ class JoinTokenTest {
 
         assertThat(TOKEN.open("db2", response)).isEqualTo(secrets);
         assertThat(OTHER.open("db2", response)).isNull();
-        assertThat(TOKEN.open("db2", new JoinToken.JoinResponse(TOKEN.request("db2").proof())))
+        assertThat(
+                        TOKEN.open(
+                                "db2",
+                                new JoinToken.JoinResponse(TOKEN.request("main", "db2").proof())))
                 .isNull();
     }
 }

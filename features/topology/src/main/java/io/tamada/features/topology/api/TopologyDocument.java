@@ -10,10 +10,13 @@ import io.tamada.features.topology.plan.ClusterShape;
 import io.tamada.features.topology.plan.NodeReport;
 import io.tamada.features.topology.plan.SettingsEdit;
 import io.tamada.features.topology.plan.TopologySettings;
+import io.tamada.platform.settings.ClusterSettings;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +49,10 @@ public record TopologyDocument(
             boolean enabled, String type, @Nullable String endpoint, @Nullable Instant removeAt) {}
 
     /// @param replicas the number of running HAProxy processes.
-    /// @param nodes the nodes on which HAProxy is running. The endpoints are those of the first.
+    /// @param nodes the nodes on which HAProxy is running. The single endpoints are those of the
+    // first.
+    /// @param rwEndpoints the read-write endpoints of all these nodes.
+    /// @param roEndpoints their read-only endpoints.
     public record RoutingLayer(
             boolean enabled,
             String type,
@@ -55,7 +61,9 @@ public record TopologyDocument(
             String loadBalancing,
             @Nullable String rwEndpoint,
             @Nullable String roEndpoint,
-            @Nullable String statsEndpoint) {}
+            @Nullable String statsEndpoint,
+            List<String> rwEndpoints,
+            List<String> roEndpoints) {}
 
     /// @param lagBytes one number for each node, the leader first. It is -1 if the lag is unknown.
     public record ReplicaLayer(int count, List<Long> lagBytes) {}
@@ -134,14 +142,29 @@ public record TopologyDocument(
         String first = nodes.isEmpty() ? "" : nodes.getFirst();
         NodeReport.ProxyReport proxy = shape.proxyOf(first);
         return new RoutingLayer(
-                shape.values().get(TopologySettings.ROUTING) || proxy != null,
+                shape.values().get(ClusterSettings.ROUTING_ENABLED) || proxy != null,
                 "haproxy",
                 nodes.size(),
                 nodes,
                 shape.values().get(TopologySettings.BALANCE).name().toLowerCase(Locale.ROOT),
                 proxy == null ? null : shape.addressOf(first, proxy.writePort()),
                 proxy == null ? null : shape.addressOf(first, proxy.readPort()),
-                proxy == null ? null : shape.addressOf(first, proxy.statisticsPort()));
+                proxy == null ? null : shape.addressOf(first, proxy.statisticsPort()),
+                endpoints(shape, NodeReport.ProxyReport::writePort),
+                endpoints(shape, NodeReport.ProxyReport::readPort));
+    }
+
+    private static List<String> endpoints(
+            ClusterShape shape, ToIntFunction<NodeReport.ProxyReport> port) {
+        List<String> endpoints = new ArrayList<>();
+        for (String node : shape.nodes()) {
+            NodeReport.ProxyReport proxy = shape.proxyOf(node);
+            String address = proxy == null ? null : shape.addressOf(node, port.applyAsInt(proxy));
+            if (address != null) {
+                endpoints.add(address);
+            }
+        }
+        return endpoints;
     }
 
     private static CheckpointDocument checkpoint(Checkpoint checkpoint) {

@@ -17,8 +17,8 @@ import io.tamada.features.topology.plan.PlanRefusal;
 import io.tamada.features.topology.plan.TopologyPlan;
 import io.tamada.features.topology.plan.TopologyRequest;
 import io.tamada.features.topology.plan.TopologyRequestBuilder;
-import io.tamada.features.topology.plan.TopologySettings;
 import io.tamada.features.topology.runtime.TopologyFeature;
+import io.tamada.platform.settings.ClusterSettings;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.ProblemException;
 import java.util.ArrayList;
@@ -84,7 +84,7 @@ public record TopologyService(ClusterGateway gateway) {
         ChangePlanning planning = ChangePlanning.survey(gateway);
         ClusterShape shape = planning.shape();
         List<TopologyRequest> requests = new ArrayList<>();
-        if (shape.footprint().stage() < 3 || !shape.values().get(TopologySettings.ROUTING)) {
+        if (shape.footprint().stage() < 3 || !shape.values().get(ClusterSettings.ROUTING_ENABLED)) {
             requests.add(TopologyRequest.of(TopologyRequest.HA));
         }
         requests.addFirst(

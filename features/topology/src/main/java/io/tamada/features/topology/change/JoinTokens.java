@@ -90,7 +90,7 @@ public record JoinTokens(ClusterGateway gateway) {
             return null;
         }
         JoinToken token = token(request.node(), stored);
-        return token.accepts(request) && delete(stored)
+        return token.accepts(gateway.scope(), request) && delete(stored)
                 ? token.seal(request.node(), details.variables())
                 : null;
     }

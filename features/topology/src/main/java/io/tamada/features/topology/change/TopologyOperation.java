@@ -120,7 +120,9 @@ public final class TopologyOperation implements OperationKind {
                 OperationStep.of(
                         CHECKPOINT,
                         ApiJson.text(summary),
-                        backsUp ? "Take a backup as a checkpoint" : "Record a checkpoint",
+                        backsUp
+                                ? "Take a backup, and record the present topology"
+                                : "Record the present topology",
                         NO_TIMEOUT));
         addSettings(steps, FIRST_SETTINGS, change.first(), timeout);
         String leader = change.newLeader();
@@ -164,7 +166,12 @@ public final class TopologyOperation implements OperationKind {
     private static void addSettings(
             List<OperationStep> steps, String action, SettingsEdit edit, Duration timeout) {
         if (!edit.values().isEmpty()) {
-            steps.add(OperationStep.of(action, edit.text(), "Change the settings", timeout));
+            steps.add(
+                    OperationStep.of(
+                            action,
+                            edit.text(),
+                            "Change " + String.join(", ", edit.values().keySet()),
+                            timeout));
         }
     }
 

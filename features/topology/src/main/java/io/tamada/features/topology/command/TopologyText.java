@@ -105,18 +105,19 @@ final class TopologyText {
                     text,
                     "Pooler",
                     pooling.endpoint()
+                            + (topology.replicas().count() > 0
+                                    ? ", and the same port on every node"
+                                    : "")
                             + (pooling.removeAt() == null ? "" : ", until " + pooling.removeAt()));
         }
         TopologyDocument.RoutingLayer routing = topology.routing();
         if (routing.rwEndpoint() != null) {
-            row(
+            rows(
                     text,
                     "HAProxy",
-                    "%s read-write, %s read-only; runs on %s"
-                            .formatted(
-                                    routing.rwEndpoint(),
-                                    routing.roEndpoint(),
-                                    String.join(", ", routing.nodes())));
+                    List.of(
+                            String.join(",", routing.rwEndpoints()) + " (read-write)",
+                            String.join(",", routing.roEndpoints()) + " (read-only)"));
         } else if (routing.enabled()) {
             row(text, "HAProxy", "not running; see tamada doctor");
         }
@@ -132,7 +133,13 @@ final class TopologyText {
         }
         OperationDocument operation = topology.operation();
         if (operation != null && operation.currentStep() != null) {
-            row(text, "Changing", "see tamada operation wait " + operation.id());
+            row(
+                    text,
+                    "Changing",
+                    topology.awaitedNode() == null
+                            ? "see tamada operation wait " + operation.id()
+                            : "waiting for you to start %s; see tamada expand join-command"
+                                    .formatted(topology.awaitedNode()));
         }
         TopologyDocument.CheckpointDocument checkpoint = topology.checkpoint();
         if (checkpoint != null) {

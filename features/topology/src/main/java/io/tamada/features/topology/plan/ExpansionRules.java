@@ -47,7 +47,7 @@ record ExpansionRules(ClusterShape shape, String leader, TopologyRequest request
         }
         List<String> added = NodeNames.choose(shape, request.names(), wanted - present);
         SettingsEdit settings = routing().and(replication(wanted));
-        if (wantsProxy() && !shape.values().get(TopologySettings.ROUTING)) {
+        if (wantsProxy() && !shape.values().get(ClusterSettings.ROUTING_ENABLED)) {
             settings =
                     shape.footprint().stage() == 3
                             ? settings.remove(TopologySettings.ROUTING_NODES.key())
@@ -124,7 +124,7 @@ record ExpansionRules(ClusterShape shape, String leader, TopologyRequest request
     /// Declining HAProxy does not stop one that clients may be using.
     private SettingsEdit routing() {
         return SettingsEdit.NONE
-                .set(TopologySettings.ROUTING.key(), wantsProxy() ? Boolean.TRUE : null)
+                .set(ClusterSettings.ROUTING_ENABLED.key(), wantsProxy() ? Boolean.TRUE : null)
                 .set(TopologySettings.BALANCE.key(), request.loadBalancing());
     }
 

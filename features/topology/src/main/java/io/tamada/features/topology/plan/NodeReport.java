@@ -8,11 +8,13 @@ import org.jspecify.annotations.Nullable;
 /// @param haproxyInstalled whether the agent can run HAProxy.
 /// @param haproxy present while HAProxy is running.
 /// @param problem why HAProxy is not running although it should.
+/// @param certificatePending whether the node's certificate still lacks the address of an HAProxy.
 public record NodeReport(
         boolean provisioner,
         boolean haproxyInstalled,
         @Nullable ProxyReport haproxy,
-        @Nullable String problem) {
+        @Nullable String problem,
+        boolean certificatePending) {
 
     public static final String PATH = "/v1/topology/node";
 

@@ -3,6 +3,7 @@ package io.tamada.features.topology.plan;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.member.MemberName;
+import io.tamada.platform.settings.ClusterSettings;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -151,7 +152,7 @@ record ShrinkRules(ClusterShape shape, String leader, TopologyRequest request, I
         String nodes = TopologySettings.ROUTING_NODES.key();
         List<String> proxies = shape.footprint().proxies();
         if (stage < 2) {
-            return SettingsEdit.NONE.remove(TopologySettings.ROUTING.key()).remove(nodes);
+            return SettingsEdit.NONE.remove(ClusterSettings.ROUTING_ENABLED.key()).remove(nodes);
         } else if (stage == 3 || proxies.isEmpty()) {
             return SettingsEdit.NONE;
         }

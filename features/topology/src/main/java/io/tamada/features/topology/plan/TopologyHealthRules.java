@@ -54,6 +54,9 @@ public final class TopologyHealthRules {
             return node + " is not streaming.";
         } else if (report == null) {
             return "The agent of %s does not respond.".formatted(node);
+        } else if (report.certificatePending()) {
+            return "The certificate of %s does not have the addresses of HAProxy yet."
+                    .formatted(node);
         } else if (!TopologySettings.runsProxy(shape.values(), node)) {
             return null;
         }

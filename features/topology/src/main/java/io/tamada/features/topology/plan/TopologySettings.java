@@ -1,6 +1,7 @@
 package io.tamada.features.topology.plan;
 
 import io.tamada.haproxy.ReadBalance;
+import io.tamada.platform.settings.ClusterSettings;
 import io.tamada.platform.settings.SettingDefinition;
 import io.tamada.platform.settings.SettingType;
 import io.tamada.platform.settings.SettingValues;
@@ -12,15 +13,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Declares the settings of this feature.
 public final class TopologySettings {
-
-    public static final SettingDefinition<Boolean> ROUTING =
-            SettingDefinition.cluster("tamada.routing.enabled", SettingType.BOOLEAN)
-                    .withDefault(false)
-                    .describedAs(
-                            """
-                            Makes the agents run [HAProxy](../how-to/grow-and-shrink.md#haproxy), which
-                            routes one port to the primary and another one to the standbys.
-                            """);
 
     public static final SettingDefinition<List<String>> ROUTING_NODES =
             SettingDefinition.cluster("tamada.routing.nodes", SettingType.TEXT_LIST)
@@ -116,7 +108,6 @@ public final class TopologySettings {
 
     public static final List<SettingDefinition<?>> ALL =
             List.of(
-                    ROUTING,
                     ROUTING_NODES,
                     BALANCE,
                     WRITE_PORT,
@@ -140,7 +131,8 @@ public final class TopologySettings {
     /// Whether the dynamic configuration asks this node to run HAProxy.
     public static boolean runsProxy(SettingValues values, String node) {
         List<String> nodes = values.find(ROUTING_NODES);
-        return values.get(ROUTING) && (nodes == null || nodes.isEmpty() || nodes.contains(node));
+        return values.get(ClusterSettings.ROUTING_ENABLED)
+                && (nodes == null || nodes.isEmpty() || nodes.contains(node));
     }
 
     /// Returns the end of the poolers' grace period, or null if none has begun.

@@ -1,13 +1,18 @@
 package io.tamada.features.topology.runtime;
 
 import io.tamada.config.AgentSettings;
+import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.loop.Snapshot;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.topology.plan.NodeReport;
 import io.tamada.features.topology.plan.TopologySettings;
 import io.tamada.haproxy.ProxySettings;
 import io.tamada.haproxy.RestCheck;
+import io.tamada.node.NodeSecret;
 import io.tamada.node.NodeServices;
+import io.tamada.node.ProxyNames;
 import io.tamada.node.SupervisedHaproxy;
+import io.tamada.node.etcd.AdditionalNames;
 import io.tamada.platform.settings.SettingValues;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class NodeRouting {
 
     private final FeatureContext context;
+    private final ProxyNames proxyNames = new ProxyNames();
     private final Path directory;
 
     /// The HAProxy of a container with the variable `HAPROXY`, which always runs.
@@ -97,7 +103,24 @@ final class NodeRouting {
                                 traffic.primaries(),
                                 traffic.standbys(),
                                 traffic.sessions()),
-                problem());
+                problem(),
+                isCertificatePending());
+    }
+
+    /// Returns false for a node whose server certificate Tamada does not issue.
+    private boolean isCertificatePending() {
+        NodeSecret secret = context.clusterSecret();
+        Snapshot snapshot = context.snapshot();
+        ClusterView view = snapshot == null ? null : snapshot.view();
+        try {
+            AdditionalNames issued =
+                    secret == null ? null : secret.certificates().additionalNames();
+            return issued != null
+                    && view != null
+                    && !issued.resolved().containsAll(proxyNames.in(view));
+        } catch (IOException _) {
+            return true;
+        }
     }
 
     void close(boolean stopsProxy) throws InterruptedException {

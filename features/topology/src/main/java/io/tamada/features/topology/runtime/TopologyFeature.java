@@ -11,6 +11,7 @@ import io.tamada.features.topology.change.ClusterGateway;
 import io.tamada.features.topology.change.Provisioner;
 import io.tamada.features.topology.plan.NodeReport;
 import io.tamada.features.topology.plan.TopologySettings;
+import io.tamada.platform.settings.ClusterSettings;
 import io.tamada.platform.settings.SettingValues;
 import java.io.IOException;
 
@@ -59,7 +60,7 @@ public final class TopologyFeature implements Feature {
     public void check(Diagnosis diagnosis) {
         String problem = routing.problem();
         if (problem != null) {
-            diagnosis.fail("HAProxy", problem, "Correct the cause; the agent keeps trying.");
+            diagnosis.fail("HAProxy", problem, "correct the cause; the agent keeps trying");
         }
         Snapshot snapshot = context.snapshot();
         ClusterView view = snapshot == null ? null : snapshot.view();
@@ -70,16 +71,16 @@ public final class TopologyFeature implements Feature {
             diagnosis.warn(
                     "automatic failover",
                     "it is off, so no standby takes over if the primary fails",
-                    "To turn it on, run tamada expand ha.");
+                    "to turn it on, run tamada expand ha");
         }
         SettingValues now = ClusterConfigCodec.values(snapshot.config());
-        if (now.get(TopologySettings.ROUTING)
+        if (now.get(ClusterSettings.ROUTING_ENABLED)
                 && view.memberNames(it -> TopologySettings.runsProxy(now, it.name().value()))
                         .isEmpty()) {
             diagnosis.fail(
                     "HAProxy",
                     "none of the nodes in tamada.routing.nodes is running",
-                    "Name a running node there with tamada edit-config.");
+                    "name a running node there with tamada edit-config");
         }
     }
 

@@ -64,7 +64,7 @@ final class Shapes {
                             List.of(),
                             List.of(),
                             number == 2 && names.length == 2));
-            reports.put(name, new NodeReport(false, true, null, null));
+            reports.put(name, new NodeReport(false, true, null, null, false));
         }
         return new ClusterShape(
                 ClusterView.EMPTY

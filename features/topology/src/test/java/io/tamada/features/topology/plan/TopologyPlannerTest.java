@@ -241,7 +241,7 @@ class TopologyPlannerTest {
                                         Shapes.withReport(
                                                 THREE,
                                                 "db2",
-                                                new NodeReport(false, false, null, null)),
+                                                new NodeReport(false, false, null, null, false)),
                                         ha))
                 .hasMessageContaining("HAProxy is not installed on db2");
     }
@@ -311,7 +311,8 @@ class TopologyPlannerTest {
                                         false,
                                         true,
                                         new NodeReport.ProxyReport(1, 2, 3, count, 2, 0),
-                                        null));
+                                        null,
+                                        false));
 
         assertThat(TopologyHealthRules.problem(withPrimaries.apply(1), nodes, Set.of())).isNull();
         assertThat(TopologyHealthRules.problem(withPrimaries.apply(0), nodes, Set.of()))
