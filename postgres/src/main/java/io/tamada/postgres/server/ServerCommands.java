@@ -108,8 +108,24 @@ public final class ServerCommands {
                         "synchronize",
                         () -> {
                             reloadPending = true;
-                            applyConfiguration();
+                            if (applyConfiguration()) {
+                                provokeReplies();
+                            }
                         }));
+    }
+
+    /// PostgreSQL releases waiting commits only when a standby replies. A standby that has become
+    /// synchronous has reported them already, and repeats that only after
+    /// `wal_receiver_status_interval`. An empty transaction makes it reply now, and does not wait.
+    private void provokeReplies() {
+        ServerStatus status = instance.monitor().status();
+        try {
+            if (status != null && !status.inRecovery()) {
+                run("SELECT pg_catalog.txid_current()", CHECK_TIMEOUT);
+            }
+        } catch (SQLException failure) {
+            LOG.debug("The standbys were not prompted to reply: {}", failure.getMessage());
+        }
     }
 
     public void configure() {

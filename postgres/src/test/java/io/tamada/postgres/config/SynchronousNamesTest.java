@@ -130,6 +130,45 @@ class SynchronousNamesTest {
         }
     }
 
+    /// The test disables everything else that would make the standby reply.
+    @Test
+    void aWaitingCommitReturnsWhenAStandbyThatHasItBecomesSynchronous() throws Exception {
+        var quiet =
+                TestInstance.parameters(
+                        Map.of(
+                                "autovacuum", "off",
+                                "wal_sender_timeout", "0",
+                                "wal_receiver_timeout", "0",
+                                "wal_receiver_status_interval", "1h"));
+        try (TestInstance primary = new TestInstance(root, "node-a", quiet);
+                TestInstance standby = new TestInstance(root, "node-b", quiet)) {
+            primary.bootstrap();
+            standby.join(primary);
+            primary.begin(waitFor(named("lost")));
+            primary.awaitStatus(
+                    s ->
+                            s.synchronous().standbyNames().equals(named("lost").text())
+                                    && s.synchronous().checkpointerListens());
+            long writer =
+                    Long.parseLong(
+                            primary.query(
+                                    "SELECT pid FROM pg_stat_activity WHERE backend_type = 'background writer'"));
+            PosixKill.SignalResult _ = PosixKill.signal(writer, PosixKill.SIGSTOP);
+            try {
+                Thread commit = Thread.ofVirtual().start(() -> create(primary, "waiting"));
+                primary.awaitAnswer(
+                        "SELECT count(*) FROM pg_stat_activity, pg_stat_replication WHERE wait_event = 'SyncRep' AND flush_lsn = pg_current_wal_lsn()",
+                        "1");
+
+                primary.begin(waitFor(named("node-b")));
+
+                assertThat(commit.join(Duration.ofSeconds(20))).isTrue();
+            } finally {
+                PosixKill.SignalResult _ = PosixKill.signal(writer, PosixKill.SIGCONT);
+            }
+        }
+    }
+
     private static void signalAll(TestInstance node, int signal) throws Exception {
         for (long process : node.control.processes().find()) {
             PosixKill.SignalResult _ = PosixKill.signal(process, signal);
