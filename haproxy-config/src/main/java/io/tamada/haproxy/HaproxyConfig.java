@@ -50,6 +50,12 @@ public final class HaproxyConfig {
                 + statistics(settings.listen());
     }
 
+    /// Renders the file for an HAProxy whose output shares a volume with the data, which a line for
+    /// every connection would fill. HAProxy still prints its warnings and alerts.
+    public static String renderWithoutLog(ProxySettings settings, ProxySlots slots) {
+        return render(settings, slots).replaceAll("(?m)^ +(log |option tcplog).*\n", "");
+    }
+
     private static String global(ProxySettings settings) {
         return """
         # HAProxy in front of a PostgreSQL cluster.

@@ -83,8 +83,7 @@ public final class SupervisedHaproxy implements SupervisedProgram, AutoCloseable
                         .withRuntimeSocket(SOCKET)
                         .withCheck(check)
                         .withListen(listen);
-        // HAProxy runs in quiet mode, because a line for every connection would fill this log,
-        // which shares a volume with the data.
+
         this.supervisor = new Supervisor(this, volume.resolve("haproxy.log"));
     }
 
@@ -174,7 +173,18 @@ public final class SupervisedHaproxy implements SupervisedProgram, AutoCloseable
             throw new IOException("HAProxy is not installed. Install the package haproxy.");
         }
         write(slots.with(members), Objects.requireNonNullElse(balance, balanceInFile()));
-        return List.of(executable.toString(), "-db", "-q", "-f", file.toString());
+        return List.of(executable.toString(), "-db", "-f", file.toString());
+    }
+
+    /// The first alert names the cause. The last one says only that HAProxy exits.
+    @Override
+    public String reason(List<String> printed) {
+        return printed.stream()
+                .filter(line -> line.startsWith("[ALERT]"))
+                .findFirst()
+                .orElse(printed.getLast())
+                .replaceFirst("^\\[ALERT].*? : ", "")
+                .strip();
     }
 
     @Override
@@ -217,7 +227,8 @@ public final class SupervisedHaproxy implements SupervisedProgram, AutoCloseable
     private void write(ProxySlots now, ReadBalance reads) throws IOException {
         slots = now;
         boolean _ =
-                DurableFiles.replace(file, HaproxyConfig.render(settings.withReads(reads), now));
+                DurableFiles.replace(
+                        file, HaproxyConfig.renderWithoutLog(settings.withReads(reads), now));
     }
 
     private List<ProxyMember> members(boolean isRunning) throws UnknownHostException {
