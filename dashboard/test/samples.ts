@@ -261,6 +261,8 @@ export const TOPOLOGY: Api.Topology = {
     load_balancing: "round_robin",
     rw_endpoint: "192.0.2.11:5000",
     ro_endpoint: "192.0.2.11:5001",
+    rw_endpoints: ["192.0.2.11:5000", "192.0.2.12:5000", "192.0.2.13:5000"],
+    ro_endpoints: ["192.0.2.11:5001", "192.0.2.12:5001", "192.0.2.13:5001"],
   },
   replicas: { count: 2, lag_bytes: [0, 24_576, 24_576] },
   ha: { enabled: true, etcd_nodes: 3, patroni_nodes: 3, automatic_failover: true },

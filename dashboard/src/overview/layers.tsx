@@ -12,6 +12,10 @@ type Proxy = Overview["proxies"][number];
 
 const PROXY_LATE_MS = 10_000;
 
+/** Every layer is ordered by name, so that a column is one machine. */
+const sortedBy = <T,>(items: T[], name: (item: T) => string) =>
+  [...items].sort((one, other) => (name(one) < name(other) ? -1 : 1));
+
 function describeProxy({ age_ms, haproxy }: Proxy): [Health, string] {
   if (age_ms >= PROXY_LATE_MS) return ["warning", `has sent no health check for ${duration(age_ms)}`];
   if (!haproxy) return ["good", "is sending health checks"];
@@ -79,6 +83,7 @@ export function Diagram({ topology }: { topology?: Topology }) {
   const scale = <a href={link("scale")}>Open Scale</a>;
   // A proxy that has not checked this agent is known only from the topology.
   const unseen = proxies.length > 0 ? [] : (topology?.routing.nodes ?? []);
+  const etcdNodes = membership?.nodes ?? cluster.etcd.map((name) => ({ name, etcd: "endpoint" }));
   const pools = poolers ? members : [];
   return (
     <Edges edges={edgesOf(cluster)}>
@@ -97,7 +102,7 @@ export function Diagram({ topology }: { topology?: Topology }) {
             <Status status={["info", "has not checked this agent yet"]} />
           </li>
         ))}
-        {proxies.map((proxy) => (
+        {sortedBy(proxies, ({ haproxy, address }) => haproxy?.node ?? address).map((proxy) => (
           <li key={proxy.address} class="node" data-node={`proxy ${proxy.address}`}>
             <h4>{proxy.haproxy ? `HAProxy on ${proxy.haproxy.node}` : proxy.address}</h4>
             <Status status={describeProxy(proxy)} />
@@ -133,7 +138,7 @@ export function Diagram({ topology }: { topology?: Topology }) {
           </>
         }
       >
-        {(membership?.nodes ?? cluster.etcd.map((name) => ({ name, etcd: "endpoint" }))).map(({ name, etcd }) => (
+        {sortedBy(etcdNodes, ({ name }) => name).map(({ name, etcd }) => (
           <li key={name} class="node">
             <h4>
               {name} <span class="tag">{etcd}</span>

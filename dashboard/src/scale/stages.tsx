@@ -34,8 +34,8 @@ export function Stages({ current }: { current: number }) {
 
 export function Endpoints({ topology: { endpoint, pooling, routing } }: { topology: Topology }) {
   const endpoints = [
-    ["HAProxy, read-write", routing.rw_endpoint],
-    ["HAProxy, read-only", routing.ro_endpoint],
+    ["HAProxy, read-write", routing.rw_endpoints.join(", ")],
+    ["HAProxy, read-only", routing.ro_endpoints.join(", ")],
     ["Pooler", pooling.endpoint],
     ["Current primary", endpoint],
   ];

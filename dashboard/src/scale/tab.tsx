@@ -105,7 +105,7 @@ function Components({ topology: { pooling, routing, replicas, ha, provisioner } 
     ["etcd", plural(ha.etcd_nodes, "voting member")],
     ["Automatic failover", ha.automatic_failover && replicas.count > 0 ? "on" : "off"],
     ["Automatic failback", ha.preferred_node ? `to ${ha.preferred_node}` : "off"],
-    ["New nodes", provisioner ? "created automatically" : "joined with a command"],
+    ["New nodes", provisioner ? "created automatically" : "started by you"],
   ];
   return (
     <dl class="facts">

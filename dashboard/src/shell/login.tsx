@@ -23,7 +23,8 @@ export function LoginForm({ onLogin }: { onLogin?: () => void }) {
       {cluster.needs_password ? (
         <>
           <p class="quiet">
-            Enter the user name and password from <code>restapi.authentication</code>.
+            Enter the user name and password from <code>restapi.authentication</code>. After <code>tamada setup</code>,
+            the user is <code>tamada</code>, and <code>tamada rotate show api</code> prints the password.
           </p>
           <div class="fields">
             <label>

@@ -94,7 +94,11 @@ class OpenApiDocumentTest {
         // A new machine has no credentials yet. It proves in the body that it has a join token.
         String join = "post " + JoinToken.PATH;
         assertThat(document.at("/paths/~1v1~1topology~1join/post/security")).hasToString("[]");
-        assertThat(document.at("/components/schemas").findValues("proof")).hasSize(1);
+        String body =
+                document.at("/paths/~1v1~1topology~1join/post/requestBody")
+                        .findValue("$ref")
+                        .asText();
+        assertThat(document.at(body.substring(1) + "/properties").has("proof")).isTrue();
         operations.forEach(
                 (name, operation) -> {
                     if (name.contains(" /v1/") && !name.startsWith("get ") && !name.equals(join)) {

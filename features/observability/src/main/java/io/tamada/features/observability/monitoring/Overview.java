@@ -249,10 +249,17 @@ final class Overview {
                 "%s is the leader. %s%s"
                         .formatted(
                                 leader,
-                                ready.isEmpty()
-                                        ? "There is no failover candidate."
-                                        : "Failover candidates: " + ready + ".",
+                                candidates(ready),
                                 unhealthy.isEmpty() ? "" : " Unhealthy: " + unhealthy + "."));
+    }
+
+    private String candidates(String names) {
+        if (names.isEmpty()) {
+            return "There is no failover candidate.";
+        }
+        return snapshot.config().automaticFailover()
+                ? "Failover candidates: " + names + "."
+                : "Automatic failover is off. Candidates for a switchover: " + names + ".";
     }
 
     private String withoutLeader() {
@@ -271,6 +278,9 @@ final class Overview {
         List<String> candidates = detector.candidates();
         if (snapshot.config().pause()) {
             return "The cluster is paused, so there is no automatic failover.";
+        }
+        if (!snapshot.config().automaticFailover()) {
+            return "Automatic failover is off, so a standby takes over only on request.";
         }
         return candidates.isEmpty()
                 ? "No standby is eligible (" + detector.obstacles() + ")."

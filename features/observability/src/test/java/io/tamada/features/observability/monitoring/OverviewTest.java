@@ -233,6 +233,19 @@ class OverviewTest {
     }
 
     @Test
+    void noFailoverIsPromisedWhileAutomaticFailoverIsOff() {
+        scene.view = scene.view.withConfig(ClusterConfig.DEFAULTS.withAutomaticFailover(false));
+        expect(
+                "good",
+                "a is the leader. Automatic failover is off. Candidates for a switchover: b, c.");
+        scene.change("a", member -> member.withState(MemberState.STARTING));
+        expect(
+                "critical",
+                "a holds the leader lock, but its server is starting. Automatic failover is off, so a standby takes over only on request.",
+                "a");
+    }
+
+    @Test
     void aStandbyThatDoesNotStreamFromAHealthyLeaderIsUnhealthy() {
         scene.disconnect("c");
         expect("warning", "a is the leader. Failover candidates: b. Unhealthy: c.", "c");

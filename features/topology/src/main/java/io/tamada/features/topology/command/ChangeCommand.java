@@ -97,7 +97,14 @@ abstract class ChangeCommand extends DcsCommand {
         try (OperationClient operations = client.operations(line -> progress(line, client))) {
             await(operations, id);
         }
-        TopologyDocument topology = client.topology();
+        TopologyDocument topology;
+        try {
+            topology = client.topology();
+        } catch (CommandException unavailable) {
+            // The change has succeeded, and may have removed the node on which this command runs.
+            warn("this node cannot read the new topology; run tamada expand on a remaining node");
+            return;
+        }
         print(output.write(topology, "\n" + TopologyText.topology(topology)));
     }
 

@@ -51,7 +51,8 @@ record ShrinkRules(ClusterShape shape, String leader, TopologyRequest request, I
         List<String> ranked = byValue(primary);
         List<String> kept = ranked.subList(0, replicas + 1).stream().sorted().toList();
         List<String> warnings = new ArrayList<>();
-        SettingsEdit first = synchronousFor(replicas).and(routingFor(kept, stage));
+        SettingsEdit first =
+                synchronousFor(replicas).and(routingFor(ranked.subList(0, replicas + 1), stage));
         SettingsEdit last = SettingsEdit.NONE;
         if (stage < 2) {
             // A node that is later joined by hand gets the usual behavior.
@@ -148,6 +149,9 @@ record ShrinkRules(ClusterShape shape, String leader, TopologyRequest request, I
                 : SettingsEdit.NONE.set(ExpansionRules.SYNCHRONOUS_COUNT, replicas);
     }
 
+    /// HAProxy stays on the primary if it runs there, so that writes do not depend on a standby.
+    ///
+    /// @param kept the remaining nodes, beginning with the primary.
     private SettingsEdit routingFor(List<String> kept, int stage) {
         String nodes = TopologySettings.ROUTING_NODES.key();
         List<String> proxies = shape.footprint().proxies();

@@ -52,6 +52,9 @@ public final class TopologyPlanner {
         if (change.settings().values().isEmpty()
                 && change.added().isEmpty()
                 && change.removed().isEmpty()) {
+            for (String node : shape.nodes()) {
+                checkServing(node, shape);
+            }
             throw PlanRefusal.needless("The cluster has this topology already.");
         }
         checkNodes(change, shape, conditions);
@@ -84,6 +87,14 @@ public final class TopologyPlanner {
                 .build();
     }
 
+    private static void checkServing(String node, ClusterShape shape) throws PlanRefusal {
+        if (!shape.isServing(node)) {
+            throw PlanRefusal.impossible(
+                    "%s is down or is not streaming. Repair it first or, if it is lost, run tamada leave %1$s."
+                            .formatted(node));
+        }
+    }
+
     private static void checkNodes(
             TopologyChange change, ClusterShape shape, PlanConditions conditions)
             throws PlanRefusal {
@@ -104,11 +115,8 @@ public final class TopologyPlanner {
                 continue;
             }
             NodeReport report = shape.reports().get(node);
-            if (!shape.isServing(node)) {
-                throw PlanRefusal.impossible(
-                        "%s is down or is not streaming. Repair it first or, if it is lost, run tamada leave %1$s."
-                                .formatted(node));
-            } else if (report == null) {
+            checkServing(node, shape);
+            if (report == null) {
                 throw PlanRefusal.impossible(
                         "%s is unreachable, or runs Patroni or an earlier release of Tamada. Every member must run this release."
                                 .formatted(node));

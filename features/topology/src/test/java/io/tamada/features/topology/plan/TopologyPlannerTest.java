@@ -131,6 +131,15 @@ class TopologyPlannerTest {
     }
 
     @Test
+    void haproxyStaysOnThePrimary() throws PlanRefusal {
+        ClusterShape shape =
+                Shapes.of("{'tamada':{'routing':{'enabled':true}}}", "db3", "db1", "db2");
+
+        assertThat(plan(shape, "{'change':'shrink'}").appliedTo(shape.footprint()).proxies())
+                .containsExactly("db3");
+    }
+
+    @Test
     void aSingleServerDoesNotWaitForAStandbyAndKeepsItsPoolerForAnHour() throws PlanRefusal {
         ClusterShape shape =
                 Shapes.of(
@@ -233,6 +242,9 @@ class TopologyPlannerTest {
                 .hasMessageContaining("no running primary");
         assertThatThrownBy(() -> plan(Shapes.withDown(THREE, "db2"), ha))
                 .hasMessageContaining("tamada leave db2");
+        String present = "{'change':'ha','enable_haproxy':false}";
+        assertThatThrownBy(() -> plan(Shapes.withDown(THREE, "db2"), present))
+                .hasMessageContaining("db2 is down");
         assertThatThrownBy(() -> plan(Shapes.withReport(THREE, "db2", null), ha))
                 .hasMessageContaining("earlier release");
         assertThatThrownBy(
