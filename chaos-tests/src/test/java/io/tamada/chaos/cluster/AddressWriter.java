@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /// Inserts rows over one connection. It neither reconnects nor retries, so it notices every
-// failure.
+/// failure.
 public final class AddressWriter {
 
     private static final Duration INTERVAL = Duration.ofMillis(20);

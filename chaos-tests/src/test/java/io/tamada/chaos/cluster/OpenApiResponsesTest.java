@@ -100,7 +100,7 @@ class OpenApiResponsesTest {
     }
 
     /// The schemas permit unknown fields for the sake of later releases, so validation ignores
-    // them.
+    /// them.
     private void checkFieldsAreDescribed(List<JsonNode> schemas, JsonNode value, String request) {
         List<JsonNode> parts = schemas.stream().flatMap(this::parts).toList();
         if (value.isArray()) {

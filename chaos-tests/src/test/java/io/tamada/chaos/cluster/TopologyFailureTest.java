@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /// Breaks changes of the topology in the middle. Each one is resumed or rolled back, and says
-// which.
+/// which.
 @Tag("slow")
 @Thorough
 @Isolated("HAProxy has fixed ports")

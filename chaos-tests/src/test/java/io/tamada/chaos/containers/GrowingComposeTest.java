@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Takes `compose/growing.yaml` from stage 0 to stage 3 and back, while a client on the host
-// writes.
+/// writes.
 @Shipped
 @Thorough
 @Timeout(value = 20, unit = TimeUnit.MINUTES)

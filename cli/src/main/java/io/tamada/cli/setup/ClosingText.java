@@ -58,8 +58,7 @@ record ClosingText(
     }
 
     /// Returns the text for a node that has joined with a token. The expansion is still changing
-    // the
-    /// settings, and the cluster secret is not to be shown.
+    /// the settings, and the cluster secret is not to be shown.
     List<String> linesDuringExpansion() {
         return List.of(
                 "",

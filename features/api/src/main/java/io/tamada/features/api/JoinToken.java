@@ -43,7 +43,7 @@ public final class JoinToken {
     }
 
     /// The proof includes the name of the cluster, so that a misspelled one does not use the token
-    // up.
+    /// up.
     public JoinRequest request(String cluster, String node) {
         return new JoinRequest(
                 node, SecretCipher.encrypt(key, "request/" + cluster + "/" + node, new byte[0]));

@@ -6,7 +6,6 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The last 50 changes of the dynamic configuration, newest first.
-
 record ConfigChangeList(List<RecordedConfigChange> changes) {
 
     /// One change of the dynamic configuration.

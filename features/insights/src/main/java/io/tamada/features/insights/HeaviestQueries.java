@@ -6,7 +6,6 @@ import org.jspecify.annotations.Nullable;
 /// The statements that have caused the most load on one member since its statistics were reset.
 ///
 /// @param setup present if `pg_stat_statements` cannot be read. The list is then empty.
-
 record HeaviestQueries(String member, List<HeavyQuery> queries, @Nullable StatementsSetup setup) {
 
     /// A row of `pg_stat_statements`.

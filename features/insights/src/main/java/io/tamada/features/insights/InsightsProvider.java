@@ -5,7 +5,6 @@ import io.tamada.features.api.FeatureContext;
 import io.tamada.features.api.FeatureProvider;
 
 /// Declares the feature that shows the load, the queries, the logs and the settings of a cluster.
-
 public final class InsightsProvider implements FeatureProvider {
 
     @Override

@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 /// @param walBytesPerSecond the WAL that a primary has written, or that a standby has received.
 /// @param replicationLagBytes the replay lag of each running standby, by name.
 /// @param diskUsedBytes the space on the data directory's file system that is used or reserved.
-
 record MetricSample(
         Instant time,
         @Nullable Double transactionsPerSecond,

@@ -7,7 +7,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param total the number of such sessions, including those beyond the limit.
 /// @param queries the sessions, beginning with the oldest transaction.
-
 record RunningQueries(String member, long total, List<RunningQuery> queries) {
 
     /// A row of `pg_stat_activity`.

@@ -3,7 +3,6 @@ package io.tamada.features.observability.events;
 import java.util.regex.Pattern;
 
 /// The subject and the plain-text body of the message for an event.
-
 record EmailText(String subject, String body) {
 
     private static final int MAX_SUBJECT_LENGTH = 160;

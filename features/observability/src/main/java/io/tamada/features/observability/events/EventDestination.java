@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// A receiver of the cluster's events.
-
 public sealed interface EventDestination permits Webhook, EmailDestination {
 
     /// Identifies the destination in the stored delivery positions and in the metrics.

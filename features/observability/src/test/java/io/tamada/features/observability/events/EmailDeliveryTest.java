@@ -41,7 +41,6 @@ import org.subethamail.smtp.auth.LoginFailedException;
 import org.subethamail.smtp.server.SMTPServer;
 
 /// Sends events to an SMTP server on the loopback interface.
-
 @Timeout(60)
 class EmailDeliveryTest {
 

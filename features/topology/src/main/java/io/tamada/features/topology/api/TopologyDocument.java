@@ -50,7 +50,7 @@ public record TopologyDocument(
 
     /// @param replicas the number of running HAProxy processes.
     /// @param nodes the nodes on which HAProxy is running. The single endpoints are those of the
-    // first.
+    ///     first.
     /// @param rwEndpoints the read-write endpoints of all these nodes.
     /// @param roEndpoints their read-only endpoints.
     public record RoutingLayer(
