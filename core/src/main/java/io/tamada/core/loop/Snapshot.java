@@ -45,10 +45,11 @@ public record Snapshot(
         RejoinState rejoinState) {
 
     /// Returns whether the next cycle needs a fresh server status, because it may run a leader race
-    /// or is waiting to unblock client connections. A status that is a second old would cost an
-    /// additional cycle.
+    /// or is waiting to unblock client connections or to replace a synchronous standby. A status
+    /// that is a second old would cost an additional cycle.
     public boolean wantsFreshStatus() {
         return (lease instanceof LeaderLease.Vacant && !postgres.isDown())
-                || decision.rule() == RuleId.GATE_SHUT;
+                || decision.rule() == RuleId.GATE_SHUT
+                || decision.rule() == RuleId.SYNC_CATCHES_UP;
     }
 }
