@@ -25,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -40,6 +41,9 @@ final class NodePoolers {
     private static final Logger LOG = LoggerFactory.getLogger(NodePoolers.class);
     private static final Duration IDLE_INTERVAL = Duration.ofSeconds(5);
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
+
+    /// Both poolers must stop within the time that the agent gives a feature to close.
+    private static final Duration MAX_DRAIN_TIME = Duration.ofSeconds(3);
 
     private final Path directory;
     private final TimeSource clock;
@@ -174,9 +178,31 @@ final class NodePoolers {
             thread.interrupt();
             var _ = thread.join(RETRY_INTERVAL);
         }
+        drain();
         followers.forEach(follower -> follower.bouncer.supervisor().stop());
         for (Follower follower : followers) {
             follower.bouncer.stop();
+        }
+    }
+
+    /// Lets the open transactions finish, which may run on the server of another member.
+    private void drain() {
+        Snapshot last = snapshot;
+        if (last == null) {
+            return;
+        }
+        Duration budget =
+                Collections.min(List.of(last.config().pooling().pauseBudget(), MAX_DRAIN_TIME));
+        for (Follower follower : followers.reversed()) {
+            try {
+                if (budget.isPositive()
+                        && follower.status.state() == PoolStatus.PoolState.SERVING) {
+                    follower.bouncer.pause(IDLE_INTERVAL.plus(budget), /* serverLives= */ true);
+                    boolean _ = follower.bouncer.drainsWithin(budget);
+                }
+            } catch (IOException failure) {
+                LOG.debug("{} cannot be drained", follower.bouncer.name(), failure);
+            }
         }
     }
 
