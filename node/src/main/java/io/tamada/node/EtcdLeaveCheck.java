@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 /// PostgreSQL is stopped, while the node can still refuse to leave.
 final class EtcdLeaveCheck {
 
+    static final String ONLY_NODE =
+            "this is the only node of the cluster; to shut the cluster down, stop the node instead";
+
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
 
@@ -62,10 +65,7 @@ final class EtcdLeaveCheck {
         }
         if (voters == 0) {
             // A reachable learner is promoted before this member is removed.
-            return learners > 0
-                    ? null
-                    : "this is the only node of the cluster; to shut the cluster down,"
-                            + " stop the node instead";
+            return learners > 0 ? null : ONLY_NODE;
         }
         return present > voters / 2
                 ? null

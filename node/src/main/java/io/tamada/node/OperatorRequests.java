@@ -17,12 +17,17 @@ final class OperatorRequests {
 
     private static final Duration RESPONSE_PICKUP_TIMEOUT = Duration.ofSeconds(2);
 
+    /// When a cluster shrinks to two nodes, the standby leaves etcd and returns as a learner. A
+    /// request to leave waits this long for its return.
+    private static final Duration LEARNER_TIMEOUT = Duration.ofSeconds(30);
+
     private final MemberName name;
     private final OperatorRequest leave;
     private final OperatorRequest recoverEtcd;
     private final EtcdLeaveCheck etcdCheck;
     private final MajorityRecovery majorityLost;
     private volatile boolean leaving;
+    private @Nullable Long waitingSinceNanos;
 
     OperatorRequests(
             Path volume, MemberName name, EtcdLeaveCheck etcdCheck, MajorityRecovery majorityLost) {
@@ -41,9 +46,14 @@ final class OperatorRequests {
     /// Starts the shutdown of this process if the node was asked to leave and can do so safely.
     void pollLeave(@Nullable Snapshot snapshot) {
         if (leaving || leave.isForced() == null) {
+            waitingSinceNanos = null;
             return;
         }
         String against = etcdCheck.whyNot();
+        if (EtcdLeaveCheck.ONLY_NODE.equals(against) && waitsForLearner(snapshot)) {
+            return;
+        }
+        waitingSinceNanos = null;
         if (against == null && snapshot != null && snapshot.view() != null) {
             against =
                     PostgresLeaveCheck.whyNot(
@@ -58,6 +68,18 @@ final class OperatorRequests {
         leaving = true;
         PosixKill.SignalResult _ =
                 PosixKill.signal(ProcessHandle.current().pid(), PosixKill.SIGTERM);
+    }
+
+    private boolean waitsForLearner(@Nullable Snapshot snapshot) {
+        if (waitingSinceNanos == null) {
+            if (snapshot == null
+                    || snapshot.view() == null
+                    || snapshot.view().members().size() < 2) {
+                return false;
+            }
+            waitingSinceNanos = System.nanoTime();
+        }
+        return System.nanoTime() - waitingSinceNanos < LEARNER_TIMEOUT.toNanos();
     }
 
     void respondToLeave(boolean hasLeft) throws InterruptedException {
