@@ -3,6 +3,7 @@ package io.tamada.cli.view;
 import io.tamada.command.AbsentMembers;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
+import io.tamada.command.EtcdMembershipReader;
 import io.tamada.command.FormatOption;
 import io.tamada.command.LeaderChangeReader;
 import io.tamada.command.MemberNameHint;
@@ -10,6 +11,7 @@ import io.tamada.command.MemberRows;
 import io.tamada.command.WatchOptions;
 import io.tamada.config.DcsSettings;
 import io.tamada.core.failover.LeaderChange;
+import io.tamada.core.membership.EtcdMembership;
 import io.tamada.core.slot.SlotName;
 import io.tamada.features.observability.command.ClusterEvents;
 import java.time.Instant;
@@ -85,7 +87,7 @@ public final class ListCommand extends DcsCommand {
                     if (change != null) {
                         text.append(' ').append(ClusterEvents.plain(change.message())).append('\n');
                     }
-                    text.append(warning(EtcdVotes.read(settings), cluster));
+                    text.append(warning(EtcdMembershipReader.read(settings), cluster));
                 }
             }
             print(text.toString());
@@ -103,7 +105,8 @@ public final class ListCommand extends DcsCommand {
         }
     }
 
-    private static String warning(@Nullable EtcdVotes votes, DcsOptions.Cluster cluster) {
+    private static String warning(@Nullable EtcdMembership etcd, DcsOptions.Cluster cluster) {
+        EtcdVotes votes = etcd == null ? null : EtcdVotes.of(etcd);
         String why = votes == null ? "" : votes.whyNoFailureTolerated(cluster.view());
         StringBuilder text = new StringBuilder();
         if (!why.isEmpty()) {
@@ -116,6 +119,10 @@ public final class ListCommand extends DcsCommand {
                                 .stream(),
                         votes == null ? Stream.empty() : votes.unreachable().stream())
                 .forEach(name -> absent.put(SlotName.of(name), name));
+        if (etcd != null) {
+            // A slot's name has underscores where the node's name has hyphens.
+            etcd.nodes().forEach(it -> absent.replace(SlotName.of(it.name()), it.name().value()));
+        }
         for (String name : absent.values()) {
             text.append(' ').append(EtcdVotes.unreachableLine(name)).append('\n');
         }
