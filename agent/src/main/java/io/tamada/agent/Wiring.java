@@ -253,7 +253,7 @@ public final class Wiring {
         AgentSettings settled =
                 node == null
                         ? settings
-                        : node.settle(shared.snapshots, this::readAgain, () -> stopping);
+                        : node.settle(shared.snapshots, this::readAgain, this::pollWhileJoining);
         if (settled == null) {
             return 0;
         }
@@ -272,6 +272,14 @@ public final class Wiring {
             LOG.error("cannot start the agent: {}", FileFailure.text(e));
             return REFUSED;
         }
+    }
+
+    /// A node may wait for its peers for any length of time, and a restart would not help it.
+    ///
+    /// @return whether the agent has been asked to stop.
+    private boolean pollWhileJoining() {
+        rest.confirmStarting();
+        return stopping;
     }
 
     /// @param settled the settings after all addresses have been determined.

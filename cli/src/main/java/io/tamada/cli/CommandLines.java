@@ -25,6 +25,7 @@ import io.tamada.cli.report.ReportCommand;
 import io.tamada.cli.setup.CaCertificateCommand;
 import io.tamada.cli.setup.GenerateConfigCommand;
 import io.tamada.cli.setup.JoinCommand;
+import io.tamada.cli.setup.NodeRestoreCommand;
 import io.tamada.cli.setup.SetupCommand;
 import io.tamada.cli.view.HistoryCommand;
 import io.tamada.cli.view.ListCommand;
@@ -101,6 +102,7 @@ public final class CommandLines {
                     List.of(
                             AgentCommand.class,
                             NodeCommand.class,
+                            NodeRestoreCommand.class,
                             RestartAgentCommand.class,
                             MembershipCommand.class,
                             ReinitCommand.class,

@@ -133,6 +133,7 @@ class VariablesDocumentTest {
             | `POSTGRES_SUPERUSER_PASSWORD` | The password of the role `postgres`. | required |
             | `POSTGRES_REPLICATION_PASSWORD` | The password of the role `replicator`. | required |
             | `CLUSTER_SECRET` | The cluster secret, with which a node proves that it belongs to the cluster. It must have at least 16 characters and be the same on every node. | derived from the two passwords |
+            | `TLS_ENABLED` | Makes PostgreSQL, the poolers and the REST API use the node's certificate, and refuses remote PostgreSQL clients without TLS. It must be the same on every node, and cannot be changed later. | `false` |
             | `RESTAPI_USERNAME` | The user name for REST API requests that change something. | `tamada` |
             | `RESTAPI_PASSWORD` | The password for those requests. | derived from the cluster secret |
 
@@ -174,6 +175,7 @@ class VariablesDocumentTest {
             |---|---|---|
             | `SYNCHRONOUS_MODE` | The [replication mode](../concepts/replication.md): `false`, `true`, `strict` or `quorum`. | `false` |
             | `CLUSTER_TTL` | The `ttl` of the leader lock: the number of seconds after which a failed leader is replaced. | 5; 20 with the default location API, whose nodes are spread over all continents |
+            | `CLUSTER_CONFIG` | Further settings of the dynamic configuration, as YAML or JSON. They override the other variables of this table. | |
             | `POOLING_ENABLED` | Runs [PgBouncer](../how-to/pooling.md) on ports 6432 and 6433. | `false` |
 
             ### The first database
@@ -202,6 +204,18 @@ class VariablesDocumentTest {
             | `TAMADA_BACKUP_S3_CA_FILE` | The path of the CA certificate that verifies the S3 server. | the system's CA certificates |
             | `TAMADA_BACKUP_S3_KEY`, `TAMADA_BACKUP_S3_SECRET` | The access key and the secret key for S3. | required for S3 |
             | `TAMADA_BACKUP_PASSPHRASE` | The passphrase with which the repository is encrypted. | no encryption |
+
+            ### Restore
+
+            These variables [create a new cluster from a backup](../how-to/containers.md#restore-a-backup), and have no effect
+            later.
+
+            | variable | description | default |
+            |---|---|---|
+            | `RESTORE_FROM` | The repository, which is only read: a directory or `s3://BUCKET/PATH`. | |
+            | `RESTORE_CLUSTER` | The name of the cluster that has taken the backups. | the only cluster in the repository |
+            | `RESTORE_AT` | The state to restore: a time, an LSN or the label of a backup. | the end of the archive |
+            | `RESTORE_S3_ENDPOINT`, `RESTORE_S3_REGION`, `RESTORE_S3_URI_STYLE`, `RESTORE_S3_CA_FILE`, `RESTORE_S3_KEY`, `RESTORE_S3_SECRET`, `RESTORE_PASSPHRASE` | These correspond to the variables for backups. | as for backups |
 
             ### etcd and membership
 

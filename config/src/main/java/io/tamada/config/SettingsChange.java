@@ -101,6 +101,7 @@ public record SettingsChange(List<String> changed, List<String> needRestart) {
                     section("watchdog", AgentSettings::watchdog),
                     setting(TamadaSchema.GUARD, s -> s.tamada().guard()),
                     section("tamada.node", s -> s.tamada().node()),
+                    section("tamada.plain_health_checks", s -> s.tamada().plainHealthChecks()),
                     section("tamada.pooler", s -> s.tamada().pooler()),
                     section("log", AgentSettings::log));
 

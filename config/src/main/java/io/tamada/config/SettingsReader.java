@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Reads [AgentSettings] from a YAML file in the format of Patroni and from the environment.
@@ -148,10 +149,14 @@ public final class SettingsReader {
     }
 
     private static TamadaSettings tamada(Section section, boolean nodesEtcd, Path data) {
+        var guard = section.get(TamadaSchema.GUARD);
+        TamadaSettings.Node node = NodeReader.read(section, nodesEtcd);
         return new TamadaSettings(
-                section.get(TamadaSchema.GUARD),
-                NodeReader.read(section, nodesEtcd),
+                guard,
+                node,
                 nodesEtcd && !Files.exists(NodeDirectory.of(data).begin()),
-                NodePoolerSettings.read(section.section("pooler")));
+                NodePoolerSettings.read(section.section("pooler")),
+                Objects.requireNonNullElse(
+                        section.find(TamadaSchema.PLAIN_HEALTH_CHECKS), node != null));
     }
 }

@@ -87,5 +87,16 @@ final class TamadaSchema {
                             port.
                             """);
 
+    static final SettingDefinition<Boolean> PLAIN_HEALTH_CHECKS =
+            CATALOG.declare("tamada.plain_health_checks", SettingType.BOOLEAN)
+                    .withDerivedDefault("`true` with `tamada.node`, otherwise `false`")
+                    .needsRestart()
+                    .describedAs(
+                            """
+                            Specifies whether a REST API that uses TLS also answers health checks
+                            without TLS, which costs much less CPU time. It has no effect if
+                            `restapi.verify_client` is `required`.
+                            """);
+
     private TamadaSchema() {}
 }

@@ -10,11 +10,13 @@ import org.jspecify.annotations.Nullable;
 ///     lease expires; `automatic` by default.
 /// @param node null if the section `tamada.node` is absent.
 /// @param joins whether this node joins a cluster that another node bootstraps.
+/// @param plainHealthChecks whether a REST API with TLS also answers health checks without it.
 public record TamadaSettings(
         FencingStatus.FencingMode guard,
         @Nullable Node node,
         boolean joins,
-        NodePoolerSettings pooler) {
+        NodePoolerSettings pooler,
+        boolean plainHealthChecks) {
 
     /// The section `tamada.node`. With it, the node manages its own certificates, and also runs
     /// etcd if the file configures none.

@@ -1,5 +1,6 @@
 package io.tamada.node;
 
+import io.tamada.config.AgentSettings;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.node.etcd.AdditionalNames;
@@ -46,6 +47,24 @@ final class CertificateNameWatch {
         this.host = host;
         this.hostNames = hostNames;
         this.initialNames = initialNames;
+    }
+
+    /// Makes sure that the node has a valid certificate, and begins to watch its names.
+    static CertificateNameWatch started(
+            NodeCertificates certificates, String host, AgentSettings agent)
+            throws IOException, InterruptedException {
+        CertificateNameWatch names =
+                new CertificateNameWatch(
+                        certificates,
+                        host,
+                        new HostNames.OfMachine(agent),
+                        () -> LastKnownConfig.of(agent).tlsNames());
+        // PostgreSQL does not start without the files that its configuration names.
+        if (!certificates.areValid()) {
+            names.issue();
+        }
+        names.start(NodeSecret::reloadAgent);
+        return names;
     }
 
     /// Issues the certificate that the node starts with. This method does not query DNS.

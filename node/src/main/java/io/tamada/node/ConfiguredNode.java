@@ -50,16 +50,7 @@ public final class ConfiguredNode {
             NodeCertificates certificates = secret.certificates();
             NodeAddress address = ConfigurationWriter.guess(settings, null);
             CertificateNameWatch names =
-                    new CertificateNameWatch(
-                            certificates,
-                            address.host(),
-                            new HostNames.OfMachine(agent),
-                            () -> LastKnownConfig.of(agent).tlsNames());
-            // PostgreSQL does not start without the files that its configuration names.
-            if (!certificates.areValid()) {
-                names.issue();
-            }
-            names.start(NodeSecret::reloadAgent);
+                    CertificateNameWatch.started(certificates, address.host(), agent);
             if (!node.runsEtcd()) {
                 return runner.run(agent, file, null, secret, names::observed);
             }

@@ -1,8 +1,10 @@
 package io.tamada.node;
 
 import io.tamada.config.NewCluster;
+import io.tamada.config.NodeDirectory;
 import io.tamada.config.RotatedSecret;
 import io.tamada.config.Secret;
+import io.tamada.node.etcd.ClusterSecret.Signatures;
 import io.tamada.platform.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 /// @param hasData whether the data directory existed when the node was started.
 /// @param initialBackup the values of the section `tamada.backup.initial`, some of which are
 ///     secret.
+/// @param tls whether PostgreSQL and the REST API use the node's certificate.
+/// @param clusterConfig overrides the initial dynamic configuration of a new cluster.
+/// @param restore null unless a new cluster is restored from a backup.
 record ContainerSettings(
         NodeSettings node,
         @Nullable String name,
@@ -27,7 +32,18 @@ record ContainerSettings(
         NewCluster cluster,
         boolean hasData,
         Map<String, Secret> initialBackup,
-        FirstDatabase firstDatabase) {
+        FirstDatabase firstDatabase,
+        boolean tls,
+        Map<String, Object> clusterConfig,
+        @Nullable InitialRestore restore) {
+
+    NodeDirectory directory() {
+        return new NodeDirectory(node.places().volume());
+    }
+
+    Signatures signatures() {
+        return tls ? Signatures.P256 : Signatures.ED25519;
+    }
 
     /// Returns the file that `tamada.secret_file` names.
     Path secretFile() {

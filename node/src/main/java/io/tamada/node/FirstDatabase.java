@@ -7,8 +7,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The database and the scripts with which a container initializes a new cluster. They are applied
@@ -36,9 +34,7 @@ record FirstDatabase(@Nullable String database, @Nullable String user, Path scri
     }
 
     String hook(NodeSettings node, Path sockets) {
-        return Stream.of("sh", file(node), scripts, sockets, node.ports().postgres())
-                .map(word -> "'" + word.toString().replace("'", "'\\''") + "'")
-                .collect(Collectors.joining(" "));
+        return PatroniFile.commandLine("sh", file(node), scripts, sockets, node.ports().postgres());
     }
 
     void install(NodeSettings node) throws IOException {

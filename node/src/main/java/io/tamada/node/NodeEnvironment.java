@@ -2,7 +2,10 @@ package io.tamada.node;
 
 import io.tamada.config.NewCluster;
 import io.tamada.config.NewCluster.SyncPreset;
+import io.tamada.config.NodeDirectory;
 import io.tamada.config.Secret;
+import io.tamada.config.SettingTrees;
+import io.tamada.config.YamlDocument;
 import io.tamada.core.membership.MembershipSettings;
 import io.tamada.core.membership.MembershipSettings.Founding;
 import io.tamada.core.net.HostPort;
@@ -13,9 +16,12 @@ import io.tamada.node.NodeSettings.NodePaths;
 import io.tamada.node.NodeSettings.NodePorts;
 import io.tamada.node.NodeSettings.Proxy;
 import io.tamada.node.etcd.ClusterSecret;
+import io.tamada.platform.tls.PemFiles;
+import io.tamada.platform.tls.TlsFileException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
+import java.security.interfaces.ECPublicKey;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -51,6 +57,19 @@ final class NodeEnvironment {
                     "TAMADA_BACKUP_S3_KEY",
                     "TAMADA_BACKUP_S3_SECRET",
                     "TAMADA_BACKUP_PASSPHRASE");
+
+    private static final List<String> RESTORE_VARIABLES =
+            List.of(
+                    "RESTORE_FROM",
+                    "RESTORE_CLUSTER",
+                    "RESTORE_AT",
+                    "RESTORE_S3_ENDPOINT",
+                    "RESTORE_S3_REGION",
+                    "RESTORE_S3_URI_STYLE",
+                    "RESTORE_S3_CA_FILE",
+                    "RESTORE_S3_KEY",
+                    "RESTORE_S3_SECRET",
+                    "RESTORE_PASSPHRASE");
 
     private final Variables variables;
 
@@ -115,7 +134,60 @@ final class NodeEnvironment {
                 newCluster(sources, etcd),
                 places.hasData(),
                 initialBackup(),
-                firstDatabase(places));
+                firstDatabase(places),
+                tls(places),
+                // A node that has data does not use these variables, and starts even if they are
+                // invalid.
+                places.hasData() ? Map.of() : clusterConfig(),
+                places.hasData() ? null : restore());
+    }
+
+    /// The setting determines the type of the CA, so nodes that differ in it do not trust each
+    /// other.
+    private boolean tls(NodePaths places) {
+        boolean wanted = variables.flag("TLS_ENABLED", false);
+        try {
+            Path ca = new NodeDirectory(places.volume()).caCertificate();
+            boolean before =
+                    PemFiles.certificates(ca).getFirst().getPublicKey() instanceof ECPublicKey;
+            if (wanted != before) {
+                variables.wrong(
+                        "TLS_ENABLED",
+                        Boolean.toString(wanted),
+                        before + ", the value with which this node was created");
+            }
+        } catch (TlsFileException _) {
+            // The node has no CA certificate yet.
+        }
+        return wanted;
+    }
+
+    private Map<String, Object> clusterConfig() {
+        String name = "CLUSTER_CONFIG";
+        if (YamlDocument.parse(variables.text(name, "{}"), name)
+                instanceof YamlDocument.YamlResult.Read(Map<?, ?> settings)) {
+            return SettingTrees.overlaid(settings, Map.of());
+        }
+        variables.wrong(name, "other text", "a mapping in YAML or JSON, such as {ttl: 10}");
+        return Map.of();
+    }
+
+    private @Nullable InitialRestore restore() {
+        Map<String, String> values = new TreeMap<>();
+        for (String name : RESTORE_VARIABLES) {
+            Secret value = variables.secret(name);
+            if (value != null) {
+                values.put(name, value.reveal());
+            }
+        }
+        if (!values.isEmpty() && !values.containsKey("RESTORE_FROM")) {
+            variables.wrong(
+                    "RESTORE_FROM",
+                    "nothing",
+                    "a backup repository, because these variables are set: "
+                            + String.join(", ", values.keySet()));
+        }
+        return values.isEmpty() ? null : new InitialRestore(values);
     }
 
     private FirstDatabase firstDatabase(NodePaths places) {

@@ -5,7 +5,8 @@ import io.tamada.config.SettingsResult;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.membership.NodeId;
-import io.tamada.node.etcd.ClusterSecret.Signatures;
+import io.tamada.core.net.HostPort;
+import io.tamada.node.etcd.NodeCertificates;
 import io.tamada.platform.log.AgentLog;
 import io.tamada.platform.os.FileFailure;
 import io.tamada.platform.os.Privileges;
@@ -15,6 +16,7 @@ import io.tamada.platform.runtime.UncaughtFailure;
 import io.tamada.rest.greeting.HandshakeKey;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.Security;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
@@ -44,6 +46,69 @@ public final class NodeProcess {
         };
     }
 
+    /// Writes a certificate and a configuration file with which commands reach the cluster from a
+    /// container that runs no node.
+    ///
+    /// @return the exit code of the process.
+    public static int configureClient(Map<String, String> environment) throws InterruptedException {
+        try {
+            return switch (NodeEnvironment.read(environment)) {
+                case NodeEnvironment.EnvironmentResult.Refused(List<String> errors) ->
+                        refused(errors);
+                case NodeEnvironment.EnvironmentResult.Loaded(ContainerSettings settings) ->
+                        configureClient(settings, environment);
+            };
+        } catch (IOException failure) {
+            int _ = refused(List.of(FileFailure.text(failure)));
+            return 1;
+        }
+    }
+
+    private static int configureClient(ContainerSettings container, Map<String, String> environment)
+            throws IOException, InterruptedException {
+        NodeSettings settings = container.node();
+        if (NodeVolume.hasNode(settings.places().volume())) {
+            return refused(
+                    List.of(
+                            "--client: found a node in %s, expected a container without one"
+                                    .formatted(settings.places().volume())));
+        }
+        if (settings.sources().hosts().isEmpty() || settings.etcd().isExternal()) {
+            return refused(
+                    List.of(
+                            "--client: found no LOCATIONS, or an external etcd, expected the hosts of nodes with managed etcd in LOCATIONS"));
+        }
+        NodeCertificates certificates =
+                new NodeSecret(settings, settings.application(), container.signatures(), null)
+                        .certificates();
+        boolean _ = certificates.renew(List.of());
+        var file =
+                new WrittenPatroniFile(
+                        container,
+                        new MemberName("client"),
+                        EtcdEndpoints.EtcdTlsFiles.of(certificates),
+                        environment);
+        String host = OwnHost.guess();
+        if (file.begin(host) instanceof SettingsResult.Refused(var errors, _)) {
+            return refused(errors);
+        }
+        var _ =
+                file.write(
+                        host,
+                        settings.sources().hosts().stream()
+                                .map(it -> new HostPort(it, settings.ports().etcdClient()))
+                                .toList());
+        return 0;
+    }
+
+    /// A container can return with the same name and another address. By default, Java and gRPC
+    /// keep an address for 30 seconds, and a failed lookup for 10 seconds.
+    private static void shortenDnsCache() {
+        Security.setProperty("networkaddress.cache.ttl", "1");
+        Security.setProperty("networkaddress.cache.negative.ttl", "1");
+        System.setProperty("networkaddress.cache.ttl", "1");
+    }
+
     private static int refused(List<String> errors) {
         errors.forEach(System.err::println);
         return BAD_CONFIGURATION;
@@ -52,11 +117,13 @@ public final class NodeProcess {
     private static int run(
             ContainerSettings container, Map<String, String> environment, AgentRunner runner) {
         UncaughtFailure.install();
+        shortenDnsCache();
         NodeSettings settings = container.node();
         if (Privileges.dropFor(settings.places().data()) instanceof Privileges.Refused(var why)) {
             return refused(List.of(why));
         }
         try {
+            VolumePermissions.narrow(settings.places());
             VolumeFiles files = new VolumeFiles(settings.places().volume());
             NodeId id = files.identity();
             String name = container.name();
@@ -64,7 +131,7 @@ public final class NodeProcess {
                     new MemberName(
                             name == null ? "node-" + id.value().substring(0, NAME_DIGITS) : name);
             NodeSecret secret =
-                    new NodeSecret(settings, settings.application(), Signatures.ED25519, null);
+                    new NodeSecret(settings, settings.application(), container.signatures(), null);
             secret.onChange(container::writeSecretFile);
             WrittenPatroniFile file =
                     new WrittenPatroniFile(
@@ -79,13 +146,19 @@ public final class NodeProcess {
                     try (AgentLog _ = AgentLog.start(agent.log())) {
                         Logger log = LoggerFactory.getLogger(NodeProcess.class);
                         warnings.forEach(log::warn);
+                        Consumer<Snapshot> observer =
+                                container.tls()
+                                        ? CertificateNameWatch.started(
+                                                        secret.certificates(), host, agent)
+                                                ::observed
+                                        : _ -> {};
                         yield settings.etcd().isExternal()
                                         && !OperatorRequest.leave(settings.places().volume())
                                                 .isDone()
                                 ? runner.run(
-                                        agent, container.configuration(), null, secret, _ -> {})
+                                        agent, container.configuration(), null, secret, observer)
                                 : run(
-                                        new Parts(settings, files, secret, agent, _ -> {}),
+                                        new Parts(settings, files, secret, agent, observer),
                                         new ConfigurationWriter(settings, file),
                                         container.configuration(),
                                         runner);

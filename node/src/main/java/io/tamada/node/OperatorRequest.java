@@ -2,6 +2,7 @@ package io.tamada.node;
 
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.os.FileFailure;
+import io.tamada.platform.process.CleanEnvironment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,9 +57,11 @@ public final class OperatorRequest {
 
     public void submit(boolean forced) throws IOException {
         DurableFiles.replace(file, forced ? FORCED : ASKED);
-        // In a container, the command runs as root but the node does not.
+        // In a container, the command may run as root although the node does not.
         Path volume = file.toAbsolutePath().getParent();
-        if (volume != null && !Files.getOwner(file).equals(Files.getOwner(volume))) {
+        if (volume != null
+                && CleanEnvironment.effectiveUser() == 0
+                && !Files.getOwner(file).equals(Files.getOwner(volume))) {
             Files.setOwner(file, Files.getOwner(volume));
         }
     }

@@ -1,5 +1,7 @@
 package io.tamada.node;
 
+import io.tamada.config.NodeDirectory;
+import io.tamada.config.SettingTrees;
 import io.tamada.config.YamlText;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.net.HostPort;
@@ -7,6 +9,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Renders the node's settings as a Patroni configuration file. The agent runs with this file, and
 /// `tamada list` and `patronictl -c` use it to find the cluster.
@@ -40,7 +44,34 @@ final class PatroniFile {
         file.put("bootstrap", bootstrap(settings));
         file.put("postgresql", postgresql(settings, host, user));
         file.put("tamada", tamada(settings));
-        return HEAD + YamlText.block(file);
+        return HEAD
+                + YamlText.block(
+                        settings.tls()
+                                ? SettingTrees.overlaid(file, tls(settings.directory()))
+                                : file);
+    }
+
+    private static Map<String, Object> tls(NodeDirectory directory) {
+        String certificate = directory.certificate().toString();
+        String ca = directory.caCertificate().toString();
+        Map<String, String> verified = Map.of("sslmode", "verify-ca", "sslrootcert", ca);
+        return Map.of(
+                "restapi", Map.of("certfile", certificate, "cafile", ca),
+                // Members verify each other's certificates only if they have a client certificate.
+                "ctl", Map.of("certfile", certificate),
+                "tamada", Map.of("plain_health_checks", true),
+                "postgresql",
+                        Map.of(
+                                "authentication",
+                                Map.of("superuser", verified, "replication", verified),
+                                "parameters",
+                                Map.of(
+                                        "ssl",
+                                        "on",
+                                        "ssl_cert_file",
+                                        certificate,
+                                        "ssl_key_file",
+                                        certificate)));
     }
 
     private static Map<String, Object> bootstrap(ContainerSettings settings) {
@@ -52,10 +83,12 @@ final class PatroniFile {
                                 .bootstrap(
                                         settings.hasData(),
                                         declared == null ? List.of() : List.of(declared)));
-        if (first.isWanted()) {
+        if (settings.restore() != null) {
+            section.putAll(InitialRestore.bootstrapMethod(settings.configuration()));
+        } else if (first.isWanted()) {
             section.put("post_bootstrap", first.hook(settings.node(), settings.sockets()));
         }
-        return section;
+        return SettingTrees.overlaid(section, Map.of("dcs", settings.clusterConfig()));
     }
 
     private static Map<String, Object> tamada(ContainerSettings settings) {
@@ -108,7 +141,7 @@ final class PatroniFile {
                 "parameters",
                 Map.of("unix_socket_directories", settings.sockets().toString()),
                 "pg_hba",
-                hba(),
+                hba(settings.tls() ? "hostssl" : "host"),
                 "pg_ident",
                 List.of(IDENT_MAP + " root postgres", IDENT_MAP + " " + user + " postgres"));
     }
@@ -121,11 +154,18 @@ final class PatroniFile {
     /// own user. Both could read the password anyway, so only other users must supply one. An
     /// existing volume may contain MD5 password hashes, and the method `md5` accepts both MD5 and
     /// SCRAM.
-    private static List<String> hba() {
+    private static List<String> hba(String remote) {
         return List.of(
                 "local all postgres peer map=" + IDENT_MAP,
                 "local all all md5",
-                "host replication replicator all scram-sha-256",
-                "host all all all md5");
+                remote + " replication replicator all scram-sha-256",
+                remote + " all all all md5");
+    }
+
+    /// Quotes the words of a command that the agent runs.
+    static String commandLine(Object... words) {
+        return Stream.of(words)
+                .map(word -> "'" + word.toString().replace("'", "'\\''") + "'")
+                .collect(Collectors.joining(" "));
     }
 }

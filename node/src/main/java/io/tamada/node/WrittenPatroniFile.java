@@ -37,6 +37,7 @@ final class WrittenPatroniFile implements ConfigurationWriter.ConfigurationTarge
     /// @throws IOException if the file cannot be written.
     SettingsResult begin(String host) throws IOException {
         settings.writeSecretFile();
+        InitialRestore.store(settings.restore(), settings.node().places().data());
         if (settings.firstDatabase().isWanted()) {
             settings.firstDatabase().install(settings.node());
         }

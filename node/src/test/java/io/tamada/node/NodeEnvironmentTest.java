@@ -9,6 +9,7 @@ import io.tamada.config.SettingsReader;
 import io.tamada.config.SettingsResult;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.net.HostPort;
+import io.tamada.node.etcd.ClusterSecret.Signatures;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -275,5 +276,69 @@ class NodeEnvironmentTest {
     private static List<Integer> times(Map<String, String> environment) {
         NewCluster cluster = loaded(environment).cluster();
         return List.of(cluster.ttl(), cluster.loopWait(), cluster.retryTimeout());
+    }
+
+    @Test
+    void tlsCoversEveryRemoteConnectionAndCannotBeChangedLater() throws Exception {
+        Map<String, String> plain = with("PGDATA", root.resolve("data").toString());
+        var secret = new NodeSecret(loaded(plain).node(), "pg", Signatures.P256, null);
+        boolean _ = secret.certificates().renew(List.of());
+
+        AgentSettings agent = agent("TLS_ENABLED", "true");
+
+        assertThat(agent.rest().tls()).isNotNull();
+        assertThat(agent.tamada().plainHealthChecks()).isTrue();
+        assertThat(root.resolve("patroni.yml"))
+                .content()
+                .contains("hostssl all all", "verify-ca")
+                .doesNotContain("- host ");
+        assertThat(errors(plain))
+                .singleElement()
+                .asString()
+                .contains("TLS_ENABLED: found false, expected true");
+    }
+
+    @Test
+    void theClusterConfigOverridesTheInitialSettingsOfANewClusterOnly() throws Exception {
+        assertThat(
+                        agent(
+                                        "CLUSTER_CONFIG",
+                                        "{ttl: 9, failsafe_mode: null, postgresql: {parameters: {work_mem: 7MB}}}")
+                                .bootstrap()
+                                .dynamic()
+                                .toString())
+                .contains("ttl=9", "work_mem=7MB", "archive_mode=on")
+                .doesNotContain("failsafe");
+        assertThat(errors(with("CLUSTER_CONFIG", "[1")))
+                .singleElement()
+                .asString()
+                .contains("CLUSTER_CONFIG");
+
+        Files.writeString(Files.createDirectory(root.resolve("data")).resolve("PG_VERSION"), "17");
+        assertThat(agent("CLUSTER_CONFIG", "[1").bootstrap().dynamic().toString())
+                .contains("ttl=20");
+    }
+
+    @Test
+    void aRestoreReplacesTheFirstDatabaseAndKeepsItsSecretsOutOfTheCommand() throws Exception {
+        var _ =
+                agent(
+                        "POSTGRES_DB",
+                        "shop",
+                        "RESTORE_FROM",
+                        "/mnt/old",
+                        "RESTORE_PASSPHRASE",
+                        "hush");
+
+        assertThat(root.resolve("patroni.yml"))
+                .content()
+                .contains("node-restore")
+                .doesNotContain("post_bootstrap", "hush");
+        assertThat(InitialRestore.read(root.resolve("data")).value("RESTORE_PASSPHRASE"))
+                .isEqualTo("hush");
+        assertThat(errors(with("RESTORE_AT", "latest")))
+                .singleElement()
+                .asString()
+                .contains("RESTORE_FROM: found nothing");
     }
 }

@@ -121,4 +121,9 @@ public final class RestServer {
         }
         return "cannot listen on " + listen + " (restapi.listen): " + text;
     }
+
+    /// Keeps `/liveness` healthy while the HA loop has a good reason not to run yet.
+    public void confirmStarting() {
+        api.confirmStarting();
+    }
 }

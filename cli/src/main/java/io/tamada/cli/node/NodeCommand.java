@@ -4,6 +4,7 @@ import io.tamada.agent.Wiring;
 import io.tamada.node.NodeProcess;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /// Runs a node with managed etcd in the foreground.
 @Command(
@@ -21,8 +22,16 @@ import picocli.CommandLine.Command;
         footer = {"  tamada node"})
 public final class NodeCommand implements Callable<Integer> {
 
+    @Option(
+            names = "--client",
+            description =
+                    "Run no node. Only write a certificate and the configuration file, so that other commands in this container reach the nodes in LOCATIONS. Default: run a node.")
+    private boolean client;
+
     @Override
-    public Integer call() {
-        return NodeProcess.run(System.getenv(), Wiring::run);
+    public Integer call() throws InterruptedException {
+        return client
+                ? NodeProcess.configureClient(System.getenv())
+                : NodeProcess.run(System.getenv(), Wiring::run);
     }
 }

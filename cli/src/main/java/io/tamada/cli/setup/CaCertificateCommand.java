@@ -9,6 +9,7 @@ import io.tamada.config.NodeDirectory;
 import io.tamada.config.RotatedSecret;
 import io.tamada.config.Secret;
 import io.tamada.config.TamadaSettings;
+import io.tamada.node.NodeVolume;
 import io.tamada.platform.os.FileFailure;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -80,6 +81,14 @@ public final class CaCertificateCommand extends DcsCommand {
     private String certificates(Path file, AgentSettings settings)
             throws CommandException, IOException, InterruptedException {
         TamadaSettings.Node node = settings.tamada().node();
+        Path ofContainer = new NodeDirectory(NodeVolume.of(settings)).caCertificate();
+        var tls = settings.rest().tls();
+        if (node == null
+                && !newSecret
+                && tls != null
+                && ofContainer.toString().equals(tls.cafile())) {
+            return Files.readString(ofContainer);
+        }
         if (node == null) {
             throw SetupPrompts.wrong(
                     file.toString(),

@@ -6,6 +6,7 @@ import io.tamada.command.DedicatedFiles;
 import io.tamada.command.Systemctl;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.NodeDirectory;
+import io.tamada.config.SettingTrees;
 import io.tamada.config.TamadaSettings;
 import io.tamada.config.mapping.SettingsMapping;
 import io.tamada.features.clusters.MachineAddress;
@@ -162,13 +163,13 @@ public record ClusterService(AgentSettings host, DedicatedFiles files, @Nullable
         NodeConfig.addLogDirectory(config, plan, service);
         if (identity != null) {
             config =
-                    GeneratedConfig.overlaid(
+                    SettingTrees.overlaid(
                             config,
                             Map.of("tamada", Map.of("node", Map.of("ca_name", caName(node)))));
         }
         // The server is a new one even if the cluster has the roles of one that was taken over.
         Map<String, Object> bootstrap =
-                GeneratedConfig.overlaid(
+                SettingTrees.overlaid(
                         node.cluster().bootstrap(),
                         Map.of(
                                 "dcs",
@@ -179,7 +180,7 @@ public record ClusterService(AgentSettings host, DedicatedFiles files, @Nullable
                                                 ResourcePlan.parameters(node.memoryMb())))));
         return GeneratedConfig.text(
                 SharedMemorySetting.addedTo(
-                        GeneratedConfig.overlaid(config, Map.of("bootstrap", bootstrap)), owner),
+                        SettingTrees.overlaid(config, Map.of("bootstrap", bootstrap)), owner),
                 List.of(DedicatedFiles.MARK));
     }
 

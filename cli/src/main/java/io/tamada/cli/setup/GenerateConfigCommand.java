@@ -3,6 +3,7 @@ package io.tamada.cli.setup;
 import io.tamada.cli.query.ConnectionString;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.OperatorCommand;
+import io.tamada.config.SettingTrees;
 import io.tamada.config.SettingsReader;
 import io.tamada.config.SettingsResult;
 import io.tamada.config.YamlDocument;
@@ -88,8 +89,7 @@ public final class GenerateConfigCommand extends OperatorCommand {
                         : ofServer(notes);
         String text =
                 GeneratedConfig.text(
-                        GeneratedConfig.overlaid(
-                                config, YamlDocument.ofEnvironment(System.getenv())),
+                        SettingTrees.overlaid(config, YamlDocument.ofEnvironment(System.getenv())),
                         notes);
         if (file == null) {
             print(text);

@@ -259,23 +259,6 @@ final class GeneratedConfig {
         return lines;
     }
 
-    /// Merges two sets of settings recursively. The values of `over` override those of `base`.
-    static Map<String, Object> overlaid(Map<?, ?> base, Map<?, ?> over) {
-        Map<String, Object> merged = new LinkedHashMap<>();
-        base.forEach((key, value) -> merged.put(String.valueOf(key), value));
-        over.forEach(
-                (key, value) ->
-                        merged.merge(
-                                String.valueOf(key),
-                                value,
-                                (before, after) ->
-                                        before instanceof Map<?, ?> lower
-                                                        && after instanceof Map<?, ?> upper
-                                                ? overlaid(lower, upper)
-                                                : after));
-        return merged;
-    }
-
     /// Renders the file, section by section.
     ///
     /// @param notes the remaining manual steps, which become comments at the top of the file.

@@ -49,7 +49,9 @@ record NewNode(NodeService service, ProgressList progress, Obstacles obstacles) 
         // A relative target is counted from now, however long the prompts take.
         RestoreTarget target = questions.options().backup.target.target();
         if (source != null) {
-            questions.options().cluster = NodeRestore.findCluster(source, questions.options());
+            questions.options().cluster =
+                    NodeRestore.findCluster(
+                            source, questions.options().cluster, questions.options().data);
         }
         LocalServer server = LocalServer.on(questions.options().port, found);
         ExistingServer existing =
@@ -114,7 +116,15 @@ record NewNode(NodeService service, ProgressList progress, Obstacles obstacles) 
             }
             if (source != null) {
                 int major = MachineCheck.major(binDirectory);
-                try (NodeRestore restore = NodeRestore.plan(source, target, plan, major, owner)) {
+                try (NodeRestore restore =
+                        NodeRestore.plan(
+                                source,
+                                target,
+                                plan.options().backup.target.timeline(),
+                                plan.cluster(),
+                                plan.data(),
+                                major,
+                                owner)) {
                     restore.checkSpace(obstacles);
                     progress.done();
                     progress.message(restore.summary());

@@ -4,6 +4,7 @@ import io.tamada.config.NewCluster;
 import io.tamada.config.NodeDirectory;
 import io.tamada.config.NodePoolerSettings;
 import io.tamada.config.Secret;
+import io.tamada.config.SettingTrees;
 import io.tamada.core.net.HostPort;
 import io.tamada.dcs.codec.TlsNames;
 import io.tamada.postgres.RunningServer;
@@ -73,7 +74,7 @@ final class NodeConfig {
         if (plan.isFirst() || plan.etcd().isEmpty()) {
             file.put(
                     "bootstrap",
-                    GeneratedConfig.overlaid(
+                    SettingTrees.overlaid(
                             new NewCluster(
                                             options.ttlOrDefault(),
                                             plan.synchronous(),
@@ -125,7 +126,7 @@ final class NodeConfig {
 
     private static Map<String, Object> overlaid(
             Map<String, Object> file, String section, Map<String, Object> settings) {
-        return GeneratedConfig.overlaid(file, Map.of(section, settings));
+        return SettingTrees.overlaid(file, Map.of(section, settings));
     }
 
     /// PostgreSQL splits a list of directories at commas that are not in double quotes.
@@ -224,7 +225,7 @@ final class NodeConfig {
                                                         server.hba(), GeneratedConfig.HBA_TYPES)),
                                         "pg_ident",
                                         GeneratedConfig.lines(server.ident(), List.of())));
-        return GeneratedConfig.overlaid(
+        return SettingTrees.overlaid(
                 of(plan, Path.of(server.programs()), sockets),
                 Map.of(
                         "bootstrap",

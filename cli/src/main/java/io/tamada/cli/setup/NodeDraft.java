@@ -4,6 +4,7 @@ import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.ExitCodes;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.DcsSettings;
+import io.tamada.config.SettingTrees;
 import io.tamada.config.SettingsReader;
 import io.tamada.config.SettingsResult;
 import io.tamada.config.YamlDocument;
@@ -36,7 +37,7 @@ record NodeDraft(NodePlan plan, String text, AgentSettings settings, DcsSettings
         overrides.keySet().removeIf(name -> name.startsWith(RepositoryAccess.VARIABLE_PREFIX));
         String text =
                 GeneratedConfig.text(
-                        GeneratedConfig.overlaid(config, YamlDocument.ofEnvironment(overrides)),
+                        SettingTrees.overlaid(config, YamlDocument.ofEnvironment(overrides)),
                         List.of());
         Path file = Files.writeString(scratch.resolve("draft.yml"), text);
         AgentSettings settings =

@@ -69,10 +69,11 @@ final class NodeRestore implements AutoCloseable {
 
     /// Returns the name of the cluster to restore: the given one, or the only one in the
     /// repository.
-    static String findCluster(RepositoryAccess access, SetupOptions options)
+    static String findCluster(
+            RepositoryAccess access, @Nullable String cluster, @Nullable Path directory)
             throws CommandException, IOException, InterruptedException {
-        Path data = PathCheck.absolute(Objects.requireNonNullElse(options.data, Path.of("/")));
-        String given = options.cluster == null ? null : options.cluster.strip();
+        Path data = PathCheck.absolute(Objects.requireNonNullElse(directory, Path.of("/")));
+        String given = cluster == null ? null : cluster.strip();
         PgBackRestConfig config = config(access, given == null ? "main" : given, data);
         String location = access.repository().location();
         List<String> clusters;
@@ -124,14 +125,16 @@ final class NodeRestore implements AutoCloseable {
     static NodeRestore plan(
             RepositoryAccess access,
             RestoreTarget target,
-            NodePlan plan,
+            @Nullable Integer timeline,
+            String cluster,
+            Path data,
             int postgresMajor,
             @Nullable UnixUser owner)
             throws CommandException, IOException, InterruptedException {
         RebuildSource source;
         Catalog catalog;
         try {
-            source = new RebuildSource(config(access, plan.cluster(), plan.data()), owner);
+            source = new RebuildSource(config(access, cluster, data), owner);
             catalog = new CatalogReader(source.pgBackRest()).read();
         } catch (BackupException failure) {
             throw refusal(
@@ -147,11 +150,11 @@ final class NodeRestore implements AutoCloseable {
                     "PostgreSQL %d, the version of the backups".formatted(catalog.postgresMajor()));
         }
         BackupMachineCheck.program("--restore-from", postgresMajor);
-        Integer timeline = plan.options().backup.target.timeline();
+
         return switch (RestorePlanner.plan(
                 catalog, target, catalog.newestTimeline(), timeline, null)) {
             case RestorePlanner.RestoreChoice.Reachable choice ->
-                    new NodeRestore(source, catalog, choice, plan.data());
+                    new NodeRestore(source, catalog, choice, data);
             case RestorePlanner.RestoreChoice.Unreachable(String reason) ->
                     throw new CommandException(ExitCodes.BAD_CONFIGURATION, reason);
         };

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tamada.config.SettingTrees;
 import io.tamada.features.backup.setup.SetupRules;
 import io.tamada.postgres.config.ManagedArchiveCommand;
 import java.util.ArrayList;
@@ -77,7 +78,7 @@ record RestoredConfig(
     Map<String, Object> appliedTo(Map<String, Object> file, NodePlan plan, boolean keepsWal) {
         Map<?, ?> initial = section(section(file, "bootstrap"), "dcs");
         Map<String, Object> dynamic =
-                GeneratedConfig.overlaid(original == null ? initial : original, Map.of());
+                SettingTrees.overlaid(original == null ? initial : original, Map.of());
         List<String> chosen = new ArrayList<>();
         if (plan.options().ttl != null) {
             chosen.addAll(List.of("ttl", "loop_wait", "retry_timeout"));
@@ -99,7 +100,7 @@ record RestoredConfig(
                         "parameters",
                         Map.of("archive_mode", "on", "archive_command", command)));
         Map<String, Object> result = new LinkedHashMap<>(file);
-        result.put("bootstrap", Map.of("dcs", GeneratedConfig.overlaid(dynamic, own)));
+        result.put("bootstrap", Map.of("dcs", SettingTrees.overlaid(dynamic, own)));
         return result;
     }
 

@@ -1,5 +1,6 @@
 package io.tamada.cli.setup;
 
+import io.tamada.config.SettingTrees;
 import io.tamada.platform.os.UnixUser;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +20,7 @@ final class SharedMemorySetting {
         UnixUser user = owner == null ? UnixUser.byName(System.getProperty("user.name")) : owner;
         return user != null && user.uid() < FIRST_ORDINARY_UID
                 ? config
-                : GeneratedConfig.overlaid(
+                : SettingTrees.overlaid(
                         config,
                         Map.of(
                                 "postgresql",

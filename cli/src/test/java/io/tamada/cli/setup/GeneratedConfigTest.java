@@ -3,6 +3,7 @@ package io.tamada.cli.setup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.config.AgentSettings;
+import io.tamada.config.SettingTrees;
 import io.tamada.config.SettingsReader;
 import io.tamada.config.SettingsResult;
 import io.tamada.postgres.RunningServer;
@@ -134,7 +135,7 @@ class GeneratedConfigTest {
     @Test
     void settingsLaidOverOthersAreMergedLevelByLevel() {
         assertThat(
-                        GeneratedConfig.overlaid(
+                        SettingTrees.overlaid(
                                 Map.of("a", Map.of("x", 1, "y", 2), "b", 1),
                                 Map.of("a", Map.of("y", 3), "c", 4)))
                 .isEqualTo(Map.of("a", Map.of("x", 1, "y", 3), "b", 1, "c", 4));

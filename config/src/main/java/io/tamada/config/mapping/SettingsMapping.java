@@ -131,7 +131,7 @@ public final class SettingsMapping {
                                     case OPTIONAL -> RestTls.ClientVerification.OPTIONAL;
                                     case REQUIRED -> RestTls.ClientVerification.REQUIRED;
                                 },
-                                settings.tamada().node() != null
+                                settings.tamada().plainHealthChecks()
                                         && rest.verifyClient()
                                                 != RestSettings.VerifyClient.REQUIRED),
                 headers,

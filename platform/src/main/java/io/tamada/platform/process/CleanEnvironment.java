@@ -44,6 +44,11 @@ public final class CleanEnvironment {
                     "TAMADA_EMAIL_PASSWORD",
                     "LOCATION_API_URLS");
 
+    /// These are secrets of the agent only together with `RESTORE_FROM`. Without it, they may
+    /// belong to a script of the user.
+    private static final Set<String> RESTORE_SECRETS =
+            Set.of("RESTORE_S3_KEY", "RESTORE_S3_SECRET", "RESTORE_PASSPHRASE");
+
     private CleanEnvironment() {}
 
     /// Returns the environment in which the user has started this command, for a program that the
@@ -86,6 +91,9 @@ public final class CleanEnvironment {
             if (!isMisleading(entry.getKey())) {
                 environment.put(entry.getKey(), entry.getValue());
             }
+        }
+        if (inherited.containsKey("RESTORE_FROM")) {
+            environment.keySet().removeAll(RESTORE_SECRETS);
         }
         restoreLocale(inherited, environment);
         environment.putIfAbsent("PATH", "/usr/local/bin:/usr/bin:/bin");

@@ -46,4 +46,12 @@ class CleanEnvironmentTest {
         assertThat(CleanEnvironment.of(Map.of("TAMADA_LC_ALL", "", "LC_ALL", "C.UTF-8")))
                 .doesNotContainKey("LC_ALL");
     }
+
+    @Test
+    void restoreSecretsAreRemovedOnlyWhenTheAgentUsesThem() {
+        assertThat(CleanEnvironment.of(Map.of("RESTORE_PASSPHRASE", "p")))
+                .containsKey("RESTORE_PASSPHRASE");
+        assertThat(CleanEnvironment.of(Map.of("RESTORE_PASSPHRASE", "p", "RESTORE_FROM", "/mnt")))
+                .doesNotContainKey("RESTORE_PASSPHRASE");
+    }
 }

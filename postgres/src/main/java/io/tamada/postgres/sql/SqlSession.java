@@ -13,6 +13,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
@@ -103,6 +104,17 @@ public final class SqlSession implements AutoCloseable {
     /// Returns what PostgreSQL stores for a password, so that a statement need not contain it.
     public static String scramVerifier(String password) {
         return PasswordUtil.encodeScramSha256(password.toCharArray());
+    }
+
+    /// Returns whether a value of `pg_authid.rolpassword` is a SCRAM verifier of this password.
+    public static boolean isScramVerifierOf(String stored, String password) {
+        String[] parts = stored.split("[$:]", -1);
+        return stored.matches("SCRAM-SHA-256\\$[1-9][0-9]{0,5}:[A-Za-z0-9+/]{22}==\\$.*")
+                && stored.equals(
+                        PasswordUtil.encodeScramSha256(
+                                password.toCharArray(),
+                                Integer.parseInt(parts[1]),
+                                Base64.getDecoder().decode(parts[2])));
     }
 
     /// Quotes a name for a statement.

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// @param reading the status probe's latest reading; null before the first.
 /// @param access what new clients experience.
 /// @param covered whether the write deadline covers `now`.
-/// @param startedAt when the server began to listen.
+/// @param startedAt when the agent last confirmed that its start is making progress.
 public record HealthFacts(
         MemberName self,
         MemberTags tags,

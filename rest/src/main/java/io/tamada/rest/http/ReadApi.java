@@ -48,7 +48,7 @@ public final class ReadApi {
     private final WriteDeadline deadline;
     private final TimeSource time;
     private final AgentFacts agent;
-    private final Monotonic startedAt;
+    private volatile Monotonic startedAt;
     private final StatusBodies bodies = new StatusBodies();
     private volatile @Nullable Supplier<MembershipStatus> membership;
 
@@ -72,6 +72,11 @@ public final class ReadApi {
         this.time = time;
         this.agent = agent;
         this.startedAt = time.now();
+    }
+
+    /// Postpones the failure of `/liveness` before the first cycle of the HA loop.
+    public void confirmStarting() {
+        startedAt = time.now();
     }
 
     /// Adds the membership of the managed etcd to `/cluster`.

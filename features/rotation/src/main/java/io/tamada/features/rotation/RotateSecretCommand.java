@@ -63,7 +63,8 @@ final class RotateSecretCommand extends DcsCommand {
     private static final String CONTAINER_AFTER_START =
             """
 
-            Clients do not use the certificates of containers. Run `tamada rotate secret --finish` now.
+            If the containers have TLS_ENABLED, give the output of `tamada ca-certificate` to every client that
+            verifies them. Then run `tamada rotate secret --finish`.
             """;
 
     private static final String CONTAINER_AFTER_FINISH =

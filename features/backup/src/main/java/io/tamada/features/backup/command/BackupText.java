@@ -107,7 +107,9 @@ final class BackupText {
                                     RestoreTargets.shown(period.from()),
                                     RestoreTargets.shown(period.to())));
         }
-        if (!overview.recoverable()) {
+        if (overview.backups().isEmpty()) {
+            line(text, "Restorable", "nothing, because no backup has finished yet");
+        } else if (!overview.recoverable()) {
             line(text, "Problem", "no backup can be recovered to the end of the archive");
         }
         for (BackupOverview.MissingWal gap : overview.gaps()) {

@@ -1,5 +1,6 @@
 package io.tamada.features.backup.member;
 
+import io.tamada.core.loop.Snapshot;
 import io.tamada.core.time.Monotonic;
 import io.tamada.dcs.secret.SecretStoreException;
 import io.tamada.features.api.FeatureContext;
@@ -64,6 +65,12 @@ public final class LocalRepository {
                 && context.clock().now().isBefore(last.retryAt())) {
             throw new BackupException(last.reason());
         }
+        // After a start of the whole cluster, etcd is unreachable for the first seconds.
+        Snapshot snapshot = context.snapshot();
+        Duration delay =
+                snapshot != null && snapshot.storeFailure() != null
+                        ? Duration.ZERO
+                        : RETRY_INTERVAL;
         String reason;
         try {
             PgBackRest fresh = prepare(repository, directory());
@@ -75,7 +82,7 @@ public final class LocalRepository {
         } catch (BackupException failure) {
             reason = failure.reason();
         }
-        failed = new FailedAttempt(repository, reason, context.clock().now().plus(RETRY_INTERVAL));
+        failed = new FailedAttempt(repository, reason, context.clock().now().plus(delay));
         throw new BackupException(reason);
     }
 

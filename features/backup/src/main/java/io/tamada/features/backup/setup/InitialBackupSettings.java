@@ -94,7 +94,7 @@ public record InitialBackupSettings(Repository repository, RepositorySecrets sec
                     AUTOMATIC_SETUP);
 
     /// Returns null if the node names no repository. For a directory, the S3 settings are ignored.
-    static @Nullable InitialBackupSettings of(SettingValues values) {
+    public static @Nullable InitialBackupSettings of(SettingValues values) {
         String location = values.find(REPOSITORY);
         if (location == null) {
             return null;

@@ -12,14 +12,13 @@ import io.tamada.core.port.EtcdCluster.EtcdResult;
 import io.tamada.dcs.PatroniControlStore;
 import io.tamada.dcs.grpc.EtcdConnection;
 import io.tamada.features.api.FeatureContext;
+import io.tamada.features.api.MemberRequests;
 import io.tamada.features.operations.OperationsFeature;
 import io.tamada.features.topology.plan.ClusterShape;
 import io.tamada.features.topology.plan.NodeReport;
 import io.tamada.features.topology.plan.SettingsEdit;
 import io.tamada.node.NodeServices;
-import io.tamada.platform.http.PeerRequest;
 import io.tamada.platform.http.WebRequests;
-import io.tamada.rest.RestServerSettings;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.ProblemException;
 import java.io.IOException;
@@ -38,7 +37,6 @@ public final class ClusterGateway {
     static final Duration ETCD_TIMEOUT = Duration.ofSeconds(5);
 
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(3);
-    private static final Duration CHANGE_TIMEOUT = Duration.ofMinutes(2);
 
     private final FeatureContext context;
     private final PrimaryQueries primary;
@@ -145,7 +143,11 @@ public final class ClusterGateway {
     Map<String, JsonNode> ask(
             List<Member> members, String method, String path, @Nullable String body) {
         List<WebRequests.WebResult> results =
-                context.http().send(members, request(method, path, body, null), QUERY_TIMEOUT);
+                context.http()
+                        .send(
+                                members,
+                                new MemberRequests(context).request(method, path, body, null),
+                                QUERY_TIMEOUT);
         Map<String, JsonNode> responses = new HashMap<>();
         for (int i = 0; i < members.size(); i++) {
             if (results.get(i) instanceof WebRequests.WebResult.Responded(int status, String text)
@@ -178,29 +180,6 @@ public final class ClusterGateway {
     }
 
     void send(Member member, String method, String path, String body, String actor) {
-        switch (context.http()
-                .send(List.of(member), request(method, path, body, actor), CHANGE_TIMEOUT)
-                .getFirst()) {
-            case WebRequests.WebResult.NoResponse(String reason) ->
-                    throw ProblemException.unavailable(
-                            "%s does not respond: %s".formatted(member.name(), reason));
-            case WebRequests.WebResult.Responded(int status, String text) -> {
-                if (status >= 300) {
-                    throw new ProblemException(
-                            status == 503 ? 503 : 409,
-                            status == 503 ? "unavailable" : "operation_not_possible",
-                            "%s has refused %s %s: %s"
-                                    .formatted(member.name(), method, path, text.strip()));
-                }
-            }
-        }
-    }
-
-    private PeerRequest request(
-            String method, String path, @Nullable String body, @Nullable String actor) {
-        RestServerSettings.BasicAuth login =
-                method.equals("GET") ? null : context.restSettings().login();
-        return new PeerRequest(
-                method, path, login == null ? null : "Basic " + login.encoded(), body, actor);
+        new MemberRequests(context).send(member, method, path, body, actor);
     }
 }

@@ -1,12 +1,9 @@
 package io.tamada.features.topology.change;
 
 import io.tamada.core.cluster.ClusterView;
-import io.tamada.core.member.Member;
-import io.tamada.core.net.HostPort;
-import io.tamada.core.postgres.Upstream;
 import io.tamada.core.time.Monotonic;
 import io.tamada.features.api.FeatureContext;
-import io.tamada.features.api.LocalInstance;
+import io.tamada.features.api.LeaderSessions;
 import io.tamada.features.topology.plan.PlanEstimates;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlRow;
@@ -52,7 +49,7 @@ public final class PrimaryQueries {
     public synchronized PlanEstimates sizes(ClusterView view) {
         Monotonic now = context.clock().now();
         if (measured == null || now.isAtOrAfter(measured.at().plus(SIZE_LIFETIME))) {
-            try (SqlSession session = connect(view)) {
+            try (SqlSession session = LeaderSessions.open(context, view, TIMEOUT)) {
                 SqlRow row = session.row(SIZES);
                 measured =
                         new MeasuredSizes(
@@ -67,28 +64,12 @@ public final class PrimaryQueries {
     }
 
     CloneProgress cloneProgress(ClusterView view) {
-        try (SqlSession session = connect(view)) {
+        try (SqlSession session = LeaderSessions.open(context, view, TIMEOUT)) {
             SqlRow row = session.row(PROGRESS);
             return new CloneProgress(row.number(1), row.number(2));
         } catch (SqlFailure | ProblemException _) {
             // The step must time out even if the primary cannot be queried.
             return new CloneProgress(0, 0);
         }
-    }
-
-    private SqlSession connect(ClusterView view) throws SqlFailure {
-        Member leader = view.leaderMember();
-        HostPort server = leader == null ? null : HostPort.ofUrl(leader.connUrl(), 5432);
-        if (leader == null || server == null) {
-            throw ProblemException.unavailable("The cluster has no running primary.");
-        }
-        LocalInstance local = context.server();
-        return leader.name().equals(context.settings().name())
-                ? SqlSession.local(local.sessions(), local.settings().roles().superuser(), TIMEOUT)
-                : SqlSession.remote(
-                        local.sessions(),
-                        new Upstream(server.host(), server.port()),
-                        local.settings().roles().superuser(),
-                        TIMEOUT);
     }
 }

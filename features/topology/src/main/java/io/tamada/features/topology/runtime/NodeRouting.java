@@ -59,7 +59,7 @@ final class NodeRouting {
         SettingValues values = settings.values();
         // A node of tamada setup also answers health checks without TLS, which costs much less.
         RestCheck check =
-                settings.rest().tls() == null || settings.tamada().node() != null
+                settings.rest().tls() == null || settings.tamada().plainHealthChecks()
                         ? RestCheck.plain()
                         : new RestCheck(
                                 RestCheck.CheckMethod.OPTIONS,

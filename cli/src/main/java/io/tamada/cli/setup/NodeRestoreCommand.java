@@ -1,0 +1,166 @@
+package io.tamada.cli.setup;
+
+import io.tamada.command.DcsCommand;
+import io.tamada.command.DcsOptions;
+import io.tamada.command.DcsOptions.CommandException;
+import io.tamada.command.ExitCodes;
+import io.tamada.config.AgentSettings;
+import io.tamada.features.backup.catalog.RestoreTarget;
+import io.tamada.features.backup.catalog.RestoreTargets;
+import io.tamada.features.backup.repository.Repository;
+import io.tamada.features.backup.repository.RepositorySecrets;
+import io.tamada.features.backup.setup.InitialBackupSettings;
+import io.tamada.node.InitialRestore;
+import io.tamada.platform.files.DurableFiles;
+import io.tamada.platform.os.FileFailure;
+import io.tamada.postgres.settings.InstanceSettings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.Map;
+import java.util.Objects;
+import picocli.CommandLine.Command;
+
+/// Fills the data directory of a container from a backup. The restore uses a directory of its own,
+/// which becomes the data directory only when the recovery has succeeded.
+@Command(
+        name = "node-restore",
+        description = {
+            "Restore the backup that RESTORE_FROM names into an empty container.",
+            "tamada node runs this command instead of initdb when it creates a cluster."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  tamada node-restore"})
+public final class NodeRestoreCommand extends DcsCommand {
+
+    /// The messages of a restore name the options of `tamada setup`.
+    private static final Map<String, String> CONTAINER_TERMS =
+            Map.of(
+                    "--restore-from",
+                    "RESTORE_FROM",
+                    "--cluster",
+                    "RESTORE_CLUSTER",
+                    "--at",
+                    "RESTORE_AT",
+                    "--data-dir",
+                    "PGDATA",
+                    "--bin-dir",
+                    "the image",
+                    RepositoryAccess.VARIABLE_PREFIX,
+                    "RESTORE_");
+
+    @Override
+    public void run(DcsOptions store) throws CommandException {
+        try {
+            restore(store.requireAgent());
+        } catch (CommandException failure) {
+            String message = String.valueOf(failure.getMessage());
+            for (Map.Entry<String, String> term : CONTAINER_TERMS.entrySet()) {
+                message = message.replace(term.getKey(), term.getValue());
+            }
+            throw new CommandException(failure.code, message);
+        } catch (IOException failure) {
+            throw new CommandException(1, FileFailure.text(failure));
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw CommandException.bare(1, "Aborted!");
+        }
+    }
+
+    private void restore(AgentSettings agent)
+            throws CommandException, IOException, InterruptedException {
+        Path data = agent.postgresql().dataDirectory();
+        if (!DurableFiles.isEmptyOrAbsent(data)) {
+            throw SetupPrompts.wrong("PGDATA", "existing files in " + data, "an empty directory");
+        }
+        InitialRestore request = InitialRestore.read(data);
+        RepositoryAccess source = source(request);
+        RestoreTarget target = target(request.value("RESTORE_AT"));
+        Path staging = data.resolveSibling(data.getFileName() + ".restore");
+        String cluster =
+                NodeRestore.findCluster(
+                        source, request.variables().get("RESTORE_CLUSTER"), staging);
+        requireOwnArchive(agent, source, cluster);
+        Path binaries = MachineCheck.binaries(agent.postgresql().binaryDirectory());
+        var progress = new ProgressList(this::print);
+        try (NodeRestore restore =
+                NodeRestore.plan(
+                        source,
+                        target,
+                        null,
+                        cluster,
+                        staging,
+                        MachineCheck.major(binaries),
+                        null)) {
+            restore.checkSpace(new Obstacles(/* startsNode= */ true, progress::message));
+            progress.message(restore.summary());
+            var ownerOnly =
+                    PosixFilePermissions.asFileAttribute(
+                            PosixFilePermissions.fromString("rwx------"));
+            Files.createDirectories(InstanceSettings.stateDirectoryOf(staging), ownerOnly);
+            Files.createDirectories(staging, ownerOnly);
+            var _ = restore.run(agent, binaries, /* isCopy= */ true, progress);
+            restore.finish();
+        }
+        Files.move(staging, data, StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.syncDirectory(Objects.requireNonNull(data.getParent()));
+    }
+
+    /// Nobody can confirm here that the original has stopped, so its archive is never continued.
+    private static void requireOwnArchive(
+            AgentSettings agent, RepositoryAccess source, String cluster)
+            throws CommandException, IOException {
+        InitialBackupSettings own = InitialBackupSettings.of(agent.values());
+        if (own != null
+                && cluster.equals(agent.scope())
+                && source.isSameAs(new RepositoryAccess(own.repository(), own.secrets()))) {
+            throw SetupPrompts.wrong(
+                    "RESTORE_FROM",
+                    "the archive to which the new cluster would write",
+                    "another repository for the new backups, or another APP_NAME");
+        }
+    }
+
+    private static RepositoryAccess source(InitialRestore request) throws CommandException {
+        String endpoint = request.value("RESTORE_S3_ENDPOINT");
+        var repository =
+                new Repository(
+                        request.value("RESTORE_FROM"),
+                        endpoint,
+                        request.variables()
+                                .getOrDefault("RESTORE_S3_REGION", Repository.DEFAULT_REGION),
+                        request.variables()
+                                .getOrDefault(
+                                        "RESTORE_S3_URI_STYLE",
+                                        endpoint.isEmpty() ? "host" : "path"),
+                        request.value("RESTORE_S3_CA_FILE"),
+                        "");
+        var secrets =
+                new RepositorySecrets(
+                        request.value("RESTORE_S3_KEY"),
+                        request.value("RESTORE_S3_SECRET"),
+                        request.value("RESTORE_PASSPHRASE"));
+        String problem =
+                repository.problem() != null ? repository.problem() : secrets.problem(repository);
+        if (problem != null) {
+            throw new CommandException(ExitCodes.BAD_CONFIGURATION, "RESTORE_FROM: " + problem);
+        }
+        return new RepositoryAccess(repository, secrets);
+    }
+
+    private static RestoreTarget target(String text) throws CommandException {
+        RestoreTarget target =
+                text.isEmpty()
+                        ? new RestoreTarget.Latest()
+                        : RestoreTargets.parse(text, Instant.now(), ZoneId.systemDefault());
+        if (target == null) {
+            throw SetupPrompts.wrong(
+                    "RESTORE_AT", "'%.80s'".formatted(text), RestoreTargets.EXPECTED);
+        }
+        return target;
+    }
+}
