@@ -39,6 +39,7 @@
     <module>features/clusters</module>
     <module>features/upgrade</module>
     <module>features/topology</module>
+    <module>features/kubernetes</module>
     <module>agent</module>
     <module>cli</module>
     <module>chaos-tests</module>

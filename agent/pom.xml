@@ -98,6 +98,11 @@
     </dependency>
     <dependency>
       <groupId>io.tamada</groupId>
+      <artifactId>tamada-kubernetes</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.tamada</groupId>
       <artifactId>tamada-feature-api</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>

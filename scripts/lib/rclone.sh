@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Provides rclone, which is the S3 server of the backup tests. Requires result.sh.
+# Provides rclone, which is the S3 server of the backup tests. Requires result.sh and conda.sh.
 
 own_rclone=$root/.build/rclone
 
@@ -12,13 +12,7 @@ rclone_serves_s3() {
 # Puts a suitable rclone on PATH, where the tests look for it. If there is none, it notes that the S3 tests are skipped.
 provide_rclone() {
     if rclone_serves_s3 rclone; then return 0; fi
-    if ! rclone_serves_s3 "$own_rclone/bin/rclone" && has micromamba; then
-        say "installing rclone from conda-forge in .build/rclone"
-        mkdir -p "$root/.build"
-        rm -rf "$own_rclone"
-        micromamba create -y -p "$own_rclone" -c conda-forge rclone >"$root/.build/rclone.log" 2>&1 ||
-            say "could not install rclone; see .build/rclone.log"
-    fi
+    rclone_serves_s3 "$own_rclone/bin/rclone" || install_from_conda_forge rclone
     if rclone_serves_s3 "$own_rclone/bin/rclone"; then
         PATH=$own_rclone/bin:$PATH
     else

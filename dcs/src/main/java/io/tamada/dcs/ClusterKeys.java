@@ -63,6 +63,9 @@ public final class ClusterKeys {
     /// The prefix of the unused join tokens, which is outside the cluster's prefix too.
     public final Bytes joinTokens;
 
+    /// The key with the settings that a Helm release has declared, which is outside the prefix too.
+    public final Bytes declaredConfig;
+
     /// The key that lists the dedicated clusters, which is outside the cluster's prefix too.
     public final Bytes dedicatedClusters;
 
@@ -96,6 +99,7 @@ public final class ClusterKeys {
         backupRecords = Bytes.utf8(sibling + ".tamada-backup/");
         dedicatedClusters = Bytes.utf8(sibling + ".tamada-clusters");
         secrets = Bytes.utf8(sibling + ".tamada-secrets");
+        declaredConfig = Bytes.utf8(sibling + ".tamada-declared");
         joinTokens = Bytes.utf8(sibling + ".tamada-join/");
     }
 

@@ -1,0 +1,174 @@
+package io.tamada.chaos.kubernetes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tamada.rest.api.ApiJson;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.snakeyaml.engine.v2.api.Load;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+
+/// Lints and renders the chart, which needs Helm but no Kubernetes cluster.
+class HelmChartTest {
+
+    private static final String ALL_OPTIONS =
+            """
+            pooling: {enabled: true}
+            monitoring: {enabled: true, labels: {release: prometheus}}
+            networkPolicy: {enabled: true}
+            antiAffinity: required
+            service: {type: LoadBalancer}
+            backup: {s3: {bucket: b, endpoint: "s3.test:9000"}, path: /pg/, existingSecret: keys}
+            restore: {existingClaim: old, cluster: shop, at: "2027-01-31 14:30"}
+            """;
+
+    @BeforeAll
+    static void requireHelm() {
+        Assumptions.assumeTrue(
+                ToolRun.of("", "helm version").exitCode() == 0, "Helm is not installed");
+    }
+
+    private static ToolRun template(String values) {
+        return ToolRun.of(values, "helm template db -n prod -f - " + ToolRun.CHART);
+    }
+
+    /// Returns the objects by `KIND/NAME`.
+    private static ObjectNode render(String values) {
+        ObjectNode objects = ApiJson.MAPPER.createObjectNode();
+        for (Object document :
+                new Load(LoadSettings.builder().build())
+                        .loadAllFromString(template(values).succeeded())) {
+            JsonNode object = ApiJson.MAPPER.valueToTree(document);
+            objects.set(
+                    object.path("kind").asText() + "/" + object.at("/metadata/name").asText(),
+                    object);
+        }
+        return objects;
+    }
+
+    private static JsonNode pod(JsonNode objects) {
+        return objects.path("StatefulSet/db").at("/spec/template");
+    }
+
+    private static String url(JsonNode objects) {
+        return new String(
+                Base64.getDecoder()
+                        .decode(objects.path("Secret/db-app").at("/data/DATABASE_URL").asText()),
+                StandardCharsets.UTF_8);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "replicas: 1", ALL_OPTIONS})
+    void lintFindsNothing(String values) {
+        assertThat(ToolRun.of(values, "helm lint --strict -f - " + ToolRun.CHART).succeeded())
+                .contains("0 chart(s) failed");
+    }
+
+    @Test
+    void theDefaultsNeedNoPrivileges() {
+        ObjectNode objects = render("");
+
+        assertThat(objects.fieldNames())
+                .toIterable()
+                .containsExactlyInAnyOrder(
+                        "StatefulSet/db",
+                        "Service/db",
+                        "Service/db-ro",
+                        "Service/db-pods",
+                        "PodDisruptionBudget/db",
+                        "Secret/db-app",
+                        "Secret/db-cluster",
+                        "ConfigMap/db-release",
+                        "ConfigMap/db-initdb",
+                        "Pod/db-test");
+        assertThat(pod(objects).toString())
+                .contains(
+                        "\"automountServiceAccountToken\":false",
+                        "\"readOnlyRootFilesystem\":true",
+                        "\"runAsNonRoot\":true",
+                        "\"LOCATION_DNS\",\"value\":\"db-pods.prod.svc.cluster.local\"");
+    }
+
+    @Test
+    void optionsReachTheirObjects() {
+        ObjectNode objects = render(ALL_OPTIONS);
+
+        assertThat(objects.fieldNames())
+                .toIterable()
+                .contains("PodMonitor/db", "NetworkPolicy/db", "Job/db-final-backup");
+        assertThat(objects.path("Service/db").at("/spec/type").asText()).isEqualTo("LoadBalancer");
+        assertThat(pod(objects).toString())
+                .contains(
+                        "\"read-write\",\"containerPort\":6432",
+                        "\"s3://b/pg\"",
+                        "TAMADA_BACKUP_S3_SECRET_FILE",
+                        "\"RESTORE_AT\",\"value\":\"2027-01-31 14:30\"",
+                        "requiredDuringScheduling")
+                .doesNotContain("RESTORE_S3", "PASSPHRASE");
+        assertThat(objects.path("PrometheusRule/db").findValuesAsText("expr"))
+                .allMatch(rule -> rule.contains("{job=\"prod/db\""))
+                .contains(
+                        "haproxy_backend_active_servers{job=\"prod/db\",proxy=~\".*primary\"} == 0");
+    }
+
+    @Test
+    void scalingAndSettingsRestartNoPod() {
+        ObjectNode changed =
+                render(
+                        "{replicas: 5, replication: quorum, config: {ttl: 10, failsafe_mode: false, maximum_lag_on_failover: 50000000}, postgresql: {parameters: {work_mem: 8MB}}}");
+
+        assertThat(pod(changed)).isEqualTo(pod(render("replicas: 1")));
+        assertThat(changed.path("ConfigMap/db-release").at("/data/config.json").asText())
+                .contains(
+                        "\"ttl\":10", "\"quorum\"", "8MB", "\"failsafe_mode\":false", ":50000000");
+    }
+
+    @Test
+    void aPasswordIsEscapedInTheUrl() {
+        assertThat(url(render("auth: {password: 'a b+@/%'}")))
+                .isEqualTo(
+                        "postgresql://app:a%20b%2B%40%2F%25@db.prod.svc:5432/app?sslmode=require");
+    }
+
+    @Test
+    void withAnExistingSecretEveryRenderingIsTheSame() {
+        String values = "auth: {existingSecret: mine}";
+
+        assertThat(render(values)).isEqualTo(render(values));
+        assertThat(url(render(values))).startsWith("postgresql://app@");
+        assertThat(url(render(""))).isNotEqualTo(url(render("")));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    replica: 3                                | replica
+                    backup: {retention: week}                 | retention
+                    backup: {schedule: daily}                 | schedule
+                    backup: {s3: {endpoint: "http://s3:90"}}  | endpoint
+                    replicas: 0                               | replicas
+                    database: {name: "a; DROP"}               | does not match pattern
+                    database: {owner: postgres}               | database.owner: found the reserved name
+                    fullnameOverride: 1db                     | beginning with a letter
+                    {replicas: 1, replication: strict}        | replication: found strict
+                    auth: {password: hush, existingSecret: s} | auth: found both
+                    auth: {password: "hush "}                 | auth.password: found
+                    backup: {s3: {bucket: b}}                 | backup.existingSecret: found nothing
+                    restore: {cluster: old}                   | restore: found no repository
+                    restore: {existingClaim: c}               | restore.cluster: found nothing
+                    {backup: {existingClaim: c, path: /}, restore: {existingClaim: c, cluster: db}} | one archive
+                    """)
+    void wrongValuesAreRefused(String values, String message) {
+        assertThat(template(values).failed()).containsIgnoringCase(message).doesNotContain("hush");
+    }
+}

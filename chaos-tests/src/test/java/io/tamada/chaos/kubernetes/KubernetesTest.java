@@ -1,0 +1,206 @@
+package io.tamada.chaos.kubernetes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+
+/// Installs the chart in the cluster that `KUBECONFIG` names. `./tamada test --kubernetes` runs it.
+@EnabledIfSystemProperty(named = "tamada.kubernetes", matches = "true")
+@Timeout(value = 30, unit = TimeUnit.MINUTES)
+class KubernetesTest {
+
+    private final TestNamespace namespace = new TestNamespace();
+
+    @AfterEach
+    void deleteNamespace() throws IOException {
+        namespace.close();
+    }
+
+    @Test
+    void noFaultLosesAnAcknowledgedRow() throws IOException {
+        long begun = System.nanoTime();
+        namespace.deploy("db", "database: {name: shop, extensions: [pg_trgm]}").succeeded();
+        System.out.printf(
+                "kubernetes: three ready pods after %d s%n",
+                Duration.ofNanos(System.nanoTime() - begun).toSeconds());
+        namespace.helm("test db").succeeded();
+        assertThat(namespace.sql("db", "SELECT similarity('a', 'a')").succeeded()).isEqualTo("1");
+        String url = namespace.secret("db-app", "DATABASE_URL");
+        assertThat(
+                        namespace
+                                .tryKubectl(
+                                        "exec db-0 -- psql -l "
+                                                + url.replace("=require", "=disable"))
+                                .failed())
+                .contains("no encryption");
+        namespace.kubectl(
+                "exec db-0 -- sh -c",
+                "tamada ca-certificate >/tmp/ca && psql -l '%s'"
+                        .formatted(url.replace("=require", "=verify-full&sslrootcert=/tmp/ca")));
+        var writer = new ApplicationWriter(namespace);
+
+        writer.survives(
+                "leader deleted",
+                3,
+                () -> namespace.kubectl("delete pod " + namespace.leader("db")));
+        writer.survives(
+                "rolling update",
+                3,
+                () -> update("podSecurityContext: {fsGroupChangePolicy: Always}"));
+        assertThat(namespace.secret("db-app", "DATABASE_URL")).isEqualTo(url);
+        writer.survives(
+                "leader deleted by force",
+                3,
+                () ->
+                        namespace.kubectl(
+                                "delete pod --force --grace-period=0 " + namespace.leader("db")));
+        writer.survives(
+                "leader frozen",
+                3,
+                () -> {
+                    String leader = namespace.leader("db");
+                    namespace.kubectl("exec " + leader + " -- bash -c", "kill -STOP -1");
+                    writer.awaitMoreCommits();
+                    namespace.kubectl("exec " + leader + " -- bash -c", "kill -CONT -1");
+                });
+        String addresses = addresses();
+        writer.survives(
+                "all pods deleted", 3, () -> namespace.kubectl("delete pod db-0 db-1 db-2"));
+        assertThat(addresses()).isNotEqualTo(addresses);
+        writer.survives(
+                "leader's volume lost",
+                3,
+                () ->
+                        namespace.kubectl(
+                                "delete pvc/data-%1$s pod/%1$s".formatted(namespace.leader("db"))));
+    }
+
+    private String addresses() {
+        return namespace.kubectl("get pod db-0 db-1 db-2 -o jsonpath={.items[*].status.podIP}");
+    }
+
+    private void update(String values) {
+        namespace.deploy("db", values).succeeded();
+        namespace.kubectl("rollout status statefulset/db");
+    }
+
+    @Test
+    void aReleaseGrowsAndShrinks() throws IOException {
+        update("replicas: 1");
+        namespace.helm("test db").succeeded();
+        var writer = new ApplicationWriter(namespace);
+
+        writer.survives("scaling from 1 to 3", 3, () -> update("replicas: 3"));
+        writer.survives("scaling from 3 to 5", 5, () -> update("replicas: 5"));
+        assertThat(namespace.kubectl("exec db-0 -- etcdctl member list").lines()).hasSize(3);
+        writer.survives("scaling from 5 to 3", 3, () -> update("replicas: 3"));
+        TestNamespace.eventually(
+                () ->
+                        assertThat(
+                                        namespace
+                                                .sql(
+                                                        "db",
+                                                        "SELECT count(*) FROM pg_replication_slots")
+                                                .output())
+                                .isEqualTo("2"));
+
+        assertThat(namespace.deploy("db", "replicas: 1").failed()).contains("db-2 -- tamada leave");
+        namespace.helm("rollback db 1").failed();
+        assertThat(namespace.kubectl("logs job/db-scaling-check"))
+                .contains("still etcd members: db-2, db-1");
+        // Helm leaves a refused rollback pending, and accepts only another rollback after it.
+        namespace.helm("rollback db 4").succeeded();
+        writer.survives(
+                "scaling from 3 to 1",
+                1,
+                () -> {
+                    for (String pod : List.of("db-2", "db-1")) {
+                        namespace.kubectl("exec " + pod + " -- tamada leave");
+                        namespace.kubectl("wait --for=condition=Ready=false pod/" + pod);
+                    }
+                    update("replicas: 1");
+                });
+        writer.survives("scaling from 1 to 4 on old volumes", 4, () -> update("replicas: 4"));
+    }
+
+    @Test
+    void changedValuesReachTheRunningCluster() throws IOException {
+        update("postgresql: {parameters: {max_connections: 150, work_mem: 7MB}}");
+        assertThat(namespace.sql("db", "SHOW max_connections").succeeded()).isEqualTo("150");
+        var writer = new ApplicationWriter(namespace);
+
+        writer.survives("pooling turned on", 3, () -> update("pooling: {enabled: true}"));
+        assertThat(namespace.kubectl("exec db-0 -- tamada pooling")).contains("serving");
+        writer.survives(
+                "leader deleted, with pooling",
+                3,
+                () -> namespace.kubectl("delete pod " + namespace.leader("db")));
+        writer.survives("pooling turned off", 3, () -> update("pooling: {enabled: false}"));
+
+        update("{auth: {password: \"it's @ 100%/ä\"}, postgresql: {parameters: {work_mem: 9MB}}}");
+        TestNamespace.eventually(
+                () ->
+                        assertThat(namespace.sql("db", "SHOW work_mem").succeeded())
+                                .isEqualTo("9MB"));
+    }
+
+    @Test
+    void aReleaseReturnsFromItsVolumesAndFromItsBackups() {
+        namespace.apply(
+                """
+                {apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: backups},
+                 spec: {accessModes: [ReadWriteMany], resources: {requests: {storage: 2Gi}}}}
+                """);
+        namespace.kubectl("create secret generic keys --from-literal=PASSPHRASE=test-passphrase");
+        String repository = "existingClaim: backups, existingSecret: keys, encrypted: true";
+        String values = "backup: {%s}".formatted(repository);
+        update(values);
+        awaitBackup("db");
+        namespace.sql("db", "CREATE TABLE notes AS SELECT 'first' AS note").succeeded();
+        String between = namespace.sql("db", "SELECT now()").succeeded();
+
+        uninstall();
+        update(values);
+        assertThat(namespace.kubectl("exec db-0 -- tamada backup list")).contains("helm uninstall");
+        namespace.sql("db", "INSERT INTO notes VALUES ('second')").succeeded();
+        uninstall();
+        namespace.kubectl("delete pvc,secret -l app.kubernetes.io/instance=db");
+        assertThat(namespace.kubectl("get pvc -o name")).doesNotContain("data-db");
+
+        namespace
+                .deploy("restored", values + "\nrestore: {cluster: db, %s}".formatted(repository))
+                .succeeded();
+        assertThat(namespace.sql("restored", "TABLE notes").succeeded().lines())
+                .containsExactly("first", "second");
+        awaitBackup("restored");
+        namespace
+                .deploy(
+                        "fork",
+                        "replicas: 1\nrestore: {cluster: db, at: '%s', %s}"
+                                .formatted(between, repository))
+                .succeeded();
+        namespace.helm("test fork").succeeded();
+        assertThat(namespace.sql("fork", "TABLE notes").succeeded()).isEqualTo("first");
+    }
+
+    private void uninstall() {
+        namespace.helm("uninstall --wait --cascade=foreground db").succeeded();
+    }
+
+    private void awaitBackup(String release) {
+        TestNamespace.eventually(
+                () ->
+                        assertThat(
+                                        namespace.kubectl(
+                                                "exec %s-0 -- tamada backup list"
+                                                        .formatted(release)))
+                                .containsPattern("[0-9]{6}F"));
+    }
+}

@@ -1,0 +1,46 @@
+{{/* These templates take the name of a section, which is "backup" or "restore", and its values. */}}
+
+{{/* The result is empty if the section names no repository. */}}
+{{- define "tamada.repository" -}}
+{{- $values := last . -}}
+{{- if $values.s3.bucket -}}
+s3://{{ clean (printf "%s/%s" $values.s3.bucket $values.path) }}
+{{- else if $values.existingClaim -}}
+{{ clean (printf "/mnt/%s/%s" (first .) $values.path) }}
+{{- end -}}
+{{- end }}
+
+{{- define "tamada.repositoryEnv" -}}
+{{- $section := first . }}
+{{- $values := last . }}
+{{- with include "tamada.repository" . }}
+{{- $isBackup := eq $section "backup" }}
+{{- $files := printf "/etc/tamada/%s/" $section }}
+{{- $variables := dict (ternary "REPOSITORY" "FROM" $isBackup) . "CLUSTER" $values.cluster "AT" $values.at }}
+{{- $_ := set $variables "PASSPHRASE_FILE" (and $values.encrypted (print $files "PASSPHRASE")) }}
+{{- if $values.s3.bucket }}
+{{- $_ := merge $variables (dict "S3_ENDPOINT" $values.s3.endpoint "S3_REGION" $values.s3.region "S3_URI_STYLE" $values.s3.uriStyle) }}
+{{- $_ := merge $variables (dict "S3_KEY_FILE" (print $files "S3_KEY") "S3_SECRET_FILE" (print $files "S3_SECRET")) }}
+{{- $_ := set $variables "S3_CA_FILE" (and $values.s3.privateCa (print $files "ca.crt")) }}
+{{- end }}
+{{- range $name, $value := $variables }}
+{{- if $value }}
+- {name: {{ ternary "TAMADA_BACKUP" "RESTORE" $isBackup }}_{{ $name }}, value: {{ quote $value }}}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{- define "tamada.validateRepository" -}}
+{{- $section := first . }}
+{{- $values := last . }}
+{{- if and $values.s3.bucket $values.existingClaim }}
+{{- fail (printf "%s: found both s3.bucket and existingClaim, expected one of them" $section) }}
+{{- end }}
+{{- if and (not (include "tamada.repository" .)) (or $values.path $values.s3.endpoint $values.existingSecret $values.cluster $values.at) }}
+{{- fail (printf "%s: found no repository, expected s3.bucket or existingClaim, because other values of this section are set" $section) }}
+{{- end }}
+{{- if and (or $values.s3.bucket $values.encrypted) (not $values.existingSecret) }}
+{{- fail (printf "%s.existingSecret: found nothing, expected a Secret with the keys S3_KEY and S3_SECRET for S3, and PASSPHRASE for encryption" $section) }}
+{{- end }}
+{{- end }}

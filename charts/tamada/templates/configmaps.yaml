@@ -1,0 +1,56 @@
+{{- define "tamada.config" -}}
+{{- $name := include "tamada.name" . -}}
+synchronous_mode: {{ get (dict "asynchronous" false "synchronous" true "strict" true "quorum" "quorum") .Values.replication }}
+synchronous_mode_strict: {{ eq .Values.replication "strict" }}
+postgresql:
+  parameters: {{ toJson .Values.postgresql.parameters }}
+tamada:
+  client_address: {{ $name }}.{{ .Release.Namespace }}.svc:{{ .Values.service.port }}
+  client_read_address: {{ $name }}-ro.{{ .Release.Namespace }}.svc:{{ .Values.readOnlyService.port }}
+  tls_names:
+    {{- range list $name (print $name "-ro") }}
+    - {{ quote . }}
+    - {{ . }}.{{ $.Release.Namespace }}
+    - {{ . }}.{{ $.Release.Namespace }}.svc
+    - {{ . }}.{{ include "tamada.domain" $ }}
+    {{- end }}
+    {{- range .Values.tls.extraNames }}
+    - {{ quote . }}
+    {{- end }}
+  databases:
+    - name: {{ quote .Values.database.name }}
+      owner: {{ include "tamada.owner" . | quote }}
+      extensions: {{ toJson .Values.database.extensions }}
+  pooling:
+    pool_mode: {{ .Values.pooling.mode }}
+    default_pool_size: {{ int .Values.pooling.poolSize }}
+    max_client_conn: {{ int .Values.pooling.maxClients }}
+  backup:
+    schedule: {{ quote .Values.backup.schedule }}
+    retention: {{ quote .Values.backup.retention }}
+{{- end -}}
+# The agents apply changes of these files without a restart.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  {{- include "tamada.metadata" (list . "-release") | nindent 2 }}
+data:
+  replicas: {{ quote .Values.replicas }}
+  owner: {{ include "tamada.owner" . | quote }}
+  config.json: {{ mergeOverwrite (include "tamada.config" . | fromYaml) (deepCopy .Values.config) | toRawJson | quote }}
+  start.sh: |
+    {{- .Files.Get "files/start.sh" | nindent 4 }}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  {{- include "tamada.metadata" (list . "-initdb") | nindent 2 }}
+data:
+  0-extensions.sql: |
+    -- The extensions must exist before the other scripts run, and before the application connects.
+    {{- range .Values.database.extensions }}
+    CREATE EXTENSION IF NOT EXISTS "{{ . }}" CASCADE;
+    {{- end }}
+  {{- range $file, $text := .Values.database.initScripts }}
+  {{ quote $file }}: {{ toJson $text }}
+  {{- end }}

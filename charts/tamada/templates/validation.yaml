@@ -1,0 +1,47 @@
+{{/* These checks need several values, or the live objects, so the schema cannot make them. */}}
+{{- $name := include "tamada.name" . }}
+{{- if not (regexMatch "^[a-z]([a-z0-9-]{0,43}[a-z0-9])?$" $name) }}
+{{- fail (printf "name: found %q, expected at most 45 lowercase letters, digits and hyphens, beginning with a letter. Set fullnameOverride." $name) }}
+{{- end }}
+{{- range $key, $value := dict "name" .Values.database.name "owner" (include "tamada.owner" .) }}
+{{- if regexMatch "^(postgres|template[01]|pgbouncer|replicator|public|none|pg_.*|tamada_pooler)$" $value }}
+{{- fail (printf "database.%s: found the reserved name %q, expected the name of the application" $key $value) }}
+{{- end }}
+{{- end }}
+{{- if and .Values.auth.password .Values.auth.existingSecret }}
+{{- fail "auth: found both password and existingSecret, expected one of them" }}
+{{- end }}
+{{- if ne (toString .Values.auth.password) (trim (toString .Values.auth.password) | replace "\n" "") }}
+{{- fail "auth.password: found a line break or surrounding white space, expected one line" }}
+{{- end }}
+{{- if and (eq .Values.replication "strict") (eq (int .Values.replicas) 1) }}
+{{- fail "replication: found strict with one pod, where no commit would finish, expected another mode or more replicas" }}
+{{- end }}
+{{- if hasKey (dig "tamada" "pooling" dict .Values.config) "enabled" }}
+{{- fail "config: found tamada.pooling.enabled, expected the value pooling.enabled, which also changes the services" }}
+{{- end }}
+
+{{- $backup := .Values.backup }}
+{{- $restore := .Values.restore }}
+{{- include "tamada.validateRepository" (list "backup" $backup) }}
+{{- include "tamada.validateRepository" (list "restore" $restore) }}
+{{- with include "tamada.repository" (list "backup" $restore) }}
+{{- if not $restore.cluster }}
+{{- fail "restore.cluster: found nothing, expected the name of the release that has taken the backups" }}
+{{- end }}
+{{- if and (eq . (include "tamada.repository" (list "backup" $backup))) (eq $restore.existingClaim $backup.existingClaim) (eq $restore.cluster $name) }}
+{{- fail "backup.path: found the archive that is being restored, expected another path or another release name, because two clusters must never write to one archive" }}
+{{- end }}
+{{- end }}
+
+{{/* The hook scaling-check asks the cluster itself. This check gives the same answer sooner, where Helm can look up objects. */}}
+{{- range $ordinal := list 2 1 }}
+{{- if ge $ordinal (int $.Values.replicas) }}
+{{- $pod := printf "%s-%d" $name $ordinal }}
+{{- range dig "status" "containerStatuses" list (lookup "v1" "Pod" $.Release.Namespace $pod) }}
+{{- if and .ready (eq .name "tamada") }}
+{{- fail (printf "replicas: found %d, but %s is still an etcd member. First run: kubectl exec -n %s %s -- tamada leave" (int $.Values.replicas) $pod $.Release.Namespace $pod) }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,114 @@
+# docs/reference/helm-values.md and values.schema.json describe every value.
+
+replicas: 3
+fullnameOverride: ""
+clusterDomain: cluster.local
+
+image:
+  repository: tamada
+  tag: ""
+  pullPolicy: IfNotPresent
+  pullSecrets: []
+
+database:
+  name: app
+  owner: ""
+  extensions: []
+  initScripts: {}
+
+auth:
+  password: ""
+  existingSecret: ""
+
+postgresql:
+  version: 17
+  parameters: {}
+
+replication: synchronous
+config: {}
+
+tls:
+  extraNames: []
+
+storage:
+  size: 10Gi
+  className: ""
+
+resources:
+  requests: {cpu: 250m, memory: 512Mi}
+  limits: {memory: 1Gi}
+
+service:
+  type: ClusterIP
+  port: 5432
+  annotations: {}
+  loadBalancerSourceRanges: []
+
+readOnlyService:
+  type: ClusterIP
+  port: 5432
+  annotations: {}
+  loadBalancerSourceRanges: []
+
+pooling:
+  enabled: false
+  mode: transaction
+  poolSize: 20
+  maxClients: 1000
+
+# Backups are taken if either existingClaim or s3.bucket is set.
+backup:
+  existingClaim: ""
+  path: ""
+  s3: {bucket: "", endpoint: "", region: "", uriStyle: "", privateCa: false}
+  existingSecret: ""
+  encrypted: false
+  schedule: "0 2 * * *"
+  retention: 7d
+  onUninstall: true
+
+# A new release is restored from a backup if either existingClaim or s3.bucket is set.
+restore:
+  existingClaim: ""
+  path: ""
+  s3: {bucket: "", endpoint: "", region: "", uriStyle: "", privateCa: false}
+  existingSecret: ""
+  encrypted: false
+  cluster: ""
+  at: ""
+
+monitoring:
+  enabled: false
+  alerts: true
+  labels: {}
+
+networkPolicy:
+  enabled: false
+  clients: [{podSelector: {}}]
+  monitoring: []
+
+antiAffinity: preferred
+affinity: {}
+nodeSelector: {}
+tolerations: []
+topologySpreadConstraints: []
+priorityClassName: ""
+terminationGracePeriodSeconds: 300
+podLabels: {}
+podAnnotations: {}
+extraEnv: []
+extraVolumes: []
+extraVolumeMounts: []
+
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 10001
+  runAsGroup: 10001
+  fsGroup: 10001
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}
+
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities: {drop: [ALL]}

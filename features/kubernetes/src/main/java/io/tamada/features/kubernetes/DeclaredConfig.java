@@ -1,0 +1,42 @@
+package io.tamada.features.kubernetes;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tamada.rest.api.ApiJson;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// Compares two versions of the settings that a release declares.
+final class DeclaredConfig {
+
+    /// These mappings can have entries from other sources. Any other mapping, such as the
+    /// definition of a slot, is removed as a whole when it is no longer declared.
+    private static final Set<String> SHARED_SECTIONS =
+            Set.of("postgresql", "parameters", "slots", "tamada", "backup", "pooling");
+
+    private DeclaredConfig() {}
+
+    /// Returns the body for `PATCH /config`. It names only the settings whose declaration has
+    /// changed, so everything that an operator or a feature has set stays as it is.
+    static ObjectNode patch(JsonNode before, JsonNode after) {
+        ObjectNode patch = ApiJson.MAPPER.createObjectNode();
+        Stream.concat(before.propertyStream(), after.propertyStream())
+                .map(Map.Entry::getKey)
+                .distinct()
+                .filter(name -> !before.path(name).equals(after.path(name)))
+                .forEach(
+                        name -> patch.set(name, change(name, before.path(name), after.path(name))));
+        return patch;
+    }
+
+    private static JsonNode change(String name, JsonNode before, JsonNode after) {
+        if (before.isObject()
+                && (after.isObject()
+                        || (after.isMissingNode() && SHARED_SECTIONS.contains(name)))) {
+            return patch(before, after);
+        }
+        return after.isMissingNode() ? NullNode.getInstance() : after;
+    }
+}

@@ -1,0 +1,70 @@
+package io.tamada.features.kubernetes;
+
+import io.micronaut.http.annotation.Controller;
+import io.micronaut.http.annotation.Get;
+import io.micronaut.http.annotation.Post;
+import io.tamada.core.membership.EtcdMembership;
+import io.tamada.features.api.RunningFeatures;
+import io.tamada.rest.api.AccessLevel;
+import io.tamada.rest.api.ProblemException;
+import io.tamada.rest.api.RequiresAccess;
+import java.util.List;
+
+/// Serves the probe and the hooks of the Helm chart.
+@Controller(PodStatus.PATH)
+@RequiresAccess(AccessLevel.PUBLIC)
+final class PodController {
+
+    record PodMessage(String message) {}
+
+    private final RunningFeatures features;
+
+    PodController(RunningFeatures features) {
+        this.features = features;
+    }
+
+    /// Returns the state of this pod of the Helm chart.
+    @Get
+    PodStatus getPod() {
+        return tasks().readiness().status();
+    }
+
+    /// Responds with status 503 and the reason unless this pod is ready.
+    @Get("/readiness")
+    PodStatus getPodReadiness() {
+        PodStatus status = getPod();
+        if (!status.ready()) {
+            throw ProblemException.unavailable(status.reason());
+        }
+        return status;
+    }
+
+    /// Responds with status 409 if scaling to this number of pods would remove an etcd member.
+    @Get("/scaling/{replicas}")
+    PodMessage checkPodScaling(int replicas) {
+        EtcdMembership etcd = tasks().cluster().membership();
+        if (etcd == null) {
+            throw PodCluster.etcdUnavailable();
+        }
+        List<String> pods = PodRules.mustLeave(etcd.nodes(), replicas);
+        if (!pods.isEmpty()) {
+            throw new ProblemException(
+                    409,
+                    "pods_must_leave",
+                    "These pods are still etcd members: %s. Run tamada leave in each of them first."
+                            .formatted(String.join(", ", pods)));
+        }
+        return new PodMessage("Scaling removes no etcd member.");
+    }
+
+    /// Prepares this pod for its termination. A leader switches over to a pod that stays.
+    @Post("/drain")
+    @RequiresAccess(AccessLevel.AUTHENTICATED)
+    PodMessage drainPod() throws InterruptedException {
+        return new PodMessage(PodDrain.run(tasks().cluster(), tasks().readiness()));
+    }
+
+    private KubernetesFeature.PodTasks tasks() {
+        return features.get(KubernetesFeature.class).tasks();
+    }
+}

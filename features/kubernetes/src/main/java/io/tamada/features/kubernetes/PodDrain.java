@@ -1,0 +1,74 @@
+package io.tamada.features.kubernetes;
+
+import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.member.MemberName;
+import io.tamada.core.time.Monotonic;
+import io.tamada.rest.api.ApiJson;
+import io.tamada.rest.api.ProblemException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Prepares this pod for its termination.
+final class PodDrain {
+
+    private static final Logger LOG = LoggerFactory.getLogger(PodDrain.class);
+
+    /// Kubernetes removes a terminating pod from its services asynchronously. Within this time, the
+    /// pods that are deleted together with this one also begin to drain.
+    private static final Duration ENDPOINT_REMOVAL_DELAY = Duration.ofSeconds(3);
+
+    private static final Duration SWITCHOVER_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
+
+    private PodDrain() {}
+
+    /// Returns a message for the operator. If no switchover is possible, the agent releases the
+    /// leader lock when it stops.
+    static String run(PodCluster cluster, PodReadiness readiness) throws InterruptedException {
+        readiness.markDraining();
+        Thread.sleep(ENDPOINT_REMOVAL_DELAY);
+        String result = switchOver(cluster);
+        LOG.info("This pod is about to stop. {}", result);
+        return result;
+    }
+
+    private static String switchOver(PodCluster cluster) throws InterruptedException {
+        Monotonic deadline = cluster.now().plus(SWITCHOVER_TIMEOUT);
+        String problem = "No standby that stays is synchronous.";
+        while (cluster.now().isBefore(deadline)) {
+            ClusterView view = cluster.view();
+            if (view.leader() == null || !view.leader().name().equals(cluster.self())) {
+                return cluster.self() + " is not the leader.";
+            }
+            List<MemberName> successors = PodRules.successors(view, cluster.otherPods(view));
+            if (successors.isEmpty()) {
+                return "No other pod can take over.";
+            }
+            for (MemberName candidate : successors) {
+                try {
+                    if (PodRules.canTakeOverNow(view, candidate)) {
+                        cluster.send(
+                                "POST",
+                                "/switchover",
+                                ApiJson.text(
+                                        Map.of(
+                                                "leader",
+                                                cluster.self().value(),
+                                                "candidate",
+                                                candidate.value(),
+                                                "abort_transactions",
+                                                true)));
+                        return candidate + " has become the leader.";
+                    }
+                } catch (ProblemException refusal) {
+                    problem = refusal.problem().detail();
+                }
+            }
+            Thread.sleep(RETRY_INTERVAL);
+        }
+        return "The switchover has failed. " + problem;
+    }
+}

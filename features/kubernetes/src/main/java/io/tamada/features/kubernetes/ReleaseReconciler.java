@@ -1,0 +1,177 @@
+package io.tamada.features.kubernetes;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tamada.config.AgentSettings;
+import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.cluster.Initialization;
+import io.tamada.dcs.ClusterKeys;
+import io.tamada.dcs.kv.Bytes;
+import io.tamada.dcs.kv.EtcdKv;
+import io.tamada.dcs.kv.KeyRange;
+import io.tamada.dcs.kv.KvResult;
+import io.tamada.dcs.kv.Txn;
+import io.tamada.features.api.LeaderSessions;
+import io.tamada.postgres.sql.SqlFailure;
+import io.tamada.postgres.sql.SqlRow;
+import io.tamada.postgres.sql.SqlSession;
+import io.tamada.rest.api.ApiJson;
+import io.tamada.rest.api.ProblemException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Applies the values of the Helm release to the running cluster.
+///
+/// Every pod applies a file when the pod starts and when the file changes, because the file is then
+/// known to be current. A new leader could otherwise revert a change that it has not received yet.
+final class ReleaseReconciler {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ReleaseReconciler.class);
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(5);
+
+    private interface ReleaseChange {
+        void apply(ClusterView view) throws IOException, SqlFailure;
+    }
+
+    private final PodCluster cluster;
+    private final ReleaseFiles files;
+    private final Map<String, String> problems = new ConcurrentHashMap<>();
+
+    private String appliedConfig = "";
+    private ReleaseFiles.@Nullable OwnerLogin appliedOwner;
+    private boolean hasAppliedPooling;
+    private volatile boolean hasRun;
+
+    ReleaseReconciler(PodCluster cluster, ReleaseFiles files) {
+        this.cluster = cluster;
+        this.files = files;
+    }
+
+    /// Whether every change has been tried once. A wrong value must not keep the pod from serving.
+    boolean hasRun() {
+        return hasRun;
+    }
+
+    /// Returns the subjects of the changes that keep failing.
+    List<String> failing() {
+        return problems.keySet().stream().sorted().toList();
+    }
+
+    void poll() throws InterruptedException {
+        ClusterView view = cluster.view();
+        if (view.config() == null || !(view.initialization() instanceof Initialization.Done)) {
+            return;
+        }
+        // The settings are applied even without a primary, because they may be what it needs to
+        // start.
+        attempt("the settings", view, _ -> applyConfig());
+        attempt("pooling.enabled", view, this::applyPooling);
+        if (view.runningPrimary() != null) {
+            attempt("the application's password", view, this::applyPassword);
+            hasRun = true;
+        }
+        if (!problems.isEmpty()) {
+            Thread.sleep(RETRY_INTERVAL);
+        }
+    }
+
+    private void attempt(String subject, ClusterView view, ReleaseChange change) {
+        try {
+            change.apply(view);
+            problems.remove(subject);
+        } catch (IOException | SqlFailure | ProblemException failure) {
+            String reason = String.valueOf(failure.getMessage());
+            if (!reason.equals(problems.put(subject, reason))) {
+                LOG.warn("Cannot apply {} of the Helm release: {}", subject, reason);
+            }
+        }
+    }
+
+    private void applyConfig() throws IOException {
+        String declared = files.config();
+        if (declared.equals(appliedConfig)) {
+            return;
+        }
+        AgentSettings settings = cluster.context().settings();
+        Bytes key = new ClusterKeys(settings.namespace(), settings.scope()).declaredConfig;
+        EtcdKv kv = cluster.etcd().kv();
+        List<EtcdKv.KeyValue> stored =
+                answer(kv.range(new KeyRange.Key(key), PodCluster.TIMEOUT)).kvs();
+        ObjectNode patch =
+                DeclaredConfig.patch(
+                        ApiJson.parse(stored.isEmpty() ? "{}" : stored.getFirst().value().text()),
+                        ApiJson.parse(declared));
+        if (!patch.isEmpty()) {
+            cluster.send("PATCH", "/config", patch.toString());
+            var _ =
+                    answer(
+                            kv.txn(
+                                    new Txn(
+                                            List.of(),
+                                            List.of(new Txn.Op.Put(key, Bytes.utf8(declared), 0)),
+                                            List.of()),
+                                    PodCluster.TIMEOUT));
+        }
+        appliedConfig = declared;
+    }
+
+    private static <T> T answer(KvResult<T> result) {
+        if (result instanceof KvResult.Answered<T>(T value)) {
+            return value;
+        }
+        throw PodCluster.etcdUnavailable();
+    }
+
+    private void applyPooling(ClusterView view) {
+        boolean isOn = Objects.requireNonNull(view.config()).pooling().enabled();
+        if (isOn
+                != PodRules.wantsPooling(
+                        cluster.self(), cluster.isPooled(), isOn, !hasAppliedPooling)) {
+            cluster.send(
+                    "PATCH",
+                    "/config",
+                    ApiJson.text(Map.of("tamada", Map.of("pooling", Map.of("enabled", !isOn)))));
+        }
+        hasAppliedPooling = true;
+    }
+
+    /// An unchanged password is not set again, because a new salt breaks the clients of the
+    /// poolers.
+    private void applyPassword(ClusterView view) throws IOException, SqlFailure {
+        ReleaseFiles.OwnerLogin owner = files.owner();
+        if (owner.equals(appliedOwner)) {
+            return;
+        }
+        String password = owner.password().reveal();
+        if (password.isEmpty()) {
+            throw ProblemException.invalidRequest(
+                    "DB_PASSWORD: found nothing, expected a password");
+        }
+        try (SqlSession session =
+                LeaderSessions.open(cluster.context(), view, PodCluster.TIMEOUT)) {
+            List<SqlRow> roles =
+                    session.rows(
+                            "SELECT coalesce(rolpassword, '') FROM pg_catalog.pg_authid WHERE rolname = ?",
+                            owner.role());
+            if (roles.isEmpty()
+                    || !SqlSession.isScramVerifierOf(roles.getFirst().text(1), password)) {
+                session.execute(
+                        "SET log_statement = none; SET log_min_duration_statement = -1; SET log_min_error_statement = panic");
+                session.execute(
+                        "%s ROLE %s LOGIN PASSWORD %s"
+                                .formatted(
+                                        roles.isEmpty() ? "CREATE" : "ALTER",
+                                        SqlSession.identifier(owner.role()),
+                                        SqlSession.literal(SqlSession.scramVerifier(password))));
+                LOG.info("The role {} now has the password from the Secret.", owner.role());
+            }
+        }
+        appliedOwner = owner;
+    }
+}
