@@ -90,7 +90,7 @@ final class PodRules {
         return view.members().stream()
                 .filter(it -> it.isStreaming() && !it.tags().neverLeads())
                 .map(Member::name)
-                .filter(name -> others.get(name) instanceof PodStatus pod && !pod.draining())
+                .filter(name -> others.containsKey(name) && !others.get(name).draining())
                 .sorted(
                         Comparator.comparing((MemberName name) -> ordinal(name) >= VOTING_PODS)
                                 .thenComparingInt(name -> -ordinal(name)))
