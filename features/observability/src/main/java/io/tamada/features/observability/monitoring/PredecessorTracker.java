@@ -21,7 +21,10 @@ final class PredecessorTracker {
     private @Nullable LeaderKey lastKey;
     private boolean steppingDown;
     private @Nullable Election election;
-    private boolean changeCompleted;
+
+    /// The revision of the first view in which the change of leader was complete. A request may
+    /// still be using an older view.
+    private long completedRevision = Long.MAX_VALUE;
 
     /// Called for every view that the HA loop reads.
     synchronized void observed(ClusterView view, LeaderChange.Evidence evidence, Monotonic at) {
@@ -39,7 +42,7 @@ final class PredecessorTracker {
                             && view.member(lastKey.name()) != null;
             election = new Election(lastKey.name().value(), steppingDown || requested, at);
             steppingDown = false;
-            changeCompleted = false;
+            completedRevision = Long.MAX_VALUE;
         } else {
             // A leader whose server is still down has not abandoned its shutdown.
             steppingDown =
@@ -48,7 +51,9 @@ final class PredecessorTracker {
                             : change.phase() == LeaderChange.LeaderChangePhase.STEP_DOWN;
         }
         lastKey = key == null ? lastKey : key;
-        changeCompleted |= allMembersAreHealthy(view);
+        if (allMembersAreHealthy(view)) {
+            completedRevision = Math.min(completedRevision, view.revision());
+        }
     }
 
     private static boolean allMembersAreHealthy(ClusterView view) {
@@ -82,6 +87,6 @@ final class PredecessorTracker {
         return new Predecessor(
                 election.formerLeader(),
                 planned,
-                changeCompleted ? null : election.at().until(now));
+                view.revision() >= completedRevision ? null : election.at().until(now));
     }
 }

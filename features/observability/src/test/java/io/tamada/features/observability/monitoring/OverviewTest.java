@@ -122,6 +122,21 @@ class OverviewTest {
     }
 
     @Test
+    void aRequestWithAnOlderViewDoesNotBlameAReconnectingStandby() {
+        scene.disconnect("b", "c");
+        scene.expireLeader();
+        scene.elect("b");
+        scene.change("b", ClusterScene::primary);
+        var older = scene.view;
+        scene.change("c", _ -> ClusterScene.standby("c"));
+        scene.view = scene.view.withRevision(older.revision() + 1);
+        expect("good", "b is the leader. Failover candidates: c.");
+
+        scene.view = older;
+        expect("warning", "Failover in progress: b is the new leader, and c is connecting to it.");
+    }
+
+    @Test
     void theReturnOfTheFailedLeaderDoesNotReopenTheFailover() {
         scene.elect("b");
         scene.change("b", ClusterScene::primary);
