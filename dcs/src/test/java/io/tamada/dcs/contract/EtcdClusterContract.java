@@ -32,6 +32,9 @@ public abstract class EtcdClusterContract {
     /// Lets so much time pass for etcd.
     protected abstract void pass(Duration duration);
 
+    /// Waits until each of the three voters has applied all changes so far.
+    protected abstract void awaitApplied();
+
     protected interface Newcomer extends AutoCloseable {
         String peerUrl();
 
@@ -49,6 +52,8 @@ public abstract class EtcdClusterContract {
             assertThat(added.learner()).isTrue();
             assertThat(added.name()).isEmpty();
             assertThat(added.clientUrls()).isEmpty();
+            // etcd's leader does not check the progress of a learner that it has not yet applied.
+            awaitApplied();
             assertThat(etcd().promote(added.id(), TIMEOUT))
                     .as("before it has started")
                     .isInstanceOf(EtcdResult.Refused.class);
@@ -175,7 +180,7 @@ public abstract class EtcdClusterContract {
         return response;
     }
 
-    private <T> T done(Supplier<EtcdResult<T>> call) {
+    protected <T> T done(Supplier<EtcdResult<T>> call) {
         if (until(call, response -> response instanceof EtcdResult.Done)
                 instanceof EtcdResult.Done<T>(T value)) {
             return value;

@@ -84,6 +84,16 @@ final class RealEtcdClusterTest extends EtcdClusterContract {
     }
 
     @Override
+    protected void awaitApplied() {
+        for (EtcdServer server : servers) {
+            try (var direct =
+                    EtcdConnection.open(EtcdClientSettings.plain(List.of(server.address())))) {
+                var _ = done(() -> direct.cluster().members(TIMEOUT));
+            }
+        }
+    }
+
+    @Override
     protected void pass(Duration duration) {
         try {
             Thread.sleep(duration);
