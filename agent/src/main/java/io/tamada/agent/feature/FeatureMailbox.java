@@ -45,7 +45,11 @@ final class FeatureMailbox {
         }
         boolean dropped = queue.size() >= CAPACITY && dropOldest();
         queue.add(delivery);
-        notifyAll();
+        // The snapshot of the same cycle follows. Waking every feature now would delay the cycle's
+        // decision.
+        if (!(delivery instanceof EventDelivery(AgentEvent.StoreRead _))) {
+            notifyAll();
+        }
         return !dropped;
     }
 

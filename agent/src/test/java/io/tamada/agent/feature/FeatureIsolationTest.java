@@ -213,8 +213,8 @@ class FeatureIsolationTest {
     @ValueSource(strings = {"create", "start", "observe", "handle", "bindMetrics"})
     void aHangOnTheFeaturesThreadIsReportedAfterTheTimeout(String place) throws Exception {
         FeatureHost host = start(place, fixture::block);
-        fixture.cycle(host);
         host.publish(new AgentEvent.StoreRead(Duration.ZERO));
+        fixture.cycle(host);
         fixture.awaitBlocked();
         assertOtherFeatureWorks(host);
         assertThat(HostFixture.report(host, "faulty").checks()).isEmpty();

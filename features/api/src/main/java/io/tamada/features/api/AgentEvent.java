@@ -30,6 +30,7 @@ public sealed interface AgentEvent {
     /// The guard has fenced PostgreSQL, because the agent did not renew the deadline.
     record GuardFenced(Instant at, Duration lateness) implements AgentEvent {}
 
-    /// The HA loop has read the cluster's state from etcd.
+    /// The HA loop has read the cluster's state from etcd. The event may not be delivered until the
+    /// cycle has ended.
     record StoreRead(Duration latency) implements AgentEvent {}
 }
