@@ -45,6 +45,7 @@ record LoopParts(
                         storeLoss(),
                         shared.serverRequests,
                         poolers,
+                        postgres.link(),
                         shared.clock,
                         new LogJournal(overrule(), events, shared.clock)),
                 () -> profile(identity),

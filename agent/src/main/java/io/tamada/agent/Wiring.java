@@ -14,6 +14,7 @@ import io.tamada.agent.run.Reload;
 import io.tamada.agent.run.SingleAgentCheck;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.mapping.SettingsMapping;
+import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.LeaderKey;
 import io.tamada.core.decision.Action;
 import io.tamada.core.decision.RuleId;
@@ -25,6 +26,7 @@ import io.tamada.core.member.MemberProfile;
 import io.tamada.core.member.MemberRole;
 import io.tamada.core.port.ClusterStore;
 import io.tamada.core.postgres.DataDirectory;
+import io.tamada.core.postgres.Upstream;
 import io.tamada.core.time.Monotonic;
 import io.tamada.dcs.ClusterKeys;
 import io.tamada.dcs.EtcdClientSettings;
@@ -72,6 +74,7 @@ import org.slf4j.LoggerFactory;
 public final class Wiring {
 
     private static final Logger LOG = LoggerFactory.getLogger(Wiring.class);
+    private static final Duration MIN_WATCH_IDLE_TIME = Duration.ofSeconds(5);
 
     private static final int REFUSED = 1;
     private static final int BAD_CONFIGURATION = 2;
@@ -98,6 +101,7 @@ public final class Wiring {
     private volatile AgentSettings startedWith;
     private volatile boolean stopping;
     private @Nullable EtcdWatch watch;
+    private @Nullable EtcdConnection loopConnection;
     private volatile @Nullable HaLoop loop;
 
     /// @param configFile the file that SIGHUP reloads; null if the settings come only from the
@@ -326,6 +330,7 @@ public final class Wiring {
         if (stopping) {
             cycles.requestShutdown();
         }
+        loopConnection = etcd;
         watch(etcd);
         fences.start();
         warmUp(peers, profile);
@@ -431,10 +436,26 @@ public final class Wiring {
         notifyServer(snapshot);
         features.publish(snapshot);
         release.observed(snapshot, postgres.processes().postmaster());
+        if (loopConnection != null) {
+            loopConnection.avoid(hostToAvoid(snapshot));
+        }
         // The HA loop reads the DCS once per cycle in any case.
         if (watch != null) {
-            watch.askAfter(snapshot.timing().loopWait().minusSeconds(1));
+            Duration idle = snapshot.timing().loopWait().minusSeconds(1);
+            watch.askAfter(idle.compareTo(MIN_WATCH_IDLE_TIME) < 0 ? MIN_WATCH_IDLE_TIME : idle);
         }
+    }
+
+    /// A fast failover cannot wait for an etcd member that has failed together with the primary.
+    private @Nullable String hostToAvoid(Snapshot snapshot) {
+        ClusterView view = snapshot.view();
+        Member primary =
+                view == null || !snapshot.config().fastFailover() ? null : view.runningPrimary();
+        Upstream server =
+                primary == null || primary.name().equals(settings.name())
+                        ? null
+                        : Upstream.ofConnUrl(primary.connUrl());
+        return server == null ? null : server.host();
     }
 
     private void guardFired(Guard.FencingEvent fencing) {

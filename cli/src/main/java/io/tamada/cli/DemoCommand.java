@@ -61,6 +61,12 @@ final class DemoCommand implements Callable<Integer> {
     private boolean pooling;
 
     @Option(
+            names = "--fast-failover",
+            description =
+                    "Use synchronous replication, and replace a failed leader without waiting for its lease. Default: asynchronous replication.")
+    private boolean fastFailover;
+
+    @Option(
             names = "--backups",
             description =
                     "Take backups with pgBackRest. The key d then drops a table and restores it."
@@ -133,6 +139,7 @@ final class DemoCommand implements Callable<Integer> {
                         agentCommand,
                         postgresBin,
                         pooling,
+                        fastFailover,
                         backups,
                         clusters));
     }

@@ -12,6 +12,7 @@ import io.tamada.core.cluster.LeaderKey;
 import io.tamada.core.cluster.RestoreBarrier;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.cluster.SystemIdentifier;
+import io.tamada.core.cluster.TakeoverState;
 import io.tamada.core.cluster.VersionChange;
 import io.tamada.core.decision.DcsWriteState;
 import io.tamada.core.decision.Decider;
@@ -29,6 +30,7 @@ import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberTags;
+import io.tamada.core.member.TakeoverSupport;
 import io.tamada.core.order.PoolerPause;
 import io.tamada.core.postgres.ControlState;
 import io.tamada.core.postgres.DataDirectory;
@@ -42,6 +44,7 @@ import io.tamada.core.postgres.Storage;
 import io.tamada.core.quorum.SyncTransition;
 import io.tamada.core.rejoin.RejoinState;
 import io.tamada.core.slot.SlotMemory;
+import io.tamada.core.takeover.TakeoverFacts;
 import io.tamada.core.time.Monotonic;
 import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
@@ -59,6 +62,8 @@ public final class Scene {
     private RunMode runMode = RunMode.RUN;
     private boolean storeAnswers = true;
     private boolean holdsInitialization;
+    private TakeoverState takeover = TakeoverState.NONE;
+    private TakeoverFacts takeoverFacts = TakeoverFacts.NONE;
     private ClusterConfig config = ClusterConfig.DEFAULTS;
     private boolean configInStore = true;
     private LeaderLease lease = new LeaderLease.HeldByOther(Facts.B);
@@ -463,7 +468,7 @@ public final class Scene {
                 Facts.NOW,
                 Facts.profile(tags, createsCluster),
                 runMode,
-                storeAnswers ? view : null,
+                storeAnswers ? view.withTakeover(takeover) : null,
                 storeAnswers ? null : "no answer",
                 holdsInitialization,
                 config,
@@ -502,7 +507,8 @@ public final class Scene {
                         .switchover(switchover)
                         .serverRequest(requestProgress)
                         .build(),
-                poolers);
+                poolers,
+                takeoverFacts);
     }
 
     private @Nullable LeaderKey leaderKey() {
@@ -524,6 +530,18 @@ public final class Scene {
     public Scene pooling(@Nullable PoolerPause answer) {
         config = config.withPooling(ClusterPoolingSettings.OFF.withEnabled(true));
         poolers = answer;
+        return this;
+    }
+
+    /// Turns fast failover on for the present configuration and members.
+    public Scene takeover(TakeoverState state, TakeoverFacts facts) {
+        config = config.withFastFailover(true);
+        members =
+                members.stream()
+                        .map(it -> it.withTakeover(TakeoverSupport.REGULAR_HEARTBEATS))
+                        .toList();
+        takeover = state;
+        takeoverFacts = facts;
         return this;
     }
 }

@@ -4,6 +4,7 @@ import io.tamada.core.member.MemberName;
 import io.tamada.core.membership.NodeId;
 import io.tamada.core.slot.SlotName;
 import io.tamada.dcs.codec.MemberCodec;
+import io.tamada.dcs.codec.TakeoverCodec;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.dcs.kv.KeyRange;
 import java.time.Duration;
@@ -37,6 +38,7 @@ public final class ClusterKeys {
     final Bytes failsafe;
     final Bytes failover;
     final Bytes rebuild;
+    final Bytes takeover;
     final Bytes restore;
     final Bytes versionChange;
     final Bytes leaders;
@@ -85,6 +87,7 @@ public final class ClusterKeys {
         failsafe = key("failsafe");
         failover = key("failover");
         rebuild = key("tamada/rebuild");
+        takeover = key(TakeoverCodec.STATE_KEY);
         restore = key("tamada/restore");
         versionChange = key("tamada/upgrade");
         leaders = key("tamada/leaders");
@@ -113,6 +116,10 @@ public final class ClusterKeys {
 
     Bytes member(MemberName name) {
         return key(MEMBERS + name);
+    }
+
+    Bytes pledge(MemberName name) {
+        return key(TakeoverCodec.PLEDGE_PREFIX + name);
     }
 
     Bytes node(NodeId id) {
@@ -166,6 +173,8 @@ public final class ClusterKeys {
                     false;
             // Written all the time, and of no concern to who leads.
             case String node when node.startsWith(NODES) -> false;
+            // A leader arms fast failover again by writing the same value.
+            case TakeoverCodec.STATE_KEY -> true;
             case String operation when operation.startsWith(OPERATIONS) -> false;
             case String member when member.startsWith(MEMBERS) ->
                     // One's own record is news only when somebody has deleted it.

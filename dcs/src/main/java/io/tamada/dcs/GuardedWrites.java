@@ -40,7 +40,16 @@ final class GuardedWrites {
             String refusal,
             TimeBudget budget,
             Consumer<TxnResult> done) {
-        return run(new Txn(guards, List.of(write), List.of()), null, refusal, budget, done);
+        return send(guards, List.of(write), refusal, budget, done);
+    }
+
+    WriteResult send(
+            List<Compare> guards,
+            List<Op> all,
+            String refusal,
+            TimeBudget budget,
+            Consumer<TxnResult> done) {
+        return run(new Txn(guards, all, List.of()), null, refusal, budget, done);
     }
 
     /// As {@link #send}, and done as well when the key already is as it was wanted: then an

@@ -106,10 +106,13 @@ final class Leadership {
                         keys.leader, own == null ? NO_EPOCH : own.createRevision()));
     }
 
-    /// For changes of the key itself: it must be exactly as it was last seen.
+    /// For changes of the key itself: it must be exactly as it was last seen. The lease is compared
+    /// too, because revisions repeat after etcd was wiped.
     private List<Compare> unchanged(OwnKey key) {
         return GuardedWrites.and(
-                guard(), new Compare.ModRevisionIs(keys.leader, key.modRevision()));
+                GuardedWrites.and(
+                        guard(), new Compare.ModRevisionIs(keys.leader, key.modRevision())),
+                new Compare.LeaseIs(keys.leader, key.leaseId()));
     }
 
     /// Renews and confirms the lease, or moves the key to a new lease. The read that last showed

@@ -9,6 +9,7 @@ import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.port.ClusterStore;
 import io.tamada.core.port.TimeSource;
+import io.tamada.core.takeover.TakeoverWrite;
 import io.tamada.core.wal.Timeline;
 import io.tamada.core.wal.TimelineHistory;
 import io.tamada.dcs.codec.ClusterViewCodec;
@@ -53,6 +54,7 @@ public class PatroniClusterStore implements ClusterStore {
     private final GuardedWrites writes;
     private final InitializationClaim claim;
     private final RebuildLock rebuild;
+    private final TakeoverWrites takeovers;
 
     /// Our member key as it was last read or written; null when it was absent or is not known.
     private @Nullable Published memberShown;
@@ -93,6 +95,7 @@ public class PatroniClusterStore implements ClusterStore {
         writes = new GuardedWrites(kv, session);
         claim = new InitializationClaim(writes, keys, session, leadership);
         rebuild = new RebuildLock(writes, keys, session, self);
+        takeovers = new TakeoverWrites(writes, keys, session, leadership, self);
     }
 
     @Override
@@ -287,6 +290,16 @@ public class PatroniClusterStore implements ClusterStore {
     @Override
     public WriteResult claimTimeline(Timeline timeline, Duration timeout) {
         return asLeader(keys.timeline, Bytes.utf8(timeline.toString()), timeout, () -> {});
+    }
+
+    @Override
+    public WriteResult writeTakeover(TakeoverWrite write, ClusterView seen, Duration timeout) {
+        return takeovers.write(write, seen, TimeBudget.of(clock, timeout));
+    }
+
+    @Override
+    public AcquireResult takeOver(ClusterView seen, Duration ttl, Duration timeout) {
+        return takeovers.takeOver(seen, ttl, TimeBudget.of(clock, timeout));
     }
 
     private WriteResult asLeader(Bytes key, Bytes value, Duration timeout, Runnable done) {

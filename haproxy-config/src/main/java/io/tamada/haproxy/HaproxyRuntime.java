@@ -53,6 +53,24 @@ public final class HaproxyRuntime {
         };
     }
 
+    /// Marks one member as the primary until the next health checks. The other servers of the
+    /// read-write backend are marked down, which closes their sessions.
+    public void markPrimary(ProxySlots slots, String primary) {
+        slots.taken()
+                .forEach(
+                        (slot, member) -> {
+                            var _ =
+                                    send(
+                                            "set server %s/%s health %s"
+                                                    .formatted(
+                                                            ProxyBackend.PRIMARY.label(),
+                                                            ProxySlots.serverName(slot),
+                                                            member.name().equals(primary)
+                                                                    ? "up"
+                                                                    : "down"));
+                        });
+    }
+
     /// Sends one command and returns HAProxy's response.
     public RuntimeResponse send(String command) {
         try {

@@ -103,6 +103,23 @@ final class HaproxyRuntimeTest {
     }
 
     @Test
+    void markingANewPrimaryClosesTheSessionsOfOneThatStillPassesItsChecks() throws Exception {
+        try (var one = new FakeMember("one", Role.PRIMARY);
+                var two = new FakeMember("two", Role.STANDBY)) {
+            ProxySlots slots = ProxySlots.of(List.of(one.member(), two.member()), 2);
+            try (var haproxy = new HaproxyProcess(ProxySettings.defaults(), slots);
+                    var writer = Client.openTo("one", haproxy.writePort())) {
+                two.become(Role.PRIMARY);
+
+                haproxy.runtime().markPrimary(slots, "two");
+
+                assertThat(writer.endedWithin(SOON)).isNotNull();
+                assertThat(status(haproxy, "primary", "member2")).startsWith("UP");
+            }
+        }
+    }
+
+    @Test
     void moreMembersThanSlotsAskForAReload() throws Exception {
         try (var one = new FakeMember("one", Role.PRIMARY);
                 var two = new FakeMember("two", Role.STANDBY)) {

@@ -11,7 +11,11 @@ import io.tamada.core.loop.MembershipStatusHolder;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.loop.SnapshotHolder;
 import io.tamada.core.member.MemberName;
+import io.tamada.core.membership.EtcdBootstrapPlanner;
 import io.tamada.core.membership.EtcdMember;
+import io.tamada.core.membership.MembershipFacts;
+import io.tamada.core.membership.MembershipPlan;
+import io.tamada.core.membership.MembershipPlanner;
 import io.tamada.core.membership.MembershipRule;
 import io.tamada.core.membership.MembershipSettings;
 import io.tamada.core.membership.MembershipStatus;
@@ -172,7 +176,8 @@ final class ManagedEtcdNode implements NodeServices, AutoCloseable {
                         this::thisNode,
                         membershipStatus,
                         settings.etcd().changes()
-                                ? MembershipLoop.Planners.USUAL
+                                ? new MembershipLoop.Planners(
+                                        EtcdBootstrapPlanner::plan, this::planMembership)
                                 : MembershipLoop.Planners.DRY);
         NodeSettings.Proxy ports = settings.proxy();
         proxy =
@@ -198,6 +203,13 @@ final class ManagedEtcdNode implements NodeServices, AutoCloseable {
     private @Nullable Snapshot snapshot() {
         SnapshotHolder seen = snapshots;
         return seen == null ? null : seen.latest();
+    }
+
+    private MembershipPlan planMembership(MembershipFacts facts) {
+        Snapshot snapshot = snapshot();
+        return snapshot != null && snapshot.config().fastFailover()
+                ? MembershipPlanner.planForFastFailover(facts, circumstances().primaryRuns())
+                : MembershipPlanner.plan(facts);
     }
 
     private String nameOf(EtcdMember member) {
@@ -329,13 +341,17 @@ final class ManagedEtcdNode implements NodeServices, AutoCloseable {
 
     /// The facts whose change requires a cycle of the membership loop at once.
     private record Circumstances(
-            @Nullable MemberName primary, @Nullable Departures departures, boolean etcdRuns) {}
+            @Nullable MemberName primary,
+            boolean primaryRuns,
+            @Nullable Departures departures,
+            boolean etcdRuns) {}
 
     private Circumstances circumstances() {
         Snapshot snapshot = snapshot();
         ClusterView view = snapshot == null ? null : snapshot.view();
         return new Circumstances(
                 view == null || view.leader() == null ? null : view.leader().name(),
+                view != null && view.runningPrimary() != null,
                 view == null ? null : view.departures(),
                 etcd.observe().running());
     }

@@ -3,6 +3,7 @@ package io.tamada.node;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.Member;
+import io.tamada.core.member.MemberName;
 import io.tamada.core.net.HostPort;
 import io.tamada.haproxy.BackendLoad;
 import io.tamada.haproxy.HaproxyConfig;
@@ -58,7 +59,7 @@ public final class SupervisedHaproxy implements SupervisedProgram, AutoCloseable
     private final Map<String, String> addresses = new HashMap<>();
     private final Supervisor supervisor;
     private volatile @Nullable ReadBalance balance;
-    private ProxySlots slots = ProxySlots.of(List.of(), SLOTS);
+    private volatile ProxySlots slots = ProxySlots.of(List.of(), SLOTS);
 
     /// What a running HAProxy reports.
     ///
@@ -129,6 +130,14 @@ public final class SupervisedHaproxy implements SupervisedProgram, AutoCloseable
                     write.sessions() + read.sessions());
         } catch (IOException _) {
             return null;
+        }
+    }
+
+    /// Routes writers to a new primary now. The health checks would need a second to give up an
+    /// unreachable one, and they correct this change if it is outdated.
+    public void routeTo(MemberName primary) {
+        if (supervisor.isRunning()) {
+            runtime.markPrimary(slots, primary.value());
         }
     }
 

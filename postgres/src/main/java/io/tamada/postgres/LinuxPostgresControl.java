@@ -2,6 +2,7 @@ package io.tamada.postgres;
 
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.port.PostgresControl;
+import io.tamada.core.port.PrimaryLink;
 import io.tamada.core.port.TimeSource;
 import io.tamada.core.postgres.DataDirectory;
 import io.tamada.core.postgres.LocalPostgres;
@@ -48,6 +49,7 @@ import io.tamada.postgres.server.ServerCommands;
 import io.tamada.postgres.server.ServerInspection;
 import io.tamada.postgres.server.ServerMonitor;
 import io.tamada.postgres.server.Sessions;
+import io.tamada.postgres.server.StandbyLink;
 import io.tamada.postgres.server.StreamProbe;
 import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.postgres.slot.SlotCommands;
@@ -70,6 +72,7 @@ public final class LinuxPostgresControl implements PostgresControl, AutoCloseabl
     private final ServerTaskRunner operations;
     private final ServerCommands commands;
     private final SlotCommands slots;
+    private final StandbyLink link;
     private final SlotCopies copies;
     private final StreamProbe streams;
     private final UnarchivedWal owed;
@@ -137,6 +140,7 @@ public final class LinuxPostgresControl implements PostgresControl, AutoCloseabl
                         new Callbacks(scripts, settings.scope(), restarting));
         this.leader = new LeaderTimelineQuery(instance, wake);
         this.commands = new ServerCommands(instance);
+        this.link = new StandbyLink(instance, commands, time, wake);
         this.changes = new StatusChanges(instance, operations, commands);
         this.owed =
                 new UnarchivedWal(
@@ -199,6 +203,7 @@ public final class LinuxPostgresControl implements PostgresControl, AutoCloseabl
         }
         OriginalConfiguration.keep(settings);
         promotions.request().recall();
+        link.recall();
         instance.directory()
                 .begin(() -> !instance.processes().find().isEmpty(), DirectoryWatch.TIMEOUT);
         instance.monitor().start();
@@ -233,6 +238,7 @@ public final class LinuxPostgresControl implements PostgresControl, AutoCloseabl
     /// Ends the background threads; PostgreSQL stays as it is.
     @Override
     public void close() {
+        var _ = link.watch(null);
         streams.close();
         owed.close();
         commands.close();
@@ -430,5 +436,9 @@ public final class LinuxPostgresControl implements PostgresControl, AutoCloseabl
 
     public Sessions sessions() {
         return instance.sessions();
+    }
+
+    public PrimaryLink link() {
+        return link;
     }
 }

@@ -12,6 +12,7 @@ import io.tamada.core.cluster.RemoteSource;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.cluster.SynchronousMode;
 import io.tamada.core.cluster.SystemIdentifier;
+import io.tamada.core.cluster.TakeoverState;
 import io.tamada.core.decision.Decision;
 import io.tamada.core.decision.RuleId;
 import io.tamada.core.failover.PeerReport;
@@ -110,6 +111,7 @@ public final class ApiFixture implements TimeSource {
     public boolean standbyCluster;
     public boolean failsafeMode;
     public boolean failsafeActive;
+    public TakeoverState takeover = TakeoverState.NONE;
     public @Nullable SyncState sync;
     public ServerStatus.ReplicationLag lag = ServerStatus.ReplicationLag.UNKNOWN;
     public ServerStatus.SyncStatus synchronous = ServerStatus.SyncStatus.NONE;
@@ -215,6 +217,7 @@ public final class ApiFixture implements TimeSource {
         return ClusterView.EMPTY
                 .with()
                 .revision(7)
+                .takeover(takeover)
                 .initialization(new Initialization.Done(SYSTEM))
                 .leader(leader == null ? null : new LeaderKey(leader, 5, 5, 77))
                 .members(

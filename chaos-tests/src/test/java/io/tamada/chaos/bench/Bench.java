@@ -21,8 +21,11 @@ public final class Bench {
             "usage: bench [--rounds N] [--times TTL,LOOP_WAIT,RETRY_TIMEOUT]"
                     + " [--only tamada|patroni]\n"
                     + "             [--baseline LAUNCHER] [--idle yes|no]\n"
+                    + "             [--patroni EXECUTABLE] [--fast-failover yes|no]\n"
                     + "       bench --pooling tamada|patroni SWITCHOVERS RESTARTS_AND_DEATHS\n"
                     + "       bench --backups GIGABYTES ROUNDS\n"
+                    + "       bench --idle-load asynchronous|heartbeats\n"
+                    + "       bench --needless-takeovers MINUTES\n"
                     + "       bench --databases COUNT\n"
                     + "       bench --clusters [ROUNDS]\n"
                     + "       bench --topology GIGABYTES\n"
@@ -36,7 +39,9 @@ public final class Bench {
             int retryTimeout,
             String only,
             String baseline,
-            boolean idle) {
+            boolean idle,
+            String patroni,
+            boolean fastFailover) {
 
         static Options parse(String[] arguments) {
             int rounds = 2;
@@ -45,11 +50,15 @@ public final class Bench {
             String only = "";
             String baseline = "";
             boolean idle = true;
+            String patroni = "";
+            boolean fastFailover = false;
             for (int at = 0; at + 1 < arguments.length; at += 2) {
                 String value = arguments[at + 1];
                 switch (arguments[at]) {
                     case "--rounds" -> rounds = Integer.parseInt(value);
                     case "--times" -> times = value.split(",", -1);
+                    case "--patroni" -> patroni = value;
+                    case "--fast-failover" -> fastFailover = !value.equals("no");
                     case "--only" -> only = value;
                     case "--baseline" -> baseline = value;
                     case "--idle" -> idle = !value.equals("no");
@@ -67,7 +76,9 @@ public final class Bench {
                     Integer.parseInt(times[2]),
                     only,
                     baseline,
-                    idle);
+                    idle,
+                    patroni,
+                    fastFailover);
         }
     }
 
@@ -94,6 +105,20 @@ public final class Bench {
         }
         if ((arguments.length == 1 || arguments.length == 2) && arguments[0].equals("--clusters")) {
             ClusterSpeed.run(arguments.length == 1 ? 3 : Integer.parseInt(arguments[1]));
+            return;
+        }
+        if (arguments.length == 2 && arguments[0].equals("--idle-load")) {
+            Round.runIdle(
+                    switch (arguments[1]) {
+                        case "asynchronous" -> ClusterPlan.threeNodes();
+                        case "heartbeats" -> ClusterPlan.threeNodes().withFastFailover("true");
+                        case String other ->
+                                throw new IllegalArgumentException("unknown mode " + other);
+                    });
+            return;
+        }
+        if (arguments.length == 2 && arguments[0].equals("--needless-takeovers")) {
+            NeedlessTakeovers.run(Duration.ofMinutes(Long.parseLong(arguments[1])));
             return;
         }
         if (arguments.length == 2 && arguments[0].equals("--databases")) {
@@ -127,9 +152,20 @@ public final class Bench {
             programs.add(
                     new AgentProgram(
                             "baseline", List.of(options.baseline, "agent"), Launched.As.CALLER));
+        } else if (!options.patroni.isEmpty()) {
+            programs.add(
+                    new AgentProgram("patroni", List.of(options.patroni), Launched.As.POSTGRES));
         } else if (!options.only.equals("tamada")
                 && Files.isExecutable(Path.of("/usr/bin/patroni"))) {
             programs.add(AgentProgram.patroni());
+        }
+        if (options.fastFailover) {
+            FailoverSpeed.run(
+                    programs,
+                    ClusterPlan.threeNodes()
+                            .withTimes(options.ttl, options.loopWait, options.retryTimeout),
+                    options.rounds);
+            return;
         }
         List<Map<Metric, List<Double>>> found = new ArrayList<>();
         programs.forEach(_ -> found.add(new EnumMap<>(Metric.class)));

@@ -10,7 +10,7 @@ enum Metric {
     FIRST_ANSWER("agent start to first REST response", "s", Better.LESS, "<= 1"),
     IDLE_PROCESSOR("processor time of an idle agent and its guard", "s/min", Better.LESS, "<= 0.2"),
     IDLE_REQUESTS("etcd requests of an idle agent", "per minute", Better.LESS, "<= 15"),
-    SWITCHOVER("write outage in a switchover", "s", Better.LESS, "<= 0.2"),
+    SWITCHOVER("write outage in a switchover", "s", Better.LESS, "<= 0.15"),
     SYNCHRONOUS_DEATH(
             "write outage after a postmaster crash, synchronous mode", "s", Better.LESS, "<= 0.3"),
     SYNCHRONOUS_COST("commit latency added by synchronous replication", "ms", Better.LESS, "< 10"),

@@ -53,6 +53,14 @@ final class Round {
         }
     }
 
+    /// Measures and prints only the load of idle agents.
+    static void runIdle(ClusterPlan plan) {
+        try (TestCluster cluster = TestCluster.planned(plan, "bench")) {
+            var _ = cluster.start().awaitOnePrimaryAndStreaming(3, BOUND);
+            new Round(cluster).idle();
+        }
+    }
+
     private void measure(boolean idle) {
         cluster.startEtcd();
         long begun = System.nanoTime();

@@ -143,4 +143,17 @@ public record ClusterPlan(
         more.put(name, value);
         return more;
     }
+
+    /// @param mode the value of `synchronous_mode`, as in YAML.
+    public ClusterPlan withFastFailover(String mode) {
+        return withDcs("synchronous_mode", mode)
+                .withDcs(
+                        "tamada",
+                        dcs.getOrDefault("tamada", "{}")
+                                .replaceFirst("\\{", "{fast_failover: true, "));
+    }
+
+    public boolean hasFastFailover() {
+        return dcs().getOrDefault("tamada", "").contains("fast_failover");
+    }
 }

@@ -82,6 +82,16 @@ public final class NodeGroup {
         Await.until("the node to freeze", UNTIL_DONE, () -> isFrozen("1"), () -> "it runs");
     }
 
+    /// Freezes the node for this long, counted from the request.
+    public void freezeFor(Duration length) {
+        write("cgroup.freeze", "1");
+        try {
+            Await.pause(length);
+        } finally {
+            thaw();
+        }
+    }
+
     /// Nothing happens when it is not frozen.
     public void thaw() {
         if (directory != null && Files.exists(directory)) {

@@ -346,4 +346,18 @@ public final class TestCluster implements AutoCloseable {
                         || file.endsWith(".conf");
         return named && Files.isRegularFile(path);
     }
+
+    /// Waits until the leader has armed fast failover.
+    public void awaitFastFailover() {
+
+        Await.until(
+                "fast failover to be armed",
+                BOOTSTRAP,
+                () -> takeoverState().startsWith("ARMED"),
+                this::takeoverState);
+    }
+
+    public String takeoverState() {
+        return etcd().value(key("tamada/takeover"));
+    }
 }

@@ -236,4 +236,13 @@ public final class TestNode {
     public String toString() {
         return name;
     }
+
+    /// Sends a signal to the agent, the poolers and the server. After `STOP`, the node is
+    /// unreachable and resets no connection.
+    public void signalAll(TestSignal signal) {
+        List<Long> processes = new ArrayList<>(Processes.ofInstance(dataDirectory()));
+        processes.addAll(poolers());
+        agent().signal(signal);
+        processes.forEach(signal::to);
+    }
 }

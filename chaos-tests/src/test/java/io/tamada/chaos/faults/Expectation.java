@@ -7,8 +7,15 @@ import java.time.Duration;
 /// @param afterThaw how long after the thaw of a frozen node its server may still acknowledge;
 ///     zero for every row but that of the freeze.
 /// @param outage the longest time without any acknowledged write.
+/// @param delaysConfirmations whether the fault holds back a standby's confirmations until after
+///     the takeover.
 public record Expectation(
-        Leader leader, Loss loss, Writes writes, Duration afterThaw, Duration outage) {
+        Leader leader,
+        Loss loss,
+        Writes writes,
+        Duration afterThaw,
+        Duration outage,
+        boolean delaysConfirmations) {
 
     /// Whether somebody else may lead afterwards.
     public enum Leader {
@@ -40,26 +47,33 @@ public record Expectation(
     static final Duration MAX_WAIT = Duration.ofSeconds(6);
 
     static Expectation of(Leader leader) {
-        return new Expectation(leader, Loss.IN_FLIGHT, Writes.MAY_FAIL, Duration.ZERO, MAX_OUTAGE);
+        return new Expectation(
+                leader, Loss.IN_FLIGHT, Writes.MAY_FAIL, Duration.ZERO, MAX_OUTAGE, false);
     }
 
     Expectation losingNothing() {
-        return new Expectation(leader, Loss.NONE, writes, afterThaw, outage);
+        return new Expectation(leader, Loss.NONE, writes, afterThaw, outage, delaysConfirmations);
     }
 
     Expectation losingWhatWasHeldBack() {
-        return new Expectation(leader, Loss.HELD_BACK, writes, afterThaw, outage);
+        return new Expectation(
+                leader, Loss.HELD_BACK, writes, afterThaw, outage, delaysConfirmations);
     }
 
     Expectation withoutFailedWrite() {
-        return new Expectation(leader, loss, Writes.NEVER_FAIL, afterThaw, outage);
+        return new Expectation(
+                leader, loss, Writes.NEVER_FAIL, afterThaw, outage, delaysConfirmations);
     }
 
     Expectation allowingAfterThaw(Duration length) {
-        return new Expectation(leader, loss, writes, length, outage);
+        return new Expectation(leader, loss, writes, length, outage, delaysConfirmations);
+    }
+
+    Expectation withDelayedConfirmations() {
+        return new Expectation(leader, loss, writes, afterThaw, outage, true);
     }
 
     Expectation withOutageUpTo(Duration longest) {
-        return new Expectation(leader, loss, writes, afterThaw, longest);
+        return new Expectation(leader, loss, writes, afterThaw, longest, delaysConfirmations);
     }
 }

@@ -25,7 +25,12 @@ final class Explanation {
     private Explanation() {}
 
     private static List<IncidentCause> injected(Row row) {
-        return switch (row.name()) {
+        return switch (row.name().replace(FastFailoverRows.SUFFIX, "")) {
+            case "fast-sync-freeze",
+                    "fast-quorum-freeze",
+                    "fast-sync-partition",
+                    "fast-quorum-partition" ->
+                    List.of(IncidentCause.LEADER_GONE);
             case "agent-stop-half", "agent-stop-one", "agent-stop-two" ->
                     List.of(IncidentCause.AGENT_STOOD_STILL);
             case "agent-kill", "agent-kill-restart", "sync-both-kill" ->

@@ -62,6 +62,9 @@ final class FaultReport {
         }
         text.append("\n### Scenarios\n\n");
         for (Row row : Rows.all()) {
+            if (row.name().endsWith(FastFailoverRows.SUFFIX)) {
+                continue;
+            }
             String busy = row.clients() == Row.Clients.BUSY ? " (busy clients)" : "";
             text.append("- `%s`%s: %s%n".formatted(row.name(), busy, row.meaning()));
         }

@@ -30,7 +30,7 @@ final class IptablesFaults implements NetworkFaults {
     private final List<PacketDelay> delays = new ArrayList<>();
     private final Thread atExit = new Thread(this::heal, "network-heal");
 
-    private IptablesFaults() {
+    IptablesFaults() {
         Runtime.getRuntime().addShutdownHook(atExit);
     }
 
@@ -113,7 +113,7 @@ final class IptablesFaults implements NetworkFaults {
         return address;
     }
 
-    private void drop(String which, String address, String whichPort, int port) {
+    void drop(String which, String address, String whichPort, int port) {
         insert(rule(which, address, whichPort, port, List.of("-j", "DROP")));
     }
 

@@ -133,12 +133,18 @@ final class Judge {
         if (overlap == 0) {
             return;
         }
+        if (expectation.delaysConfirmations()
+                && reigns.size() == 2
+                && onlyAnsweredLate(
+                        reigns.firstEntry().getKey(), reigns.lastEntry().getValue().firstNanos)) {
+            return;
+        }
         if (afterThaw == Judgement.NONE || reigns.size() > 2) {
             errors.add("two timelines were acknowledged at the same time: " + describe(reigns));
             return;
         }
         if (afterThaw > expectation.afterThaw().toMillis()
-                && !onlyAnsweredLate(reigns.firstEntry().getKey())) {
+                && !onlyAnsweredLate(reigns.firstEntry().getKey(), evidence.faultNanos())) {
             errors.add(
                     "acknowledged %d ms after the thaw, more than %d"
                             .formatted(afterThaw, expectation.afterThaw().toMillis()));
@@ -149,16 +155,16 @@ final class Judge {
         }
     }
 
-    /// A freeze can fall between a standby's confirmation and the answer to the client. That commit
-    /// was made before the freeze, and the new primary has it.
-    private boolean onlyAnsweredLate(int timeline) {
+    /// A freeze or a partition can fall between a standby's confirmation and the answer to the
+    /// client. That commit was made before the failover, and the new primary has it.
+    private boolean onlyAnsweredLate(int timeline, long sentBeforeNanos) {
         return expectation.loss() == Expectation.Loss.NONE
                 && evidence.missing().isEmpty()
                 && evidence.report().acknowledged().stream()
                         .allMatch(
                                 each ->
                                         each.timeline() != timeline
-                                                || each.sentNanos() < evidence.faultNanos());
+                                                || each.sentNanos() < sentBeforeNanos);
     }
 
     /// While its node stands still a server acknowledges nothing: what is between the new

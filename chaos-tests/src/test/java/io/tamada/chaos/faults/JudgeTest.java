@@ -135,6 +135,21 @@ class JudgeTest {
     }
 
     @Test
+    void aDelayedConfirmationExcusesNeitherANewCommitNorALostOne() {
+        write("old", 1, -100);
+        write("new", 2, 900);
+        var late = new Acknowledged("old", 99, "old", 1, FAULT + MS, FAULT + 1_500 * MS);
+        acknowledged.add(late);
+        Expectation partition = CHANGES.losingNothing().withDelayedConfirmations();
+
+        assertThat(judge(partition, 0).errors()).isEmpty();
+        assertThat(judge(CHANGES.losingNothing(), 0).errors().toString()).contains("two timelines");
+        assertThat(judge(partition, 0, late).errors().toString()).contains("two timelines", "lost");
+        write("old", 1, 1_600);
+        assertThat(judge(partition, 0).errors().toString()).contains("two timelines");
+    }
+
+    @Test
     void theTimeAfterAThawExcusesNothingBeforeIt() {
         orderlyChange();
         write("old", 1, 9_000);

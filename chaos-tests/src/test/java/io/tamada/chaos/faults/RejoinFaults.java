@@ -68,7 +68,12 @@ final class RejoinFaults {
     static Fault standbysWalGone() {
         return scene -> {
             TestNode primary = scene.primary();
-            TestNode standby = scene.cluster().others(primary).getFirst();
+            // The loss of a synchronous standby would hold up the commits.
+            TestNode standby =
+                    scene.cluster().others(primary).stream()
+                            .filter(it -> it.rest("/sync").status() != 200)
+                            .findFirst()
+                            .orElseThrow();
             scene.begins();
             standby.killHard();
             for (int segment = 0; segment < 2 * SEGMENTS; segment++) {

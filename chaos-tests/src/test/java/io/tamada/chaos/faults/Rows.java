@@ -12,6 +12,7 @@ import io.tamada.chaos.faults.Row.Preparation;
 import io.tamada.chaos.faults.Row.Variant;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// Defines the fault scenarios. Their descriptions appear in docs/internals/fault-injection.md.
 final class Rows {
@@ -28,6 +29,13 @@ final class Rows {
     private Rows() {}
 
     static List<Row> all() {
+        List<Row> ordinary = withoutFastFailover();
+        return Stream.of(ordinary, FastFailoverRows.all(), FastFailoverRows.repeating(ordinary))
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    private static List<Row> withoutFastFailover() {
         return List.of(
                 agentStopped("agent-stop-half", 0.5, EITHER_LEADS),
                 agentStopped("agent-stop-one", 1, EITHER_LEADS),

@@ -65,12 +65,18 @@ final class Tier implements AutoCloseable {
             throws Exception {
         TestCluster here = clusterFor(row);
         int nodes = here.nodes().size();
+        if (here.plan().hasFastFailover()) {
+            armFastFailover(here);
+        }
         TestNode primary = here.awaitOnePrimaryAndStreaming(nodes, TestCluster.BOOTSTRAP);
         switch (here.plan().dcs().getOrDefault("synchronous_mode", "off")) {
             case Rows.SYNCHRONOUS -> here.awaitSynchronousStandbys("sync", 1, RECOVERY_TIMEOUT);
             case Rows.QUORUM ->
                     here.awaitSynchronousStandbys("quorum", nodes - 1, RECOVERY_TIMEOUT);
             default -> {}
+        }
+        if (here.plan().hasFastFailover()) {
+            here.awaitFastFailover();
         }
         SplittableRandom random = new SplittableRandom(seed);
         Instant began = Instant.now();
@@ -112,6 +118,22 @@ final class Tier implements AutoCloseable {
                         .and(Explanation.errors(row, here.tamada("why"), began));
         return result(
                 row, variant, repeat, seed, judgement, after == primary ? "stayed" : "changed");
+    }
+
+    /// A takeover or a slow heartbeat in the previous repeat turns fast failover off for minutes.
+    /// Restarting the leader ends that wait, because it applies only to the present leader.
+    private static void armFastFailover(TestCluster here) {
+        TestNode leader =
+                here.awaitOnePrimaryAndStreaming(here.nodes().size(), TestCluster.BOOTSTRAP);
+        Await.until(
+                "a lasting state of fast failover",
+                RECOVERY_TIMEOUT,
+                () -> here.takeoverState().matches("ARMED|.*(last takeover|last ten minutes).*"),
+                here::takeoverState);
+        if (!here.takeoverState().equals("ARMED")) {
+            leader.stop(RECOVERY_TIMEOUT);
+            leader.start();
+        }
     }
 
     private RepeatResult result(

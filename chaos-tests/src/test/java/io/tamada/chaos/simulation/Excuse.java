@@ -4,6 +4,8 @@ package io.tamada.chaos.simulation;
 /// none of them covers is a violation.
 enum Excuse {
     NONE,
+    /// A fast failover has deposed the primary less than one ttl ago.
+    DEPOSED_UNAWARE,
 
     /// Guard and server were frozen together: a server may acknowledge for an instant before the
     /// guard is scheduled again.

@@ -134,7 +134,7 @@ final class FailsafeOverrideSimulationTest {
                         true,
                         own.archive(),
                         true);
-        return new Options(cluster, drawn.pace(), drawn.course(), drawn.weather()).quiet();
+        return new Options(cluster, drawn.pace(), drawn.course(), drawn.weather(), false).quiet();
     }
 
     private static final class Cluster {

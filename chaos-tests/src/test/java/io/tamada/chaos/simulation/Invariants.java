@@ -30,6 +30,7 @@ final class Invariants {
     private boolean leaderDeleted;
 
     private final Failovers failovers;
+    private final TakeoverInvariants takeovers;
     private final SimInstance.Server[] servers;
     private boolean overlapping;
 
@@ -52,6 +53,7 @@ final class Invariants {
                 Bytes.utf8(new ClusterKeys(SimWorld.NAMESPACE, SimWorld.SCOPE).prefix() + "leader");
         this.excuses = new Excuses(world);
         this.failovers = new Failovers(world);
+        this.takeovers = new TakeoverInvariants(world);
         this.servers = new SimInstance.Server[world.nodes().size()];
         Arrays.fill(servers, SimInstance.Server.DOWN);
         world.etcd().watch(this::noteLeader);
@@ -109,7 +111,7 @@ final class Invariants {
         // promotion that was under way when the key vanished ends as it began. Beside another
         // writer either is a violation all the same.
         boolean excused =
-                isKept(node) || excuses.of(node) != Excuse.NONE || world.isEtcdJustRestored();
+                isKept(node) || excuseOf(node) != Excuse.NONE || world.isEtcdJustRestored();
         if (!holdsKey(node) && !excused) {
             world.violation(
                     Violation.Kind.PRIMARY_WITHOUT_LEASE,
@@ -125,7 +127,8 @@ final class Invariants {
         for (Node node : world.nodes()) {
             boolean writes = node.instance().acceptsWrites();
             noteTerm(node);
-            Excuse excuse = excuses.of(node);
+            takeovers.check(node);
+            Excuse excuse = excuseOf(node);
             if (writes) {
                 writers++;
                 if (excuse == Excuse.NONE) {
@@ -142,7 +145,7 @@ final class Invariants {
             checkDeadline(node);
             SimAgent agent = node.agent();
             if (agent != null && agent.answersAsPrimary()) {
-                primaryAnswers++;
+                primaryAnswers += takeovers.mayStillRun(node) ? 0 : 1;
                 if (node.instance().server() == SimInstance.Server.STANDBY) {
                     world.violation(
                             Violation.Kind.PRIMARY_ANSWER_IN_RECOVERY,
@@ -163,9 +166,14 @@ final class Invariants {
         overlapping = writers > 1;
     }
 
+    /// The excuse of a deposed primary does not cover its commits, so the ledger does not use it.
+    private Excuse excuseOf(Node node) {
+        return takeovers.mayStillRun(node) ? Excuse.DEPOSED_UNAWARE : excuses.of(node);
+    }
+
     private void noteOverlap() {
         for (Node node : world.nodes()) {
-            Excuse excuse = excuses.of(node);
+            Excuse excuse = excuseOf(node);
             if (node.instance().acceptsWrites() && excuse != Excuse.NONE) {
                 world.report().overlaps.merge(excuse, 1L, Long::sum);
             }

@@ -41,11 +41,11 @@ record JsonSettings(
     /// more often than once in a run.
     static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-    String json() {
+    String json(boolean fastFailover) {
         return """
                {"ttl":%d,"loop_wait":%d,"retry_timeout":%d,"maximum_lag_on_failover":%d,\
                "primary_start_timeout":%d,"check_timeline":%b,"pause":%b,"failsafe_mode":%b,\
-               "tamada":{"rejoin_patience":%d%s%s},\
+               "tamada":{"rejoin_patience":%d%s%s%s},\
                "synchronous_mode":"%s","synchronous_mode_strict":%b,"synchronous_node_count":%d,\
                "member_slots_ttl":%d,"slots":{"%s":{"type":"physical"}},\
                "postgresql":{"use_pg_rewind":true,"use_slots":%b,\
@@ -61,6 +61,7 @@ record JsonSettings(
                         failsafe,
                         TIMEOUT.toSeconds(),
                         pause.note(),
+                        fastFailover ? ",\"fast_failover\":true" : "",
                         automaticFailover ? "" : ",\"automatic_failover\":false",
                         synchronous.mode().name().toLowerCase(Locale.ROOT),
                         synchronous.strict(),

@@ -28,7 +28,8 @@ final class Mutants {
     private Mutants() {}
 
     static ClusterStore store(SimWorld world, TimeSource time, ClusterStore real) {
-        if (world.mutation() == Mutation.SYNC_SHRUNK_BEFORE_PUBLISHED) {
+        if (world.mutation() == Mutation.SYNC_SHRUNK_BEFORE_PUBLISHED
+                || world.mutation() == Mutation.NAMES_LOOSENED_BEFORE_THE_WRITE) {
             return LateSync.over(real);
         }
         Mutation mutation = world.mutation();
@@ -204,6 +205,9 @@ final class Mutants {
     }
 
     static EtcdKv kv(SimWorld world, EtcdKv real) {
+        if (world.mutation().needsFastFailover()) {
+            return new TakeoverMutants(world.mutation(), real);
+        }
         return world.mutation() == Mutation.KEEPALIVE_BELIEVED ? new Credulous(real) : real;
     }
 

@@ -46,7 +46,35 @@ enum Mutation {
     /// The key of a dead agent is released without the guard's proof that no server is left.
     RELEASED_WITHOUT_THE_GUARD,
     /// A release that comes late deletes the key that the next agent has taken back.
-    KEY_OF_THE_NEXT_AGENT_RELEASED;
+    KEY_OF_THE_NEXT_AGENT_RELEASED,
+    /// A restarted agent does not know that its standby has pledged.
+    PLEDGE_FORGOTTEN,
+    /// A standby ends its pledge without closing the proposal in etcd.
+    PLEDGE_WITHDRAWN_WITHOUT_A_WRITE,
+    /// A standby pledges while its WAL receiver is still running.
+    PLEDGED_BEFORE_THE_RECEIVER_IS_GONE,
+    ONE_PLEDGE_TOO_FEW,
+    /// A candidate counts the pledges of standbys that are ahead of it.
+    CANDIDATE_NOT_THE_MOST_ADVANCED,
+    /// The takeover applies although the proposal was vetoed or withdrawn.
+    PROPOSAL_NOT_COMPARED,
+    SYNC_NOT_COMPARED,
+    CONFIG_NOT_COMPARED,
+    /// The takeover leaves the former leader and its standbys in the `sync` key.
+    SYNC_NOT_REPLACED,
+    /// The primary stops waiting for a standby that can still take over.
+    NAMES_LOOSENED_BEFORE_THE_WRITE,
+    /// A standby returns to its former upstream when its pledge ends.
+    DEPOSED_PRIMARY_FOLLOWED,
+    /// The takeover replaces the leader key, so the new term has the create revision of the old
+    /// one.
+    LEADER_KEY_REPLACED,
+    /// A leader takes a valid lease for proof that it still has the leader lock.
+    LEADER_KEY_RENEWED_BLINDLY;
+
+    boolean needsFastFailover() {
+        return compareTo(PLEDGE_FORGOTTEN) >= 0;
+    }
 
     /// What has to go wrong for the mistake to show; empty when the usual swarm finds it.
     List<FaultKind> faults() {
@@ -81,7 +109,15 @@ enum Mutation {
                             FaultKind.CUT_ONE_WAY,
                             FaultKind.SERVER_CRASH,
                             FaultKind.NODE_CRASH);
-            default -> List.of();
+            default ->
+                    needsFastFailover()
+                            ? List.of(
+                                    FaultKind.CUT_FROM_PEERS,
+                                    FaultKind.CUT_ONE_WAY,
+                                    FaultKind.ETCD_SLOW,
+                                    FaultKind.WATCH_LOST,
+                                    FaultKind.NODE_CRASH)
+                            : List.of();
         };
     }
 
@@ -109,6 +145,25 @@ enum Mutation {
                     RELEASED_WITHOUT_THE_GUARD,
                     KEY_OF_THE_NEXT_AGENT_RELEASED ->
                     List.of(Kind.PRIMARY_WITHOUT_LEASE, Kind.WRITER_WITHOUT_LEASE);
+            case PLEDGE_FORGOTTEN,
+                    PLEDGE_WITHDRAWN_WITHOUT_A_WRITE,
+                    PLEDGED_BEFORE_THE_RECEIVER_IS_GONE ->
+                    List.of(Kind.PLEDGE_BROKEN, Kind.TAKEOVER_WITHOUT_PLEDGES);
+            case ONE_PLEDGE_TOO_FEW,
+                    CANDIDATE_NOT_THE_MOST_ADVANCED,
+                    PROPOSAL_NOT_COMPARED,
+                    SYNC_NOT_COMPARED,
+                    CONFIG_NOT_COMPARED ->
+                    List.of(Kind.TAKEOVER_WITHOUT_PLEDGES);
+            case NAMES_LOOSENED_BEFORE_THE_WRITE -> List.of(Kind.TRANSACTION_LOST);
+            case LEADER_KEY_REPLACED -> List.of(Kind.TERM_REUSED);
+            case DEPOSED_PRIMARY_FOLLOWED -> List.of(Kind.DEPOSED_PRIMARY_COMMITS);
+            case SYNC_NOT_REPLACED -> List.of(Kind.DEPOSED_PRIMARY_ELIGIBLE);
+            case LEADER_KEY_RENEWED_BLINDLY ->
+                    List.of(
+                            Kind.WRITER_WITHOUT_LEASE,
+                            Kind.TWO_WRITERS,
+                            Kind.PRIMARY_WITHOUT_LEASE);
             case TAGS_UNREAD -> List.of(Kind.NOFAILOVER_LEADS);
             case STANDBYS_NOT_AWAITED -> List.of(Kind.SWITCHOVER_LOSES);
         };

@@ -12,7 +12,8 @@ import java.util.SplittableRandom;
 
 /// What one run is like, drawn from its seed: the cluster, how fast things are, and what goes
 /// wrong. Leaving out some faults altogether lets the others go deeper.
-record Options(Cluster cluster, SimTimings pace, Course course, FaultRates weather) {
+record Options(
+        Cluster cluster, SimTimings pace, Course course, FaultRates weather, boolean fastFailover) {
 
     private static final long SECOND = 1_000_000_000;
     private static final long QUIET_BETWEEN_FAULTS = 120 * SECOND;
@@ -115,7 +116,8 @@ record Options(Cluster cluster, SimTimings pace, Course course, FaultRates weath
                 cluster(random.split(), pattern),
                 SimTimings.draw(random.split(), pattern.writeSlowness),
                 course(random.split(), pattern),
-                FaultRates.draw(random.split()));
+                FaultRates.draw(random.split()),
+                false);
     }
 
     private static Cluster cluster(SplittableRandom random, Pattern pattern) {
@@ -174,6 +176,19 @@ record Options(Cluster cluster, SimTimings pace, Course course, FaultRates weath
 
     /// The same, with failsafe mode on.
     Options failsafe() {
+        return with(cluster.synchronousMode, true, fastFailover);
+    }
+
+    /// Turns fast failover on. An asynchronous cluster gets one of the two synchronous modes.
+    Options withFastFailover() {
+        SynchronousMode other = cluster.checkTimeline ? SynchronousMode.ON : SynchronousMode.QUORUM;
+        return with(
+                cluster.synchronousMode == SynchronousMode.OFF ? other : cluster.synchronousMode,
+                cluster.failsafe,
+                true);
+    }
+
+    private Options with(SynchronousMode mode, boolean failsafe, boolean fast) {
         return new Options(
                 new Cluster(
                         cluster.nodes,
@@ -186,15 +201,16 @@ record Options(Cluster cluster, SimTimings pace, Course course, FaultRates weath
                         cluster.checkTimeline,
                         cluster.removeOnRewindFailure,
                         cluster.primaryStartTimeoutSeconds,
-                        cluster.synchronousMode,
+                        mode,
                         cluster.strict,
                         cluster.syncNodes,
-                        true,
+                        failsafe,
                         cluster.archive,
                         cluster.useSlots),
                 pace,
                 course,
-                weather);
+                weather,
+                fast);
     }
 
     /// The same at the same pace, but with these faults only.
@@ -203,7 +219,8 @@ record Options(Cluster cluster, SimTimings pace, Course course, FaultRates weath
                 cluster,
                 pace,
                 new Course(course.lastsNanos, course.faultEveryNanos, faults, course.lulls),
-                weather);
+                weather,
+                fastFailover);
     }
 
     private Options only(List<FaultKind> faults) {
@@ -211,7 +228,8 @@ record Options(Cluster cluster, SimTimings pace, Course course, FaultRates weath
                 cluster,
                 pace,
                 new Course(10 * QUIET_BETWEEN_FAULTS, QUIET_BETWEEN_FAULTS, faults, 0),
-                FaultRates.CALM);
+                FaultRates.CALM,
+                fastFailover);
     }
 
     long ttlNanos() {

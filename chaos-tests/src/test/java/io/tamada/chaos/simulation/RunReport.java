@@ -22,6 +22,7 @@ final class RunReport {
     long failovers;
     long failoversWithLoss;
     long switchovers;
+    long takeovers;
     long switchoversWithLoss;
     long greatestLossBytes;
     long acknowledgedWhileExcused;
@@ -94,6 +95,7 @@ final class RunReport {
         failovers += other.failovers;
         failoversWithLoss += other.failoversWithLoss;
         switchovers += other.switchovers;
+        takeovers += other.takeovers;
         switchoversWithLoss += other.switchoversWithLoss;
         greatestLossBytes = Math.max(greatestLossBytes, other.greatestLossBytes);
         acknowledgedWhileExcused += other.acknowledgedWhileExcused;
@@ -138,6 +140,7 @@ final class RunReport {
                         + " of them with loss, at most "
                         + greatestLossBytes
                         + " bytes");
+        line(text, "takeovers", Long.toString(takeovers));
         line(
                 text,
                 "switchovers",

@@ -137,6 +137,7 @@ final class SimAgent {
                                                         Bytes.utf8(json), _ -> {})),
                                 serverRequests,
                                 new SimPoolers(node, this::wake),
+                                new SimPrimaryLink(world, node, this),
                                 time,
                                 journal()),
                         this::profile,

@@ -299,6 +299,7 @@ final class SimEtcd {
                     (kv == null ? 0 : kv.createRevision()) == wanted;
             case Compare.ModRevisionIs(_, long wanted) ->
                     (kv == null ? 0 : kv.modRevision()) == wanted;
+            case Compare.LeaseIs(_, long wanted) -> (kv == null ? 0 : kv.leaseId()) == wanted;
             case Compare.ValueIs(_, Bytes wanted) -> kv != null && kv.value().equals(wanted);
         };
     }

@@ -711,6 +711,10 @@ final class SimInstance {
         notifyFollowers();
     }
 
+    WalReceiver receiver() {
+        return receiver;
+    }
+
     void follow(@Nullable Upstream target) {
         if (server == Server.STANDBY) {
             receiver.follow(target);

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 public final class SimMain {
 
     private static final String USAGE =
-            "usage: ./tamada sim [--seeds N [--from S] | --seed S] [--faults NAME,…] [--mistake NAME] [--hashes] [-v]";
+            "usage: ./tamada sim [--seeds N [--from S] | --seed S] [--faults NAME,…] [--mistake NAME] [--fast-failover] [--hashes] [-v]";
     private static final int DEFAULT_SEEDS = 200;
 
     private SimMain() {}
@@ -36,6 +36,7 @@ public final class SimMain {
                     case "--mistake" ->
                             manner = Simulation.Manner.with(Mutation.valueOf(arguments[++i]));
                     case "--faults" -> manner = Simulation.Manner.with(faults(arguments[++i]));
+                    case "--fast-failover" -> manner = manner.withFastFailover();
                     case "--hashes" -> hashes = true;
                     case "-v" -> manner = manner.echoing(Trace.Echo.ALL);
                     default -> {
@@ -99,6 +100,7 @@ public final class SimMain {
         text.append("violation  ").append(failure.violation()).append('\n');
         text.append("replay with: ./tamada sim --seed ")
                 .append(failure.seed())
+                .append(failure.options().fastFailover() ? " --fast-failover" : "")
                 .append(" -v   # at commit ")
                 .append(commit())
                 .append('\n');

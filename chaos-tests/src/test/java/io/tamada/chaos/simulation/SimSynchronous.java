@@ -62,7 +62,12 @@ final class SimSynchronous {
                 !instance.isCheckpointing()
                         || world.mutation() == Mutation.CHECKPOINTER_BELIEVED_TO_LISTEN;
         return new ServerStatus.SyncStatus(
-                effective.text(), admission, listens, world.nowNanos() <= changingUntilNanos, true);
+                effective.text(),
+                admission,
+                listens,
+                world.nowNanos() <= changingUntilNanos,
+                true,
+                false);
     }
 
     int priorityOf(SimInstance standby) {
@@ -224,6 +229,11 @@ final class SimSynchronous {
         }
         flushed.sort(Comparator.reverseOrder());
         return flushed.size() < names.count() ? Long.MIN_VALUE : flushed.get(names.count() - 1);
+    }
+
+    /// Whether enough of the named standbys are connected, judged by the names that are in effect.
+    boolean canConfirmNewCommits() {
+        return confirmedLsn(Belief.WHAT_STANDBYS_SAY) != Long.MIN_VALUE;
     }
 
     /// Whether commits wait for this standby by name.

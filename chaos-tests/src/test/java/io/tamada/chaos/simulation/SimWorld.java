@@ -137,11 +137,11 @@ final class SimWorld {
 
     /// What the agents bring along for a store that has none yet.
     String bootstrapJson() {
-        return Mutants.settings(this, options.cluster().settings()).json();
+        return Mutants.settings(this, options.cluster().settings()).json(options.fastFailover());
     }
 
     private String configJson() {
-        return Mutants.settings(this, settings).json();
+        return Mutants.settings(this, settings).json(options.fastFailover());
     }
 
     void configure(JsonSettings wanted) {

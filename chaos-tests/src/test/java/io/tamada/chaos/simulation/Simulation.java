@@ -27,6 +27,9 @@ final class Simulation {
                 new Manner(Mutation.NONE, Trace.Echo.NONE, UnaryOperator.identity());
 
         static Manner with(Mutation mutation) {
+            if (mutation.needsFastFailover()) {
+                return with(mutation.faults()).mistaken(mutation).withFastFailover();
+            }
             return mutation.faults().isEmpty()
                     ? new Manner(mutation, Trace.Echo.NONE, UnaryOperator.identity())
                     : with(mutation.faults()).mistaken(mutation);
@@ -36,6 +39,10 @@ final class Simulation {
         static Manner with(List<FaultKind> faults) {
             return new Manner(
                     Mutation.NONE, Trace.Echo.NONE, options -> options.withFaults(faults));
+        }
+
+        Manner withFastFailover() {
+            return new Manner(mutation, echo, drawn -> options.apply(drawn).withFastFailover());
         }
 
         Manner echoing(Trace.Echo wanted) {

@@ -6,6 +6,17 @@ record Violation(long atNanos, Kind kind, String details) {
     enum Kind {
         /// Two instances could acknowledge a write at one true instant.
         TWO_WRITERS("I1"),
+        /// A primary that a takeover has deposed can still acknowledge synchronous commits.
+        DEPOSED_PRIMARY_COMMITS("I1"),
+        /// Too few synchronous standbys were detached when etcd applied a takeover.
+        TAKEOVER_WITHOUT_PLEDGES("I4"),
+        /// A standby is not detached, although its pledge can still be used.
+        PLEDGE_BROKEN("I4"),
+        /// After a takeover, the `sync` key does not name one of the standbys that have pledged.
+        DEPOSED_PRIMARY_ELIGIBLE("I4"),
+        /// The leader key names another member, but has kept the create revision that identifies a
+        /// term.
+        TERM_REUSED("I4"),
         /// An instance could acknowledge a write while the leader key did not name it.
         WRITER_WITHOUT_LEASE("I1"),
         /// An instance became primary while the leader key did not name it.

@@ -33,6 +33,9 @@ final class WalReceiver {
 
     private boolean walExpected;
 
+    /// Whether the marker of a pledge is on the disk.
+    private boolean detached;
+
     /// Whether the upstream has said that it has no more of this timeline.
     private boolean ending;
 
@@ -44,6 +47,14 @@ final class WalReceiver {
 
     @Nullable Upstream upstream() {
         return upstream;
+    }
+
+    boolean isDetached() {
+        return detached;
+    }
+
+    void setDetached(boolean value) {
+        detached = value;
     }
 
     boolean isConnected() {
@@ -69,7 +80,7 @@ final class WalReceiver {
 
     void follow(@Nullable Upstream target) {
         stop();
-        upstream = target;
+        upstream = detached ? null : target;
         if (target != null || world.archive().exists()) {
             long now = generation;
             standby.machine().after(moment(), () -> attempt(now));
@@ -100,6 +111,9 @@ final class WalReceiver {
         if (from == null || !reaches(from) || !from.admits(standby)) {
             tryAgainLater();
             return;
+        }
+        if (world.options().fastFailover()) {
+            world.touch();
         }
         source = from;
         sourceRun = from.run();
@@ -180,7 +194,7 @@ final class WalReceiver {
         }
     }
 
-    private void disconnect(String why) {
+    void disconnect(String why) {
         world.trace().line(standby.name.value(), "unstreams", why);
         source = null;
         ending = false;

@@ -38,6 +38,7 @@ public final class Demo {
             @Nullable String agentCommand,
             @Nullable Path postgresBin,
             boolean pooling,
+            boolean fastFailover,
             boolean backups,
             boolean clusters) {}
 
@@ -113,6 +114,7 @@ public final class Demo {
                 other == null ? AgentAccount.AS_STARTED : AgentAccount.UNPRIVILEGED,
                 binDirectory == null ? DemoBinaries.postgres() : binDirectory,
                 options.pooling(),
+                options.fastFailover(),
                 options.backups(),
                 options.clusters());
     }

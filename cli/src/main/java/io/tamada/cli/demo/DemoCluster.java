@@ -244,6 +244,7 @@ final class DemoCluster {
                                 settings.postgresBin(),
                                 secrets,
                                 settings.pooling(),
+                                settings.fastFailover(),
                                 poolerPort(node),
                                 settings.backups() ? directory.root().resolve(REPOSITORY) : null,
                                 settings.clusters(),

@@ -24,6 +24,7 @@ record DemoSettings(
         AgentAccount agentAccount,
         Path postgresBin,
         boolean pooling,
+        boolean fastFailover,
         boolean backups,
         boolean clusters) {
 

@@ -15,6 +15,7 @@ record NodeYaml(
         Path postgresBin,
         DemoSecrets secrets,
         boolean pooling,
+        boolean fastFailover,
         int poolerPort,
         @Nullable Path repository,
         boolean clusters,
@@ -62,10 +63,11 @@ record NodeYaml(
             # replication, this limits what a failover can lose.
             maximum_lag_on_failover: 1048576
             # A standby that is not on the cluster's timeline is not promoted either.
-            check_timeline: true
+            check_timeline: true%23$s
             # Whether PgBouncer runs on every node. `tamada pooling on` enables it later.
             tamada:
               pooling: {enabled: %14$b, default_pool_size: 8}
+              fast_failover: %22$b
             postgresql:
               # A former primary that has diverged from the new one rejoins with pg_rewind.
               use_pg_rewind: true
@@ -141,7 +143,9 @@ record NodeYaml(
                         routing.write(),
                         routing.read(),
                         routing.statistics(),
-                        provisioner);
+                        provisioner,
+                        fastFailover,
+                        fastFailover ? "\n    synchronous_mode: true" : "");
     }
 
     private String nodeSection() {

@@ -107,6 +107,7 @@ public final class DoctorCommand extends DcsCommand {
                             || change.phase() == LeaderChange.LeaderChangePhase.RECONNECTION)) {
                 node.privileges(agent, server);
             }
+            FastFailoverCheck.run(diagnosis, settings, view);
             ProxyChecks.coverage(diagnosis, settings, view);
             proxy(diagnosis, server);
         } else {

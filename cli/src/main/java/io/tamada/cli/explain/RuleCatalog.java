@@ -51,6 +51,7 @@ final class RuleCatalog {
                         case 'T' -> "Switchover and manual failover";
                         case 'V' -> "Restart and reinitialization";
                         case 'Y' -> "Standby cluster";
+                        case 'H' -> "Fast failover";
                         case 'P' -> "In-place restore";
                         case 'D' -> "Membership of the managed etcd";
                         default -> throw new IllegalStateException(code + " has no group");

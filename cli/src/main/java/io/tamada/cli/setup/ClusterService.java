@@ -156,6 +156,7 @@ public record ClusterService(AgentSettings host, DedicatedFiles files, @Nullable
                         /* takenOver= */ identity != null && identity.takenOver(),
                         node.cluster().pooling(),
                         node.cluster().synchronous(),
+                        /* fastFailover= */ false,
                         List.of(),
                         options);
         Map<String, Object> config =

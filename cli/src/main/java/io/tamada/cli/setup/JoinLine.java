@@ -151,6 +151,9 @@ record JoinLine(AgentSettings settings, NodeService service, boolean showsPasswo
         NewCluster.SyncPreset synchronous = NodePlan.synchronousOf(config);
         if (synchronous != NewCluster.SyncPreset.OFF) {
             words.add("--synchronous " + synchronous.name().toLowerCase(Locale.ROOT));
+            if (config.fastFailover()) {
+                words.add("--fast-failover");
+            }
         }
         if (isTakenOver()) {
             words.add("--taken-over");

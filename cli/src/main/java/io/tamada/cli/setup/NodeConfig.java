@@ -110,6 +110,13 @@ final class NodeConfig {
         if (options.poolerPort != NodePoolerSettings.DEFAULT_PORT) {
             file = overlaid(file, "tamada", Map.of("pooler", Map.of("port", options.poolerPort)));
         }
+        if (file.containsKey("bootstrap") && plan.fastFailover()) {
+            file =
+                    overlaid(
+                            file,
+                            "bootstrap",
+                            Map.of("dcs", Map.of("tamada", Map.of("fast_failover", true))));
+        }
         if (file.containsKey("bootstrap") && !plan.tlsNames().isEmpty()) {
             Map<String, Object> names = Map.of("tamada", Map.of(TlsNames.KEY, plan.tlsNames()));
             file = overlaid(file, "bootstrap", Map.of("dcs", names));

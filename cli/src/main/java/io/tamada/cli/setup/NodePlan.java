@@ -30,6 +30,7 @@ record NodePlan(
         boolean takenOver,
         boolean pooling,
         NewCluster.SyncPreset synchronous,
+        boolean fastFailover,
         List<String> tlsNames,
         SetupOptions options)
         implements NodePlanBuilder.With {

@@ -8,6 +8,13 @@ import java.util.List;
 /// Explains what a cluster's replication mode means for its commits, and how to change the mode.
 final class ReplicationNotice {
 
+    static final String FAST_FAILOVER_QUESTION =
+            """
+            Fast failover replaces an unreachable primary in about a second, without waiting for its lease.
+            Until it learns of the takeover, a former primary that is cut off can still answer reads, and
+            accept commits that do not wait for a standby. Those commits are lost.
+            Use fast failover?""";
+
     static final String QUESTION =
             """
             With asynchronous replication, a failover can lose the most recent commits.

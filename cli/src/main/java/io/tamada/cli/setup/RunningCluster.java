@@ -206,6 +206,7 @@ record RunningCluster(HostPort api, JsonNode document, @Nullable ClusterConfig c
                 .pooling(config.pooling().enabled())
                 .tlsNames(config.tlsNames())
                 .synchronous(NodePlan.synchronousOf(config))
+                .fastFailover(config.fastFailover())
                 .build();
     }
 

@@ -148,6 +148,12 @@ final class SetupOptions {
     NewCluster.@Nullable SyncPreset synchronous;
 
     @Option(
+            names = "--fast-failover",
+            description =
+                    "Replace an unreachable primary of a new cluster without waiting for its lease. Requires --synchronous. Until it learns of the takeover, a former primary can still answer reads, and accept commits that do not wait for a standby. Default: off.")
+    boolean fastFailover;
+
+    @Option(
             names = "--ttl",
             paramLabel = "SECONDS",
             description =

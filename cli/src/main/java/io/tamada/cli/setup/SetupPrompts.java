@@ -97,6 +97,7 @@ record SetupPrompts(
                                                 .formatted(
                                                         options.poolerPort,
                                                         options.poolerPort + 1)));
+        NewCluster.SyncPreset synchronous = synchronous(aboutCluster);
         return new NodePlan(
                 cluster,
                 name,
@@ -108,7 +109,8 @@ record SetupPrompts(
                 passwords,
                 takenOver,
                 pooling,
-                synchronous(aboutCluster),
+                synchronous,
+                fastFailover(synchronous, aboutCluster),
                 tlsNames,
                 options);
     }
@@ -124,6 +126,23 @@ record SetupPrompts(
         return asked != null && asked.confirm(ReplicationNotice.QUESTION)
                 ? NewCluster.SyncPreset.ON
                 : NewCluster.SyncPreset.OFF;
+    }
+
+    /// The question follows only the question about replication, not the option `--synchronous`.
+    private boolean fastFailover(NewCluster.SyncPreset synchronous, @Nullable Prompter asked)
+            throws CommandException {
+        boolean isPossible = synchronous != NewCluster.SyncPreset.OFF;
+        if (options.fastFailover && !isPossible) {
+            throw wrong(
+                    "--fast-failover",
+                    "asynchronous replication",
+                    "--synchronous on, strict or quorum");
+        }
+        return options.fastFailover
+                || (isPossible
+                        && options.synchronous == null
+                        && asked != null
+                        && asked.confirm(ReplicationNotice.FAST_FAILOVER_QUESTION));
     }
 
     private List<String> tlsNames() throws CommandException {

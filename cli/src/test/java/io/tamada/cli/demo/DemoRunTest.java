@@ -94,6 +94,7 @@ final class DemoRunTest {
                         DemoBinaries.postgres(),
                         false,
                         false,
+                        false,
                         false);
         var screen = new Screen.Plain(new PrintStream(written, true, StandardCharsets.UTF_8));
         return DemoRun.prepare(settings, screen, Keyboard.none());

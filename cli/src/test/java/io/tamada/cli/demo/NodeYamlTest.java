@@ -74,6 +74,7 @@ final class NodeYamlTest {
                                 "secret5",
                                 "secret6-of-16-characters"),
                         false,
+                        false,
                         6442,
                         Path.of("/tmp/tamada-demo-1/backups"),
                         /* clusters= */ true,

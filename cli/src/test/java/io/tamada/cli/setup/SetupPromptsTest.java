@@ -74,7 +74,7 @@ class SetupPromptsTest {
                 plan(
                         "--port 5432",
                         Map.of(),
-                        "shop\n\ndb1\n10.0.0.1\nhttp://a:2379/, b\n/srv/pg/\ny\nit's: #1\ny\ny\n");
+                        "shop\n\ndb1\n10.0.0.1\nhttp://a:2379/, b\n/srv/pg/\ny\nit's: #1\ny\ny\n\n");
         assertThat(plan.pooling()).isTrue();
 
         AgentSettings settings = read(NodeConfig.of(plan, root, root));
@@ -93,11 +93,30 @@ class SetupPromptsTest {
     void theAnswerAboutSynchronousReplicationReachesTheConfiguration(
             String answer, NewCluster.SyncPreset expected) throws Exception {
         NodePlan plan =
-                plan("--name db1 --address 10.0.0.1", Map.of(), "\n".repeat(6) + answer + "\n");
+                plan("--name db1 --address 10.0.0.1", Map.of(), "\n".repeat(6) + answer + "\n\n");
 
         assertThat(
                         NodePlan.synchronousOf(
                                 LastKnownConfig.of(read(NodeConfig.of(plan, root, root)))))
+                .isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"y, true", "n, false", "'', false"})
+    void fastFailoverIsOfferedWithSynchronousReplication(String answer, boolean expected)
+            throws Exception {
+        NodePlan plan =
+                plan(
+                        "--name db1 --address 10.0.0.1",
+                        Map.of(),
+                        "\n".repeat(6) + "y\n" + answer + "\n");
+
+        AgentSettings settings = read(NodeConfig.of(plan, root, root));
+        assertThat(LastKnownConfig.of(settings).fastFailover()).isEqualTo(expected);
+        assertThat(
+                        new JoinLine(settings, NodeService.of(NodeService.USUAL), false)
+                                .text()
+                                .contains("--fast-failover"))
                 .isEqualTo(expected);
     }
 
@@ -188,6 +207,7 @@ class SetupPromptsTest {
     @CsvSource({
         "--cluster a/b, --cluster",
         "--ttl 2, --ttl",
+        "--fast-failover, --fast-failover",
         "--tls-name db:5432, --tls-name",
         "--tls-name postgres://u:hidden@db, --tls-name",
         "--replication-password=hidden\tword, --replication-password",

@@ -51,6 +51,7 @@ public record ClusterConfig(
         ClusterPoolingSettings pooling,
         boolean restartsInPlace,
         boolean automaticFailover,
+        boolean fastFailover,
         List<String> tlsNames,
         PostgresSection postgres,
         String json)
@@ -160,6 +161,7 @@ public record ClusterConfig(
                     ClusterPoolingSettings.OFF,
                     false,
                     true,
+                    false,
                     List.of(),
                     PostgresSection.DEFAULTS,
                     "{}");

@@ -48,7 +48,8 @@ public record ClusterView(
         @Nullable MemberName rebuilding,
         Departures departures,
         RestoreBarrier restore,
-        @Nullable VersionChange versionChange)
+        @Nullable VersionChange versionChange,
+        TakeoverState takeover)
         implements ClusterViewBuilder.With {
 
     public static final ClusterView EMPTY =
@@ -69,7 +70,8 @@ public record ClusterView(
                     null,
                     Departures.NONE,
                     RestoreBarrier.NONE,
-                    null);
+                    null,
+                    TakeoverState.NONE);
 
     public ClusterView {
         members = List.copyOf(members);

@@ -7,6 +7,7 @@ import io.tamada.core.cluster.SystemIdentifier;
 import io.tamada.core.failsafe.FailsafeRequest;
 import io.tamada.core.member.Member;
 import io.tamada.core.postgres.PostgresCommand;
+import io.tamada.core.takeover.TakeoverWrite;
 import io.tamada.core.time.Monotonic;
 import io.tamada.core.wal.Timeline;
 import io.tamada.core.wal.TimelineHistory;
@@ -88,4 +89,13 @@ public sealed interface Action {
     /// server is first shut down cleanly and the leader lock is released. Any other server is left
     /// as it is.
     record Exit(int code, String reason) implements Action {}
+
+    record WriteTakeover(TakeoverWrite write) implements Action {}
+
+    /// Deposes the leader although its lease is valid, and acquires the leader lock.
+    record TakeOver() implements Action {}
+
+    record DetachStandby() implements Action {}
+
+    record ReattachStandby() implements Action {}
 }

@@ -8,6 +8,7 @@ import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.postgres.StopMode;
 import io.tamada.core.postgres.Upstream;
 import io.tamada.core.time.Monotonic;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -97,8 +98,13 @@ final class DcsOutageRules {
                             Plans.SOON);
         }
         if (!memory.everRead()) {
-            if (!knowsCluster(seen)
-                    || !Plans.passed(seen, memory.startedAt(), seen.timing().retryTimeout())) {
+            // The recorded leader may have been deposed by a fast failover, and may run for one
+            // more ttl.
+            Duration delay =
+                    seen.config().fastFailover()
+                            ? seen.timing().ttl()
+                            : seen.timing().retryTimeout();
+            if (!knowsCluster(seen) || !Plans.passed(seen, memory.startedAt(), delay)) {
                 return new Decision(RuleId.STORE_AWAITED_AT_START, because, List.of(), Plans.SOON);
             }
             because += "; using the last known configuration";
@@ -158,6 +164,7 @@ final class DcsOutageRules {
                         || record.leaderConnUrl() == null
                         || seen.self().name().equals(record.leader())
                         || seen.self().tags().noStream()
+                        || seen.takeover().detachment().active()
                 ? null
                 : Upstream.ofConnUrl(record.leaderConnUrl());
     }

@@ -8,7 +8,7 @@ public final class Decider {
     private Decider() {}
 
     public static Decision decide(Observation seen) {
-        Decision decision = byRule(seen);
+        Decision decision = TakeoverRules.addTo(seen, byRule(seen));
         // Three additions apply whichever rule matched. Slots are maintained if the server keeps
         // running unchanged, failing storage is checked sooner, and the rebuild lock is released if
         // it is no longer needed.

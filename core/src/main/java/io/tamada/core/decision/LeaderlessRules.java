@@ -198,6 +198,17 @@ final class LeaderlessRules {
     /// Returns why this member is not eligible even if a request names it as the candidate, or null
     /// if there is no such reason.
     static @Nullable String whyUnfit(Observation seen, ClusterView view) {
+        String problem = whyLocallyUnfit(seen, view);
+        if (problem == null) {
+            problem = whyPrimaryMayRun(seen, view);
+        }
+        return problem == null
+                ? FailsafeRaceRule.whyNotAsked(seen.self().name(), seen.config(), view)
+                : problem;
+    }
+
+    /// Returns the part of [#whyUnfit] that concerns this member's own server.
+    static @Nullable String whyLocallyUnfit(Observation seen, ClusterView view) {
         ServerStatus status = seen.postgres().status();
         String outdated = status == null ? null : view.restore().whyNotEligible(status.timeline());
         if (outdated != null) {
@@ -207,14 +218,7 @@ final class LeaderlessRules {
         if (barred != null && seen.now().isBefore(barred)) {
             return "it has just stepped down because it could not start or promote its server";
         }
-        String problem = seen.postgres().storage().whyNoPrimary();
-        if (problem != null) {
-            return problem;
-        }
-        String running = whyPrimaryMayRun(seen, view);
-        return running == null
-                ? FailsafeRaceRule.whyNotAsked(seen.self().name(), seen.config(), view)
-                : running;
+        return seen.postgres().storage().whyNoPrimary();
     }
 
     /// Returns why another member may still be running as a primary, or null if none can be.

@@ -11,6 +11,7 @@ import io.tamada.core.member.MemberProfile;
 import io.tamada.core.order.PoolerPause;
 import io.tamada.core.order.ServerRequestSlot.Ticket;
 import io.tamada.core.postgres.LocalPostgres;
+import io.tamada.core.takeover.TakeoverFacts;
 import io.tamada.core.time.Monotonic;
 import java.time.Duration;
 import java.util.List;
@@ -53,7 +54,8 @@ public record Observation(
         @Nullable Ticket ticket,
         List<PeerReport> peers,
         LoopMemory memory,
-        @Nullable PoolerPause poolers)
+        @Nullable PoolerPause poolers,
+        TakeoverFacts takeover)
         implements ObservationBuilder.With {
 
     public Observation {

@@ -7,6 +7,7 @@ import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberRole;
 import io.tamada.core.member.MemberState;
 import io.tamada.core.member.PendingRestart;
+import io.tamada.core.member.TakeoverSupport;
 import io.tamada.core.postgres.ControlData;
 import io.tamada.core.postgres.ControlState;
 import io.tamada.core.postgres.DataDirectory;
@@ -198,6 +199,10 @@ final class Plans {
                         !primary || (status != null && status.checkpointAfterPromote()))
                 .restart(status == null ? PendingRestart.NONE : status.restart())
                 .pause(seen.config().pause())
+                .takeover(
+                        seen.config().fastFailover()
+                                ? seen.takeover().support()
+                                : TakeoverSupport.NONE)
                 .usableSlots(
                         SlotReadiness.usable(
                                 seen.config(), seen.postgres(), seen.memory().slots().copies()))

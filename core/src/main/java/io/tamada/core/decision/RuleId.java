@@ -233,7 +233,18 @@ public enum RuleId {
             "P1410", "the cluster is being restored or upgraded in place; stopping PostgreSQL"),
     RESTORE_WAITS(
             "P1420",
-            "the cluster is being restored or upgraded in place; waiting for the operation");
+            "the cluster is being restored or upgraded in place; waiting for the operation"),
+
+    // H15: The primary does not answer heartbeats, and fast failover is on.
+    TAKEOVER_PROPOSES("H1510", "the primary does not answer heartbeats; proposing a takeover"),
+    TAKEOVER_AWAITS_VETO("H1520", "a takeover is proposed; waiting for a veto of the leader"),
+    TAKEOVER_VETOES("H1530", "this leader is running; vetoing the takeover proposal"),
+    TAKEOVER_PLEDGES(
+            "H1540", "the leader has not vetoed the takeover; receiving no more WAL from it"),
+    TAKEOVER_DEPOSES(
+            "H1550",
+            "the primary is unreachable and can acknowledge no synchronous commit; taking over the leader lock"),
+    TAKEOVER_WITHDRAWS("H1560", "withdrawing the takeover proposal");
 
     private final String code;
     private final String message;

@@ -48,6 +48,10 @@ final class StandbyRules {
                     Plans.alive(seen, new Action.AbandonInitialization()),
                     Plans.NO_DELAY);
         }
+        Decision takeover = TakeoverRules.standby(seen, following.view());
+        if (takeover != null) {
+            return takeover;
+        }
         Decision ordered = ServerRequestRules.standby(seen, following.view());
         if (ordered != null) {
             return ordered;

@@ -164,6 +164,14 @@ public record SynchronousMemory(
                 : null;
     }
 
+    /// Returns whether new names are expected to be in effect everywhere within a moment.
+    boolean isSettling(Monotonic now) {
+        if (command != null) {
+            return unheard(now) == null;
+        }
+        return observed == null ? listening != null : !observed.isEverywhere();
+    }
+
     Propagation reach() {
         return observed != null && observed.isEverywhere()
                 ? Propagation.EVERYWHERE

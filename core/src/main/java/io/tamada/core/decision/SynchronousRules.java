@@ -32,6 +32,9 @@ final class SynchronousRules {
 
     private static final SyncState NOTHING = new SyncState(null, List.of(), 0);
 
+    /// Until the standbys are listed, none of them can replace the leader.
+    private static final Duration SETTLING_POLL_INTERVAL = Duration.ofMillis(60);
+
     private SynchronousRules() {}
 
     /// A step that is added to the leader's normal cycle.
@@ -138,7 +141,14 @@ final class SynchronousRules {
                             RuleId.SYNC_SETS_NAMES, names.text(), server, List.of(), Plans.SOON);
             case SyncStep.Await(SyncState state) ->
                     new SyncPlan(
-                            RuleId.SYNC_CATCHES_UP, describe(state), server, List.of(), Plans.SOON);
+                            RuleId.SYNC_CATCHES_UP,
+                            describe(state),
+                            server,
+                            List.of(),
+                            seen.config().fastFailover()
+                                            && seen.memory().synchronous().isSettling(seen.now())
+                                    ? SETTLING_POLL_INTERVAL
+                                    : Plans.SOON);
             case SyncStep.Settled() -> settled(seen, target, server, shut, gated);
         };
     }

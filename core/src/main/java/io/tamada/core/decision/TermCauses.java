@@ -15,6 +15,8 @@ public final class TermCauses {
 
     public static final String LEASE_EXPIRED = "the leader lease expired before it was renewed";
     public static final String KEY_REMOVED = "the leader key was deleted, or its lease was revoked";
+    public static final String DEPOSED =
+            "a standby took over by fast failover, or the leader key was deleted";
     public static final String LOCK_LOST = "the leader lock was lost; the cause was not recorded";
     public static final String LOCK_ACQUIRED =
             "the leader lock was acquired; the deciding rule was not recorded";
@@ -22,6 +24,7 @@ public final class TermCauses {
     private static final Set<RuleId> STARTS =
             EnumSet.of(
                     RuleId.RACE_WON_BY_RIGHT,
+                    RuleId.TAKEOVER_DEPOSES,
                     RuleId.RACE_PRIMARY_CONTINUES,
                     RuleId.RACE_CONSENT_ENDS,
                     RuleId.REQUESTED_TAKES_OVER,

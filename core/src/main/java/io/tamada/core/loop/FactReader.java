@@ -13,6 +13,7 @@ import io.tamada.core.lease.WriteDeadline;
 import io.tamada.core.member.MemberProfile;
 import io.tamada.core.port.ClusterStore.ReadResult;
 import io.tamada.core.postgres.LocalPostgres;
+import io.tamada.core.takeover.TakeoverCheck;
 import io.tamada.core.time.Monotonic;
 import java.time.Duration;
 import java.util.List;
@@ -44,6 +45,7 @@ final class FactReader {
     private final EffectiveConfig config;
     private final LastLeaderKeys lostKeys;
     private final RaceCandidates rivals;
+    private final TakeoverCoordinator takeover;
     private @Nullable ClusterView lastView;
     private @Nullable Monotonic lastViewAt;
 
@@ -66,6 +68,7 @@ final class FactReader {
         this.config = config;
         this.lostKeys = new LastLeaderKeys(records.record());
         this.rivals = new RaceCandidates(records);
+        this.takeover = new TakeoverCoordinator(ports.link());
     }
 
     /// Returns the last state that was read from the DCS, or null if no read has succeeded yet.
@@ -92,7 +95,7 @@ final class FactReader {
     private Observation read(
             MemberProfile self, LoopMemory memory, Monotonic askedAt, boolean isFirst) {
         LocalPostgres before = ports.postgres().observe();
-        ports.knowledge().failsafeState().observed(before.mayBePrimary());
+        ports.knowledge().failsafeState().observed(refusesFailsafe(before));
         ReadResult read = ports.store().read(runner.timeout(config.timing(self, lastView)));
         ClusterView view = null;
         String storeFailure = null;
@@ -126,14 +129,22 @@ final class FactReader {
                 config.timing(self, lastView),
                 ports.time().now());
         Monotonic peersAskedAt = ports.time().now();
+        // A query would wait for the unreachable former primary, and delay the switch to the new
+        // one.
+        boolean awaitsTakeover =
+                view != null
+                        && !postgres.mayBePrimary()
+                        && records.suspicion().since() == null
+                        && TakeoverCheck.isOtherTakingOver(config.current(), view, self.name());
         List<PeerReport> peers =
-                PeerPolling.areNeeded(
-                                view,
-                                dueIn(view),
-                                pauseEndsIn(),
-                                postgres,
-                                self.name(),
-                                records.suspicion())
+                !awaitsTakeover
+                                && PeerPolling.areNeeded(
+                                        view,
+                                        dueIn(view),
+                                        pauseEndsIn(),
+                                        postgres,
+                                        self.name(),
+                                        records.suspicion())
                         ? ports.peers().query(rivals.members(), peerTimeout(postgres, lease))
                         : List.of();
         records.heard(peers);
@@ -166,7 +177,8 @@ final class FactReader {
                 ports.serverRequests().latest(),
                 peers,
                 memory,
-                ports.poolers().observe());
+                ports.poolers().observe(),
+                takeover.facts(lastView, config.current(), self.name(), now));
     }
 
     /// Returns whether the data of a stopped server may be newer than the state that was read from
@@ -211,10 +223,16 @@ final class FactReader {
     /// requests. This happens before the rest of the observation is evaluated.
     private void updateFailsafeState(ReadResult read, LocalPostgres postgres) {
         boolean mayBePrimary = postgres.mayBePrimary();
-        ports.knowledge().failsafeState().observed(mayBePrimary);
+        ports.knowledge().failsafeState().observed(refusesFailsafe(postgres));
         if (!mayBePrimary && read instanceof ReadResult.View(_, boolean holds, _) && !holds) {
             ports.knowledge().failsafeState().unclaim();
         }
+    }
+
+    /// A member that has pledged must not extend the deadline of a leader that may have been
+    /// deposed.
+    private boolean refusesFailsafe(LocalPostgres postgres) {
+        return postgres.mayBePrimary() || ports.link().detachment().active();
     }
 
     private static Duration peerTimeout(LocalPostgres postgres, LeaderLease lease) {

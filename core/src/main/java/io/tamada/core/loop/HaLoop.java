@@ -20,6 +20,7 @@ import io.tamada.core.port.LoopJournal;
 import io.tamada.core.port.PeerProbe;
 import io.tamada.core.port.Poolers;
 import io.tamada.core.port.PostgresControl;
+import io.tamada.core.port.PrimaryLink;
 import io.tamada.core.port.TimeSource;
 import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.time.Monotonic;
@@ -45,6 +46,7 @@ public final class HaLoop {
             DcsOutagePorts knowledge,
             ServerRequestSlot serverRequests,
             Poolers poolers,
+            PrimaryLink link,
             TimeSource time,
             LoopJournal journal) {}
 
@@ -93,6 +95,7 @@ public final class HaLoop {
                         ports.store(),
                         ports.postgres(),
                         ports.poolers(),
+                        ports.link(),
                         ports.time(),
                         deadline,
                         fence,

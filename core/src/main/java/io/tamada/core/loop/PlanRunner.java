@@ -15,6 +15,7 @@ import io.tamada.core.port.ClusterStore.RenewResult;
 import io.tamada.core.port.ClusterStore.WriteResult;
 import io.tamada.core.port.Poolers;
 import io.tamada.core.port.PostgresControl;
+import io.tamada.core.port.PrimaryLink;
 import io.tamada.core.port.TimeSource;
 import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.quorum.SyncTransition.UnresolvedWrite;
@@ -39,6 +40,7 @@ final class PlanRunner {
     private final ClusterStore store;
     private final PostgresControl postgres;
     private final Poolers poolers;
+    private final PrimaryLink link;
     private final TimeSource time;
     private final WriteDeadline deadline;
     private final FencingCoordinator fence;
@@ -60,6 +62,7 @@ final class PlanRunner {
             ClusterStore store,
             PostgresControl postgres,
             Poolers poolers,
+            PrimaryLink link,
             TimeSource time,
             WriteDeadline deadline,
             FencingCoordinator fence,
@@ -68,6 +71,7 @@ final class PlanRunner {
         this.store = store;
         this.postgres = postgres;
         this.poolers = poolers;
+        this.link = link;
         this.time = time;
         this.deadline = deadline;
         this.fence = fence;
@@ -93,7 +97,7 @@ final class PlanRunner {
             String reason = step(action, context);
             if (reason != null) {
                 return new StepFailure(
-                        action, reason, action instanceof Action.AcquireLease && raceLost);
+                        action, reason, !(action instanceof Action.AdoptLease) && raceLost);
             }
         }
         return null;
@@ -261,11 +265,36 @@ final class PlanRunner {
                 poolers.pause(occasion, abortTransactions);
                 yield null;
             }
+            case Action.WriteTakeover(var write) ->
+                    contested(store.writeTakeover(write, context.view(), timeout));
+            case Action.TakeOver() -> takeOver(context, timeout);
+            case Action.DetachStandby() -> {
+                link.detach();
+                yield null;
+            }
+            case Action.ReattachStandby() -> {
+                link.reattach();
+                yield null;
+            }
             case Action.Exit wanted -> {
                 exit = wanted;
                 yield null;
             }
         };
+    }
+
+    private @Nullable String takeOver(Context context, Duration timeout) {
+        String refusal = mayNotClaim(context);
+        return refusal != null
+                ? refusal
+                : acquired(
+                        store.takeOver(context.view(), context.timing().ttl(), timeout), context);
+    }
+
+    /// Several members may write at the same moment. The next cycle reads what the winner has
+    /// written.
+    private static @Nullable String contested(WriteResult result) {
+        return result instanceof WriteResult.Refused ? null : written(result);
     }
 
     /// Returns whether the step writes a key that other members use to decide who may be the next

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// @param usableSlots the permanent logical slots that it could serve as the primary; null if it
 ///     does not say. Set by Tamada only.
 /// @param rejoin where it stands on its way back; null when it is not on one. Set by Tamada only.
+/// @param takeover how its agent takes part in fast failover.
 @RecordBuilder
 public record Member(
         MemberName name,
@@ -47,7 +48,8 @@ public record Member(
         @Nullable RejoinNote rejoin,
         @Nullable String scheduledRestart,
         @Nullable List<String> usableSlots,
-        @Nullable String proxyUrl)
+        @Nullable String proxyUrl,
+        TakeoverSupport takeover)
         implements MemberBuilder.With {
 
     /// Patroni's words for how a standby replicates.
@@ -78,7 +80,8 @@ public record Member(
                 null,
                 null,
                 null,
-                null);
+                null,
+                TakeoverSupport.NONE);
     }
 
     public boolean pendingRestart() {
@@ -111,5 +114,9 @@ public record Member(
     /// Whether a Tamada runs this member; a Patroni publishes no identity.
     public boolean isTamada() {
         return identity != null;
+    }
+
+    public boolean fastFailover() {
+        return takeover != TakeoverSupport.NONE;
     }
 }

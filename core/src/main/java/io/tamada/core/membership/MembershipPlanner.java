@@ -5,6 +5,7 @@ import static io.tamada.core.membership.MembershipSettings.MAX_VOTERS;
 import io.tamada.core.membership.MembershipFacts.ObservedMember;
 import io.tamada.core.membership.MembershipFacts.ObservedNode;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -27,6 +28,7 @@ public final class MembershipPlanner {
     private static final Duration CONNECTED = Duration.ofSeconds(6);
 
     private static final Duration LEADER_MOVE_INTERVAL = Duration.ofMinutes(1);
+    private static final Duration URGENT_LEADER_MOVE_INTERVAL = Duration.ofSeconds(2);
 
     /// A learner may be this many entries behind when it is promoted. etcd also applies its own
     /// limit.
@@ -42,7 +44,10 @@ public final class MembershipPlanner {
     /// The step that is reported if no change is made.
     private @Nullable MembershipStep heldBack;
 
-    private MembershipPlanner(MembershipFacts facts) {
+    private final Duration leaderMoveInterval;
+
+    private MembershipPlanner(MembershipFacts facts, Duration leaderMoveInterval) {
+        this.leaderMoveInterval = leaderMoveInterval;
         this.facts = facts;
         ObservedMember found = null;
         for (ObservedMember member : facts.members()) {
@@ -57,7 +62,20 @@ public final class MembershipPlanner {
     }
 
     public static MembershipPlan plan(MembershipFacts facts) {
-        return new MembershipPlanner(facts).decide();
+        return new MembershipPlanner(facts, LEADER_MOVE_INTERVAL).decide();
+    }
+
+    /// Plans like [#plan], but moves etcd's leader away from the primary almost at once. If both
+    /// fail together, the election in etcd takes longer than the rest of a fast failover.
+    ///
+    /// @param primaryRuns false during a promotion, which a move would delay.
+    public static MembershipPlan planForFastFailover(MembershipFacts facts, boolean primaryRuns) {
+        return new MembershipPlanner(
+                        facts,
+                        primaryRuns
+                                ? URGENT_LEADER_MOVE_INTERVAL
+                                : ChronoUnit.FOREVER.getDuration())
+                .decide();
     }
 
     private MembershipPlan decide() {
@@ -191,7 +209,7 @@ public final class MembershipPlanner {
         if (leader == null
                 || other == null
                 || leader.member().clientUrls().isEmpty()
-                || facts.sinceLeaderMoved().compareTo(LEADER_MOVE_INTERVAL) < 0) {
+                || facts.sinceLeaderMoved().compareTo(leaderMoveInterval) < 0) {
             return null;
         }
         return change(

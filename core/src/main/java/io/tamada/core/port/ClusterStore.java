@@ -6,6 +6,7 @@ import io.tamada.core.cluster.PauseNote;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.cluster.SystemIdentifier;
 import io.tamada.core.member.Member;
+import io.tamada.core.takeover.TakeoverWrite;
 import io.tamada.core.time.Monotonic;
 import io.tamada.core.wal.Timeline;
 import io.tamada.core.wal.TimelineHistory;
@@ -135,4 +136,10 @@ public interface ClusterStore {
         /// No answer: the write may or may not have been applied.
         record Unknown(String reason) implements WriteResult {}
     }
+
+    /// Writes the state of fast failover, if the keys on which it depends are as they were seen.
+    WriteResult writeTakeover(TakeoverWrite write, ClusterView seen, Duration timeout);
+
+    /// Deposes the leader and acquires the leader lock, if the proposal in the view is still open.
+    AcquireResult takeOver(ClusterView seen, Duration ttl, Duration timeout);
 }

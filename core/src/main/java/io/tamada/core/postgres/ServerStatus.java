@@ -208,16 +208,19 @@ public record ServerStatus(
     ///     asked.
     /// @param commitsWait whether neither the server nor a role or database has lowered
     ///     `synchronous_commit`. What single sessions set cannot be seen.
+    /// @param receivesHeartbeats whether a standby has sent a heartbeat within the last second;
+    ///     true if the server does not track its sessions.
     public record SyncStatus(
             String standbyNames,
             ClientAdmission admission,
             boolean checkpointerListens,
             boolean isChanging,
-            boolean commitsWait) {
+            boolean commitsWait,
+            boolean receivesHeartbeats) {
 
         public SyncStatus(
                 String standbyNames, ClientAdmission admission, boolean checkpointerListens) {
-            this(standbyNames, admission, checkpointerListens, false, true);
+            this(standbyNames, admission, checkpointerListens, false, true, false);
         }
 
         public static final SyncStatus NONE = new SyncStatus("", ClientAdmission.OPEN, true);

@@ -44,6 +44,7 @@ import io.tamada.core.SyncFacts;
 import io.tamada.core.cluster.Initialization;
 import io.tamada.core.cluster.SlotSettings;
 import io.tamada.core.cluster.SynchronousMode;
+import io.tamada.core.cluster.TakeoverState;
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.member.MemberRole;
 import io.tamada.core.member.MemberState;
@@ -60,6 +61,7 @@ import io.tamada.core.postgres.StandbyNames;
 import io.tamada.core.rejoin.RejoinState;
 import io.tamada.core.slot.SlotCopyMemory;
 import io.tamada.core.slot.SlotMemory;
+import io.tamada.core.takeover.Detachment;
 import io.tamada.core.time.Monotonic;
 import io.tamada.core.wal.Lsn;
 import java.time.Duration;
@@ -101,6 +103,13 @@ class EveryRuleTest {
 
     static Scene sceneOf(RuleId rule) {
         return switch (rule) {
+            case TAKEOVER_PROPOSES ->
+                    TakeoverRulesTest.suspecting(TakeoverState.TakeoverPhase.ARMED);
+            case TAKEOVER_AWAITS_VETO -> TakeoverRulesTest.proposed(0, Detachment.NONE);
+            case TAKEOVER_VETOES -> TakeoverRulesTest.leading(TakeoverState.TakeoverPhase.PROPOSED);
+            case TAKEOVER_PLEDGES -> TakeoverRulesTest.proposed(1, Detachment.UNCONFIRMED);
+            case TAKEOVER_DEPOSES -> TakeoverRulesTest.proposed(1, TakeoverRulesTest.DETACHED);
+            case TAKEOVER_WITHDRAWS -> TakeoverRulesTest.proposed(2, Detachment.UNCONFIRMED);
             case STORE_AWAITED_AT_START ->
                     Scene.dcsUnreachable().process(down()).neverRead(ago(60));
             case STORE_SILENT_LEASE_GOOD ->

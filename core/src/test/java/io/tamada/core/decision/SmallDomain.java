@@ -50,6 +50,7 @@ import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.postgres.Storage;
 import io.tamada.core.quorum.SyncTransition;
 import io.tamada.core.rejoin.RejoinState;
+import io.tamada.core.takeover.TakeoverFacts;
 import io.tamada.core.time.Monotonic;
 import java.util.ArrayList;
 import java.util.List;
@@ -330,7 +331,8 @@ final class SmallDomain {
                             null,
                             List.of(),
                             memory,
-                            null));
+                            null,
+                            TakeoverFacts.NONE));
         }
     }
 
@@ -367,7 +369,8 @@ final class SmallDomain {
                 null,
                 List.of(),
                 memory,
-                null);
+                null,
+                TakeoverFacts.NONE);
     }
 
     private static final io.tamada.core.member.MemberProfile PROFILE = profile(MemberTags.NONE);

@@ -96,6 +96,7 @@ class FailsafeLoopTest {
                                     knowledge.ports(),
                                     new ServerRequestSlot(),
                                     new NoPoolers(),
+                                    new UnusedPrimaryLink(),
                                     () -> now,
                                     journal()),
                             () -> profile(MemberTags.NONE),

@@ -7,6 +7,7 @@ import io.tamada.core.cluster.SyncState;
 import io.tamada.core.cluster.SystemIdentifier;
 import io.tamada.core.member.Member;
 import io.tamada.core.port.ClusterStore;
+import io.tamada.core.takeover.TakeoverWrite;
 import io.tamada.core.wal.Timeline;
 import io.tamada.core.wal.TimelineHistory;
 import java.time.Duration;
@@ -147,5 +148,15 @@ final class FakeStore implements ClusterStore {
     public WriteResult writeFailsafe(
             SortedMap<String, String> urls, long seenRevision, Duration timeout) {
         return answer("failsafe " + urls.keySet() + " at " + seenRevision, timeout, failsafe);
+    }
+
+    @Override
+    public WriteResult writeTakeover(TakeoverWrite write, ClusterView seen, Duration timeout) {
+        throw new AssertionError("fast failover is off");
+    }
+
+    @Override
+    public AcquireResult takeOver(ClusterView seen, Duration ttl, Duration timeout) {
+        throw new AssertionError("fast failover is off");
     }
 }

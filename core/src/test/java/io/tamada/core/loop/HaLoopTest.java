@@ -117,6 +117,7 @@ class HaLoopTest {
                             knowledge.ports(),
                             serverRequests,
                             new NoPoolers(),
+                            new UnusedPrimaryLink(),
                             new TimeSource() {
                                 @Override
                                 public Monotonic now() {

@@ -69,7 +69,15 @@ class PlanRunnerTest {
             new FailsafeCoordinator(knowledge.ports(), time, deadline);
     private final PlanRunner runner =
             new PlanRunner(
-                    store, postgres, new NoPoolers(), time, deadline, fence, failsafe, () -> "{}");
+                    store,
+                    postgres,
+                    new NoPoolers(),
+                    new UnusedPrimaryLink(),
+                    time,
+                    deadline,
+                    fence,
+                    failsafe,
+                    () -> "{}");
 
     private static LeaseTiming timing(int ttl, int loopWait) {
         return new LeaseTiming(

@@ -61,6 +61,7 @@ class RememberedConfigTest {
                         knowledge.ports(),
                         new ServerRequestSlot(),
                         new NoPoolers(),
+                        new UnusedPrimaryLink(),
                         () -> now,
                         silent()),
                 () -> profile(MemberTags.NONE),

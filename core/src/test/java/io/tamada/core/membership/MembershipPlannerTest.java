@@ -280,6 +280,24 @@ class MembershipPlannerTest {
     }
 
     @Test
+    void withFastFailoverTheLeaderOfEtcdMovesAgainSoonButNotDuringAPromotion() {
+        voter(1);
+        voter(2);
+        voter(3);
+        primary = new MemberName("node1");
+        MembershipFacts justMoved = facts(Duration.ofSeconds(5));
+
+        assertThat(MembershipPlanner.plan(justMoved).change())
+                .isInstanceOf(MembershipChange.Nothing.class);
+        assertThat(MembershipPlanner.planForFastFailover(justMoved, true).change())
+                .isInstanceOf(MembershipChange.MoveLeader.class);
+        assertThat(
+                        MembershipPlanner.planForFastFailover(facts(Duration.ofHours(1)), false)
+                                .change())
+                .isInstanceOf(MembershipChange.Nothing.class);
+    }
+
+    @Test
     void aNewNodeThatWaitsForALostVoterNamesTheCommand() {
         voter(1);
         voter(2);
@@ -370,16 +388,19 @@ class MembershipPlannerTest {
     }
 
     private MembershipPlan decide() {
-        return MembershipPlanner.plan(
-                new MembershipFacts(
-                        SETTINGS,
-                        id(1),
-                        members,
-                        nodes,
-                        primary,
-                        synchronous,
-                        Duration.ofHours(1),
-                        Duration.ofHours(1)));
+        return MembershipPlanner.plan(facts(Duration.ofHours(1)));
+    }
+
+    private MembershipFacts facts(Duration sinceLeaderMoved) {
+        return new MembershipFacts(
+                SETTINGS,
+                id(1),
+                members,
+                nodes,
+                primary,
+                synchronous,
+                Duration.ofHours(1),
+                sinceLeaderMoved);
     }
 
     static NodeId id(int number) {

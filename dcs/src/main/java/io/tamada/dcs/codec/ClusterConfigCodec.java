@@ -92,6 +92,7 @@ public final class ClusterConfigCodec {
                 .pooling(pooling())
                 .restartsInPlace(values.get(ClusterSettings.RESTART_IN_PLACE))
                 .automaticFailover(values.get(ClusterSettings.AUTOMATIC_FAILOVER))
+                .fastFailover(values.get(ClusterSettings.FAST_FAILOVER))
                 .tlsNames(custom.tlsNames(ClusterSettings.TLS_NAMES))
                 .postgres(postgres())
                 .json(json)

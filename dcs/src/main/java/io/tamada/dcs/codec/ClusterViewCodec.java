@@ -71,12 +71,14 @@ public final class ClusterViewCodec {
         RequestCodec.DecodedRequest<SyncState> syncSaid = sync.of(syncKey);
         RequestCodec.DecodedRequest<FailoverRequest> failoverSaid =
                 failover.of(keys.get("failover"));
+        List<Member> registered = members(keys);
         return ClusterView.EMPTY
                 .with()
                 .revision(revision)
                 .initialization(initialization(keys.get("initialize")))
                 .leader(leader(keys.get("leader")))
-                .members(members(keys))
+                .members(registered)
+                .takeover(TakeoverCodec.decode(keys, registered))
                 .config(config.of(keys.get("config")))
                 .history(orElse(history.of(historyKey), TimelineHistory.EMPTY))
                 .historyRevision(historyKey == null ? 0 : historyKey.modRevision())

@@ -10,6 +10,7 @@ import io.tamada.core.member.MemberTags;
 import io.tamada.core.member.PendingRestart;
 import io.tamada.core.member.RejoinNote;
 import io.tamada.core.member.RejoinStep;
+import io.tamada.core.member.TakeoverSupport;
 import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
 import io.tamada.dcs.kv.Bytes;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The value of a `members/NAME` key. Fields that only Tamada uses are in a separate object, which
@@ -72,6 +74,9 @@ public final class MemberCodec {
             own.put("identity", member.identity());
             if (member.whyNot() != null) {
                 own.put("why_not", member.whyNot());
+            }
+            if (member.fastFailover()) {
+                own.put("takeover", member.takeover().name());
             }
             if (member.usableSlots() != null) {
                 member.usableSlots().forEach(own.putArray("usable_slots")::add);
@@ -144,6 +149,11 @@ public final class MemberCodec {
                 .pause(DcsJson.isTrue(json, "pause"))
                 .rejoin(rejoin(own))
                 .usableSlots(usableSlots(own))
+                .takeover(
+                        Stream.of(TakeoverSupport.values())
+                                .filter(it -> it.name().equals(own.path("takeover").asText()))
+                                .findFirst()
+                                .orElse(TakeoverSupport.NONE))
                 .scheduledRestart(
                         json.get("scheduled_restart") instanceof ObjectNode planned
                                 ? DcsJson.text(planned)

@@ -129,6 +129,8 @@ final class ChannelFactory {
                         .eventLoopGroup(loops)
                         .directExecutor()
                         .disableRetry()
+                        // A fixed window spares the ping with which gRPC measures each response.
+                        .flowControlWindow(NettyChannelBuilder.DEFAULT_FLOW_CONTROL_WINDOW)
                         .disableServiceConfigLookUp()
                         .proxyDetector(_ -> null)
                         .keepAliveTime(PING_INTERVAL_SECONDS, TimeUnit.SECONDS)

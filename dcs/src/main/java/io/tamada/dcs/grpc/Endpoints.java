@@ -169,6 +169,23 @@ final class Endpoints {
         return best;
     }
 
+    /// Moves on to an endpoint on another host, if the current one is on this host.
+    ///
+    /// @return whether it has moved.
+    synchronized boolean leave(String host) {
+        Endpoint now = current();
+        if (now == null || !now.address().host().equals(host)) {
+            return false;
+        }
+        for (Endpoint other : ring.all()) {
+            if (!other.address().host().equals(host) && !other.isAvoided()) {
+                settleAgain(other);
+                return true;
+            }
+        }
+        return false;
+    }
+
     /// The endpoint has answered well: it is asked first from now on.
     void settleOn(Endpoint endpoint) {
         endpointLog.isOver(this, endpoint.address());

@@ -26,8 +26,13 @@ public final class EtcdConnection implements AutoCloseable {
 
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
+    /// How often [#avoid] changes the endpoint. The others may be unreachable, and each attempt
+    /// then costs a timeout.
+    private static final Duration MOVE_INTERVAL = Duration.ofSeconds(30);
+
     private final EventLoopGroup loops;
     private final EndpointLog endpointLog;
+
     private final Endpoints endpoints;
     private final EtcdAuthToken credentials;
     private final EndpointSearch search;
@@ -37,6 +42,7 @@ public final class EtcdConnection implements AutoCloseable {
     private final GrpcEtcdCluster cluster;
     private final AtomicReference<List<String>> followed = new AtomicReference<>(List.of());
     private final List<EtcdWatch> watches = new ArrayList<>();
+    private long nextMoveNanos = System.nanoTime();
 
     private EtcdConnection(
             EtcdClientSettings settings,
@@ -159,6 +165,17 @@ public final class EtcdConnection implements AutoCloseable {
                 });
     }
 
+    /// Prefers the endpoints on other hosts, so that the failure of this host delays no request.
+    /// The caller repeats the call regularly.
+    ///
+    /// @param host null for no preference.
+    public synchronized void avoid(@Nullable String host) {
+        watches.forEach(watch -> watch.avoid(host));
+        if (host != null && System.nanoTime() - nextMoveNanos >= 0 && endpoints.leave(host)) {
+            nextMoveNanos = System.nanoTime() + MOVE_INTERVAL.toNanos();
+        }
+    }
+
     /// Begins to watch. `begun` runs once for every stream, which has missed what came before it;
     /// it runs on the connection's thread and must not block.
     public synchronized EtcdWatch watch(Bytes prefix, ChangeListener listener, Runnable begun) {
@@ -176,6 +193,7 @@ public final class EtcdConnection implements AutoCloseable {
         }
         watches.clear();
         endpoints.discardAll();
+        cluster.close();
         end(loops);
     }
 

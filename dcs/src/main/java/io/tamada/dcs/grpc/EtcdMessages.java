@@ -1,6 +1,7 @@
 package io.tamada.dcs.grpc;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.UnsafeByteOperations;
 import io.etcd.jetcd.api.Compare.CompareResult;
 import io.etcd.jetcd.api.Compare.CompareTarget;
@@ -22,6 +23,11 @@ import java.util.List;
 
 /// Our terms to etcd's messages and back.
 final class EtcdMessages {
+
+    /// etcd compares leases since 3.3, but the generated classes lack this target and its field.
+    private static final int LEASE_TARGET = 4;
+
+    private static final int LEASE_FIELD = 8;
 
     private EtcdMessages() {}
 
@@ -79,6 +85,10 @@ final class EtcdMessages {
                     message.setTarget(CompareTarget.CREATE).setCreateRevision(revision).build();
             case Txn.Compare.ModRevisionIs(_, long revision) ->
                     message.setTarget(CompareTarget.MOD).setModRevision(revision).build();
+            case Txn.Compare.LeaseIs(_, long leaseId) ->
+                    message.setTargetValue(LEASE_TARGET)
+                            .setUnknownFields(leaseField(leaseId))
+                            .build();
             case Txn.Compare.ValueIs(_, Bytes value) ->
                     message.setTarget(CompareTarget.VALUE).setValue(string(value)).build();
         };
@@ -142,5 +152,12 @@ final class EtcdMessages {
                     });
         }
         return responses;
+    }
+
+    private static UnknownFieldSet leaseField(long leaseId) {
+        return UnknownFieldSet.newBuilder()
+                .addField(
+                        LEASE_FIELD, UnknownFieldSet.Field.newBuilder().addVarint(leaseId).build())
+                .build();
     }
 }

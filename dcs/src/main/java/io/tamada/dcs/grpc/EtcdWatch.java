@@ -4,6 +4,7 @@ import io.tamada.dcs.kv.Bytes;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,6 +36,7 @@ public final class EtcdWatch implements AutoCloseable {
     private final Runnable onStart;
     private final Thread thread;
     private volatile boolean closed;
+    private volatile @Nullable String avoidedHost;
     private volatile Duration rest = Duration.ZERO;
 
     EtcdWatch(
@@ -58,6 +60,21 @@ public final class EtcdWatch implements AutoCloseable {
     /// Sets how long a stream may be idle before a progress notification is requested.
     public void askAfter(Duration silence) {
         rest = silence;
+    }
+
+    /// Makes the watch leave this host whenever the other requests have left it.
+    ///
+    /// @param host null for none.
+    void avoid(@Nullable String host) {
+        avoidedHost = host;
+    }
+
+    private boolean followsRequests(Endpoint watched) {
+        if (!watched.address().host().equals(avoidedHost)) {
+            return false;
+        }
+        Endpoint next = endpoints.next(Set.of());
+        return next != null && !next.address().host().equals(avoidedHost);
     }
 
     private void run() {
@@ -105,7 +122,7 @@ public final class EtcdWatch implements AutoCloseable {
             while (!stream.endsWithin(
                     asked ? PROGRESS_REQUEST_INTERVAL : untilProgressRequest(stream))) {
                 endpoints.refresh();
-                if (!endpoints.has(endpoint)) {
+                if (!endpoints.has(endpoint) || followsRequests(endpoint)) {
                     return true;
                 }
                 Duration overdue =

@@ -25,6 +25,7 @@ import io.etcd.jetcd.api.ResponseHeader;
 import io.etcd.jetcd.api.StatusRequest;
 import io.grpc.MethodDescriptor;
 import io.tamada.core.membership.EtcdMember;
+import io.tamada.core.net.HostPort;
 import io.tamada.core.port.EtcdCluster;
 import io.tamada.dcs.EtcdMaintenance;
 import io.tamada.dcs.grpc.EtcdCalls.EtcdCall;
@@ -34,6 +35,9 @@ import io.tamada.dcs.kv.KvResult;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 /// The Cluster and Maintenance services of etcd.
@@ -42,6 +46,10 @@ final class GrpcEtcdCluster implements EtcdCluster, EtcdMaintenance {
     private final EtcdCalls calls;
     private final EtcdAuthToken credentials;
     private final ChannelFactory channels;
+
+    /// The unused connections to single members. A TLS handshake costs far more than a status
+    /// query.
+    private final Map<HostPort, Endpoint> idle = new ConcurrentHashMap<>();
 
     GrpcEtcdCluster(EtcdCalls calls, EtcdAuthToken credentials, ChannelFactory channels) {
         this.calls = calls;
@@ -245,7 +253,12 @@ final class GrpcEtcdCluster implements EtcdCluster, EtcdMaintenance {
         };
     }
 
-    /// Asks one member over a connection of its own, which ends with the call.
+    void close() {
+        idle.values().forEach(Endpoint::discard);
+    }
+
+    /// Asks one member over a connection that no other call uses. The connection is kept only if
+    /// the member answers.
     private <Q, R, T> EtcdResult<T> oneMember(
             String clientUrl,
             MethodDescriptor<Q, R> method,
@@ -261,7 +274,10 @@ final class GrpcEtcdCluster implements EtcdCluster, EtcdMaintenance {
                             + " address of an etcd member");
         }
         long end = System.nanoTime() + timeout.toNanos();
-        Endpoint member = new Endpoint(url.address(), channels);
+        Endpoint member =
+                Objects.requireNonNullElseGet(
+                        idle.remove(url.address()), () -> new Endpoint(url.address(), channels));
+        boolean hasAnswered = false;
         try {
             var unknown = credentials.ensure(member, timeout);
             if (unknown != null) {
@@ -271,8 +287,10 @@ final class GrpcEtcdCluster implements EtcdCluster, EtcdMaintenance {
             // A member without a leader still says what it knows of itself.
             return switch (CallAttempt.call(
                     member.channel(), method, request, credentials.token(), left)) {
-                case CallAttempt.Answered<R>(R response) ->
-                        new EtcdResult.Done<>(value.apply(response));
+                case CallAttempt.Answered<R>(R response) -> {
+                    hasAnswered = true;
+                    yield new EtcdResult.Done<>(value.apply(response));
+                }
                 case CallAttempt.Failed<R>(var failure, _, String reason) ->
                         switch (failure) {
                             case REJECTED, LEARNER -> new EtcdResult.Refused<>(reason);
@@ -285,7 +303,9 @@ final class GrpcEtcdCluster implements EtcdCluster, EtcdMaintenance {
                         };
             };
         } finally {
-            member.discard();
+            if (!hasAnswered || idle.putIfAbsent(url.address(), member) != null) {
+                member.discard();
+            }
         }
     }
 }

@@ -24,6 +24,8 @@ public record Txn(List<Compare> compares, List<Op> then, List<Op> otherwise) {
 
         record ModRevisionIs(Bytes key, long revision) implements Compare {}
 
+        record LeaseIs(Bytes key, long leaseId) implements Compare {}
+
         record ValueIs(Bytes key, Bytes value) implements Compare {}
     }
 

@@ -106,6 +106,22 @@ public abstract class ClusterStoreContract {
     }
 
     @Test
+    void aTransactionCanDependOnTheLeaseOfAKey() {
+        keepSession(a, TTL);
+        done(a.publishMember(member("a", MemberRole.PRIMARY), IN_TIME));
+        var key = raw("members/a").orElseThrow();
+
+        assertThat(holds(new Txn.Compare.LeaseIs(key.key(), key.leaseId()))).isTrue();
+        assertThat(holds(new Txn.Compare.LeaseIs(key.key(), key.leaseId() + 1))).isFalse();
+    }
+
+    private boolean holds(Txn.Compare condition) {
+        return etcd().txn(new Txn(List.of(condition), List.of(), List.of()), IN_TIME)
+                        instanceof KvResult.Answered<TxnResult>(TxnResult answer)
+                && answer.succeeded();
+    }
+
+    @Test
     void whatIsPublishedIsWhatOthersRead() {
         Member member = member("a", MemberRole.PRIMARY);
         keepSession(a, TTL);

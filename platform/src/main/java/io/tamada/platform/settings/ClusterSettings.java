@@ -610,6 +610,16 @@ public final class ClusterSettings {
                             Patroni and earlier releases of Tamada ignore this setting.
                             """);
 
+    public static final SettingDefinition<Boolean> FAST_FAILOVER =
+            CATALOG.declare("tamada.fast_failover", SettingType.BOOLEAN)
+                    .withDefault(DEFAULTS.fastFailover())
+                    .describedAs(
+                            """
+                            Lets a synchronous standby [replace an unreachable primary](../concepts/fast-failover.md)
+                            before its lease has expired. Until it learns of the takeover, the former primary can
+                            still answer reads, and accept commits that do not wait for a standby.
+                            """);
+
     public static final SettingDefinition<String> PAUSE_REASON =
             CATALOG.declare("tamada.pause_reason", SettingType.TEXT)
                     .describedAs(

@@ -34,6 +34,7 @@ public final class LiveConfiguration {
     private static final Logger LOG = LoggerFactory.getLogger(LiveConfiguration.class);
 
     private static final String APPLY_DELAY = "recovery_min_apply_delay";
+    private static final int FIRST_TO_RELOAD_RESTORE_COMMAND = 14;
 
     /// The role that the server is going to have.
     public enum ServerRole {
@@ -63,6 +64,8 @@ public final class LiveConfiguration {
     private volatile boolean ownNameThere;
 
     private volatile @Nullable Upstream upstream;
+    private volatile boolean detached;
+    private volatile boolean wasDetached;
     private volatile @Nullable SortedMap<String, String> ofBackup;
     private volatile boolean overridesDelay;
 
@@ -205,6 +208,22 @@ public final class LiveConfiguration {
         upstream = newUpstream;
     }
 
+    /// Keeps the upstream of a standby that the agent has found running. After a detachment, the
+    /// server's report may be outdated.
+    public void adoptUpstream(@Nullable Upstream reported) {
+        if (upstream == null && !wasDetached) {
+            upstream = reported;
+        }
+    }
+
+    /// While a standby is detached, its files name no upstream, whoever asks for one. The former
+    /// upstream is forgotten, because it may be a deposed primary.
+    public void detach(boolean value) {
+        wasDetached = true;
+        upstream = null;
+        detached = value;
+    }
+
     /// Sets the recovery settings of a manually restored backup that starts as a primary; null for
     /// none.
     public void recoverBy(@Nullable SortedMap<String, String> recovery) {
@@ -303,7 +322,7 @@ public final class LiveConfiguration {
     }
 
     private Recovery recovery(ServerRole part) {
-        Upstream followed = part == ServerRole.STANDBY ? upstream : null;
+        Upstream followed = part == ServerRole.STANDBY && !detached ? upstream : null;
         RemoteSource source = remote;
         if (part == ServerRole.STANDBY && source != null) {
             boolean leads = Objects.equals(followed, Upstream.of(source));
@@ -369,7 +388,12 @@ public final class LiveConfiguration {
     /// Returns null if the recovery settings of a restored backup must be left unchanged.
     private @Nullable SortedMap<String, String> recoverySettings(ServerRole part) {
         if (part == ServerRole.STANDBY) {
-            return standbyRecovery();
+            SortedMap<String, String> conf = standbyRecovery();
+            if (detached && directory.knownMajor() >= FIRST_TO_RELOAD_RESTORE_COMMAND) {
+                // Requests to a remote archive would delay the pledge and the promotion.
+                conf.put("restore_command", "");
+            }
+            return conf;
         }
         // pg_rewind reads restore_command from the files of the primary that it rewinds.
         SortedMap<String, String> known = new TreeMap<>();

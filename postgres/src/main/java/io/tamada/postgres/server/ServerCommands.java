@@ -212,8 +212,8 @@ public final class ServerCommands {
             return false;
         }
         isDue = false;
-        if (status.inRecovery() && instance.configuration().upstream() == null) {
-            instance.configuration().follow(status.upstream());
+        if (status.inRecovery()) {
+            instance.configuration().adoptUpstream(status.upstream());
         }
         ServerRole part = status.inRecovery() ? ServerRole.STANDBY : ServerRole.PRIMARY;
         boolean due = reloadPending;

@@ -41,6 +41,13 @@ public final class ServerMonitor {
     /// long.
     private static final Duration CALM = Duration.ofSeconds(10);
 
+    /// A primary in synchronous mode is polled at this interval for a moment after each change.
+    /// After a failover, no standby may replace it until several polls have shown that commits wait
+    /// again.
+    private static final Duration TRANSITION_INTERVAL = Duration.ofMillis(50);
+
+    private static final Duration TRANSITION = Duration.ofMillis(1500);
+
     private final InstanceSettings settings;
     private final TimeSource time;
     private final ProbeResultHolder probeResults;
@@ -79,10 +86,12 @@ public final class ServerMonitor {
 
     private boolean hadAnswered;
     private long directoryNanos = System.nanoTime();
+    private long transitionEndNanos = System.nanoTime();
     private volatile Monotonic notAnsweringSince;
     private volatile WantedParameters wanted = WantedParameters.NOTHING;
     private volatile boolean closed;
     private volatile boolean mayRest;
+    private volatile boolean isSynchronous;
     private volatile long changedAtNanos = System.nanoTime();
 
     private volatile BooleanSupplier isChanging = () -> false;
@@ -161,13 +170,18 @@ public final class ServerMonitor {
 
     /// Synchronous replication has to follow its standbys closely.
     public void paceFor(ClusterConfig config) {
-        mayRest = config.loopWait().compareTo(CALM) >= 0 && !config.synchronous().isOn();
+        isSynchronous = config.synchronous().isOn();
+        mayRest = config.loopWait().compareTo(CALM) >= 0 && !isSynchronous;
     }
 
     /// Whether nothing has changed for a while, in a cluster that allows slower polling.
     public boolean rests() {
-        return mayRest
-                && status != null
+        return mayRest && isCalm();
+    }
+
+    /// Whether the server responds, and nothing has changed for a while.
+    private boolean isCalm() {
+        return status != null
                 && newClients.refusingSince() == null
                 && System.nanoTime() - changedAtNanos > CALM.toNanos();
     }
@@ -199,9 +213,15 @@ public final class ServerMonitor {
         boolean starting = postmaster != null && status == null && !stopping && !refuses;
         Duration elapsed = Duration.ofNanos(System.nanoTime() - beganNanos);
         try {
-            pace.await(
-                    starting ? STARTING_INTERVAL : rests() ? RESTING_INTERVAL : INTERVAL,
-                    starting ? Duration.ZERO : elapsed);
+            if (starting) {
+                pace.await(STARTING_INTERVAL, Duration.ZERO);
+            } else if (isSynchronous
+                    && asPrimary != null
+                    && System.nanoTime() - transitionEndNanos < 0) {
+                pace.await(TRANSITION_INTERVAL, Duration.ZERO);
+            } else {
+                pace.await(rests() ? RESTING_INTERVAL : INTERVAL, elapsed);
+            }
         } catch (InterruptedException _) {
             closed = true;
         }
@@ -255,7 +275,7 @@ public final class ServerMonitor {
         Freshness freshness =
                 running == null || stopping || isPaused ? Freshness.EXACT : Freshness.RELAXED;
         if (freshness == Freshness.EXACT
-                || !rests()
+                || !isCalm()
                 || System.nanoTime() - directoryNanos > CALM.toNanos()) {
             directoryNanos = System.nanoTime();
             files.access(() -> directory.refresh(freshness), directory.latest());
@@ -263,6 +283,7 @@ public final class ServerMonitor {
         publish(askedAt);
         if (hasChanged(before, status) || (lockedOut && !wasLockedOut)) {
             changedAtNanos = System.nanoTime();
+            transitionEndNanos = changedAtNanos + TRANSITION.toNanos();
             wake.run();
         }
     }

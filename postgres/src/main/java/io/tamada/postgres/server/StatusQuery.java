@@ -85,6 +85,10 @@ final class StatusQuery {
                        AND NOT EXISTS (SELECT FROM pg_catalog.pg_db_role_setting,
                                                    pg_catalog.unnest(setconfig) one
                             WHERE one ~* '^synchronous_commit=(off|local|false|no|0)$') AS commits_wait,
+                   EXISTS (SELECT FROM pg_catalog.pg_stat_activity WHERE application_name = 'tamada'
+                       AND (state = 'disabled' OR (query = ''
+                            AND query_start > pg_catalog.now() - interval '1 second')))
+                       AS receives_heartbeats,
                    pg_catalog.current_setting('wal_level') = 'logical' AS decodes,
                    (SELECT setting FROM settings WHERE name = 'recovery_min_apply_delay')
                        AS apply_delay,
@@ -335,7 +339,8 @@ final class StatusQuery {
                         BlockingHba.admissionOf(rows.getString("client_gate")),
                         listens(rows.getLong("waiting_checkpointer")),
                         wanted.isChanging(),
-                        rows.getBoolean("commits_wait")),
+                        rows.getBoolean("commits_wait"),
+                        rows.getBoolean("receives_heartbeats")),
                 rows.getBoolean("decodes"),
                 Duration.ofMillis(rows.getLong("apply_delay")),
                 isBelowMinimums(text(rows, "controlled"), wanted));

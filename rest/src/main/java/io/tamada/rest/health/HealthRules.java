@@ -2,10 +2,12 @@ package io.tamada.rest.health;
 
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.cluster.TakeoverState;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.MemberTags;
 import io.tamada.core.postgres.ClientAdmission;
 import io.tamada.core.postgres.ServerStatus;
+import io.tamada.core.time.DurationFraction;
 import io.tamada.core.time.Monotonic;
 import io.tamada.core.wal.Lsn;
 import io.tamada.rest.health.HealthFacts.SyncRole;
@@ -70,9 +72,31 @@ public final class HealthRules {
         if (status.inRecovery()) {
             return HealthVerdict.IN_RECOVERY;
         }
+        if (mayBeDeposed(facts, status)) {
+            return HealthVerdict.MAY_BE_DEPOSED;
+        }
         return status.synchronous().admission() == ClientAdmission.SHUT
                 ? HealthVerdict.CONNECTIONS_BLOCKED
                 : HealthVerdict.HEALTHY;
+    }
+
+    /// A primary that is cut off does not learn of a fast failover, and a proxy would keep sending
+    /// clients to it. The wait lasts until a read of etcd has timed out, because the failure of a
+    /// standby can also cause an election in etcd.
+    private static boolean mayBeDeposed(HealthFacts facts, ServerStatus status) {
+        Snapshot last = facts.snapshot();
+        if (last == null || last.view() == null || last.viewAt() == null || last.failsafeActive()) {
+            return false;
+        }
+        TakeoverState takeover = last.view().takeover();
+        return (takeover.isProposed() || takeover.phase() == TakeoverState.TakeoverPhase.ARMED)
+                && !status.synchronous().receivesHeartbeats()
+                && isLate(
+                        last.viewAt(),
+                        last.timing()
+                                .loopWait()
+                                .plus(DurationFraction.half(last.timing().retryTimeout())),
+                        facts.now());
     }
 
     private static HealthVerdict leader(HealthFacts facts) {

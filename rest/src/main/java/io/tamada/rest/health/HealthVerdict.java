@@ -10,6 +10,8 @@ public enum HealthVerdict {
     NO_STANDBY_CLUSTER("this is not a standby cluster"),
     NO_RECENT_ANSWER("PostgreSQL is not running, or has not responded for four seconds"),
     LOGINS_FAIL("PostgreSQL is running, but every new login fails"),
+    MAY_BE_DEPOSED(
+            "this member is cut off from etcd and its standbys, so a standby may have taken over"),
     IN_RECOVERY("PostgreSQL is in recovery"),
     CONNECTIONS_BLOCKED(
             "client connections are blocked until the commits on this server are"

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.cluster.SynchronousMode;
+import io.tamada.core.cluster.TakeoverState;
+import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberState;
 import io.tamada.core.member.MemberTags;
@@ -20,9 +22,11 @@ import io.tamada.rest.health.HealthFacts.LeaseCover;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class HealthRulesTest {
@@ -76,6 +80,34 @@ class HealthRulesTest {
         assertThat(judge(HealthCheck.SYNC)).isEqualTo(HealthVerdict.NOT_SYNC);
         assertThat(judge(HealthCheck.QUORUM)).isEqualTo(HealthVerdict.NOT_QUORUM);
         assertThat(judge(HealthCheck.ASYNC)).isEqualTo(HealthVerdict.NOT_IN_RECOVERY);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "ARMED, 15, false, false, MAY_BE_DEPOSED",
+        "PROPOSED, 15, false, false, MAY_BE_DEPOSED",
+        "ARMED, 14, false, false, HEALTHY",
+        "ARMED, 15, true, false, HEALTHY",
+        "ARMED, 15, false, true, HEALTHY",
+        "DISARMED, 15, false, false, HEALTHY",
+        "VOID, 15, false, false, HEALTHY"
+    })
+    void aPrimaryThatMayHaveBeenDeposedAttractsNoClients(
+            TakeoverState.TakeoverPhase phase,
+            int secondsWithoutEtcd,
+            boolean heartbeats,
+            boolean failsafe,
+            HealthVerdict expected) {
+        world.takeover = new TakeoverState(phase, "", 9, 1, List.of());
+        world.failsafeActive = failsafe;
+        world.synchronous =
+                new ServerStatus.SyncStatus(
+                        "b", ClientAdmission.OPEN, true, false, true, heartbeats);
+        Snapshot lastRead = Objects.requireNonNull(world.primary().snapshots.latest());
+        world.pass(Duration.ofSeconds(secondsWithoutEtcd));
+        world.primary().snapshots.publish(lastRead);
+
+        assertThat(judge(HealthCheck.PRIMARY)).isEqualTo(expected);
     }
 
     @Test

@@ -75,6 +75,7 @@ public final class MemoryEtcd implements EtcdKv {
             case Compare.CreateRevisionIs is ->
                     is.revision() == (key == null ? 0 : key.createRevision());
             case Compare.ModRevisionIs is -> is.revision() == (key == null ? 0 : key.modRevision());
+            case Compare.LeaseIs is -> is.leaseId() == (key == null ? 0 : key.leaseId());
             case Compare.ValueIs is -> key != null && key.value().equals(is.value());
         };
     }

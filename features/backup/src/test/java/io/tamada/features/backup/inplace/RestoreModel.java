@@ -179,6 +179,7 @@ final class RestoreModel implements EtcdKv {
                     is.revision() == (key == null ? 0 : key.createRevision());
             case Txn.Compare.ModRevisionIs is ->
                     is.revision() == (key == null ? 0 : key.modRevision());
+            case Txn.Compare.LeaseIs is -> is.leaseId() == (key == null ? 0 : key.leaseId());
             case Txn.Compare.ValueIs is -> key != null && key.value().equals(is.value());
         };
     }

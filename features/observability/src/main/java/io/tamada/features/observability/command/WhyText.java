@@ -36,7 +36,10 @@ record WhyText(
 
     /// The rules by which a standby acquires the leader lock. A promotion follows each of them.
     private static final Set<String> PROMOTING =
-            Set.of(RuleId.RACE_WON_BY_RIGHT.code(), RuleId.REQUESTED_TAKES_OVER.code());
+            Set.of(
+                    RuleId.RACE_WON_BY_RIGHT.code(),
+                    RuleId.TAKEOVER_DEPOSES.code(),
+                    RuleId.REQUESTED_TAKES_OVER.code());
 
     /// These causes of a transition are stored in place of a rule code.
     private static final Set<String> NOT_RULES = Set.of(TermCauses.LEASE, DeadLeaderRelease.GUARD);
@@ -184,15 +187,17 @@ record WhyText(
 
     private String end(LeaderTerm term) {
         LeaderTerm.Transition ended = term.ended();
-        if (ended == null) {
-            return "It did not record why its term ended: its lease expired or was revoked while it"
-                    + " could not write to etcd.";
-        }
+
         LeaderTerm next =
                 terms.stream()
                         .filter(other -> other.epoch() > term.epoch())
                         .findFirst()
                         .orElse(null);
+        if (ended == null) {
+            return next != null && next.began().rule().equals(RuleId.TAKEOVER_DEPOSES.code())
+                    ? "Its term ended when %s took over by fast failover.".formatted(next.leader())
+                    : "It did not record why its term ended: its lease expired or was revoked while it could not write to etcd.";
+        }
         return next != null && TimeArgument.isBefore(next.began().at(), ended.at())
                 ? "Its term had already ended when %s took over at %s; %s noticed this at %s%s"
                         .formatted(

@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.UnaryOperator;
+import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -54,10 +54,10 @@ final class ClusterChangeDetector {
     }
 
     private final StoredCauseLookup causes;
-    private final UnaryOperator<String> whyGone;
+    private final BinaryOperator<String> whyGone;
     private final Map<String, Monotonic> unhealthySince = new HashMap<>();
 
-    ClusterChangeDetector(StoredCauseLookup causes, UnaryOperator<String> whyGone) {
+    ClusterChangeDetector(StoredCauseLookup causes, BinaryOperator<String> whyGone) {
         this.whyGone = whyGone;
         this.causes = causes;
     }
@@ -181,14 +181,21 @@ final class ClusterChangeDetector {
             String before = published.leader();
             if (!before.isEmpty() && !before.equals(name)) {
                 boolean asked = before.equals(takeover.askedOf());
+                boolean deposed = takeover.wonBy() == RuleId.TAKEOVER_DEPOSES;
                 boolean planned = end == null ? asked : TermCauses.isPlanned(end);
                 // A member's key is on the same lease as the leader key.
-                boolean ranOut = end == null && !asked && view.member(before) == null;
+                boolean ranOut = !deposed && end == null && !asked && view.member(before) == null;
                 String reason =
                         ranOut
-                                ? whyGone.apply(before)
+                                ? whyGone.apply(before, "the lease of " + before + " expired")
                                 : before + " did not record why it lost the leader lock";
-                if (end != null) {
+                if (deposed) {
+                    reason =
+                            whyGone.apply(
+                                    before,
+                                    before
+                                            + " stopped answering heartbeats, and did not veto the takeover");
+                } else if (end != null) {
                     reason =
                             end.message()
                                     + (end.because().isEmpty() ? "" : " (" + end.because() + ")");

@@ -11,8 +11,8 @@ import io.tamada.dcs.codec.ConfigHistory;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.BinaryOperator;
 import java.util.function.LongFunction;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Writes the cluster's history to etcd: the terms of the leaders, the changes of the configuration
@@ -30,13 +30,14 @@ public final class HistoryPublisher {
     private final FailoverAnnouncer announcer;
 
     /// @param leases reads the state of a lease from etcd.
-    /// @param whyGone finds out what has happened to a leader whose lease has expired.
+    /// @param whyGone finds out what has happened to a failed leader, given its name and the
+    ///     symptom.
     public HistoryPublisher(
             MemberName self,
             PatroniControlStore store,
             EventRecorder events,
             LongFunction<@Nullable LeaseState> leases,
-            UnaryOperator<String> whyGone,
+            BinaryOperator<String> whyGone,
             TimeSource clock) {
         this.store = store;
         this.events = events;

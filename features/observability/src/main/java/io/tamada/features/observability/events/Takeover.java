@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// The latest change of leader as this member has observed it. Each instant is measured on the
 /// monotonic clock of this member, and is null until it has been reached.
 ///
-/// @param vacant when this member found that the leader key was gone.
+/// @param vacant when this member found that the leader key was gone, or saw a takeover proposal.
 /// @param askedOf the leader that was last requested to switch over; null if it has remained the
 ///     leader.
 /// @param wonBy the rule by which this member acquired the leader key.
@@ -43,7 +43,10 @@ record Takeover(
         }
         Takeover next =
                 switch (snapshot.lease()) {
-                    case LeaderLease.HeldByOther _ -> NONE;
+                    case LeaderLease.HeldByOther _ ->
+                            view.takeover().isProposed()
+                                    ? (promoted == null ? this : NONE).raced(snapshot)
+                                    : NONE;
                     case LeaderLease.Vacant _ -> (promoted == null ? this : NONE).raced(snapshot);
                     case LeaderLease.Held _ ->
                             status == null || status.inRecovery() ? this : served(status);

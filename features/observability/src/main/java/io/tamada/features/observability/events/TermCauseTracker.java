@@ -28,7 +28,8 @@ final class TermCauseTracker {
         Decision decision = snapshot.decision();
         RuleId rule = decision.rule();
         LeaderLease lease = snapshot.lease();
-        if (lease instanceof LeaderLease.Held || lease instanceof LeaderLease.HeldByOther) {
+        if (lease instanceof LeaderLease.Held
+                || (lease instanceof LeaderLease.HeldByOther && rule != RuleId.TAKEOVER_DEPOSES)) {
             acquisition = null;
         } else if (TermCauses.explainsStart(rule)
                 && (acquisition == null || rule != RuleId.LEADER_ADOPTS_FORMER_LIFE)) {
@@ -73,7 +74,9 @@ final class TermCauseTracker {
         boolean keyIsGone =
                 snapshot.lease() instanceof LeaderLease.Vacant
                         || snapshot.lease() instanceof LeaderLease.HeldByOther;
-        return withoutRule(at, keyIsGone ? TermCauses.KEY_REMOVED : TermCauses.LOCK_LOST, because);
+        String removal =
+                snapshot.config().fastFailover() ? TermCauses.DEPOSED : TermCauses.KEY_REMOVED;
+        return withoutRule(at, keyIsGone ? removal : TermCauses.LOCK_LOST, because);
     }
 
     /// The cause for an agent that exits as the leader; null if it has not decided to step down.

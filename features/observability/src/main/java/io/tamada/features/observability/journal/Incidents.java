@@ -89,8 +89,10 @@ public final class Incidents {
         }
     }
 
-    /// Queries a leader whose lease has expired, to find out why. This may take a second.
-    public String whyGone(String leader) {
+    /// Queries a leader that has been replaced, to find out why. This may take a second.
+    ///
+    /// @param symptom how its failure was detected.
+    public String whyGone(String leader, String symptom) {
         String url = leaderUrls.get(leader);
         String found =
                 switch (url == null ? null : members.get(List.of(url), TIMEOUT).getFirst()) {
@@ -104,7 +106,7 @@ public final class Incidents {
                                             + reason
                                             + ")";
                 };
-        String reason = "the lease of %s expired; %s".formatted(leader, found);
+        String reason = symptom + "; " + found;
         note(IncidentCause.LEADER_GONE, reason);
         return reason;
     }

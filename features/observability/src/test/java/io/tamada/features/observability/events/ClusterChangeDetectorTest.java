@@ -45,7 +45,7 @@ class ClusterChangeDetectorTest implements ClusterChangeDetector.StoredCauseLook
     private static final long MIB = 1 << 20;
 
     private final ClusterChangeDetector changes =
-            new ClusterChangeDetector(this, name -> name + " is off");
+            new ClusterChangeDetector(this, (name, _) -> name + " is off");
     private EventLog log = EventLog.EMPTY;
     private LeaderTerm.@Nullable Transition end;
     private ClusterView view =

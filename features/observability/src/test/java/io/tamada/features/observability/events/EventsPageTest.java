@@ -200,7 +200,7 @@ class EventsPageTest {
             case "detect" ->
                     "From the last renewal of the previous leader's lease until the lease expires. The value is always `ttl`, because the exact time of the failure is unknown. The phase is present only if the lease expired.";
             case "race" ->
-                    "The election: from the moment when the new leader finds the leader lock free until it holds the lock.";
+                    "The election: from the moment when the new leader finds the leader lock free, or sees a [takeover proposal](../concepts/fast-failover.md), until it holds the lock.";
             case "promote" -> "From then until its server responds as a primary.";
             case "open" ->
                     "From then until the server can acknowledge the first write: it accepts client connections and, in strict synchronous mode, a standby is streaming from it. The phase is absent if this is not reached within about %d s."

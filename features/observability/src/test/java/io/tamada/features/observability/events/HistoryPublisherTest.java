@@ -29,7 +29,7 @@ class HistoryPublisherTest {
                     new PatroniControlStore(etcd, "/service/", "shop"),
                     events,
                     _ -> null,
-                    _ -> "",
+                    (_, _) -> "",
                     scene);
 
     private void cycle() {

@@ -74,7 +74,8 @@ class MetricsPageTest {
         var events = new EventRecorder(() -> settings, _ -> {}, (_, _) -> {}, _ -> {}, () -> {});
         var store = new PatroniControlStore(new EventLogEtcd(), "/service/", "shop");
         var publisher =
-                new HistoryPublisher(settings.name(), store, events, _ -> null, _ -> "", scene);
+                new HistoryPublisher(
+                        settings.name(), store, events, _ -> null, (_, _) -> "", scene);
         publisher.observed(scene.snapshot(), Instant.EPOCH);
         assertThat(publisher.flush()).isTrue();
         var registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);

@@ -6,6 +6,7 @@ import io.tamada.core.cluster.LeaderTerm;
 import io.tamada.core.decision.RuleId;
 import io.tamada.core.decision.TermCauses;
 import io.tamada.core.lease.LeaderLease;
+import io.tamada.core.member.MemberName;
 import io.tamada.core.time.Monotonic;
 import io.tamada.features.api.ClusterScene;
 import java.time.Duration;
@@ -88,5 +89,12 @@ class TermCauseTrackerTest {
 
         cycle(HELD, RuleId.LEADER_STEADY);
         assertThat(tracker.start(Instant.EPOCH).message()).isEqualTo(TermCauses.LOCK_ACQUIRED);
+    }
+
+    @Test
+    void aTakeoverStartsATermAlthoughAnotherMemberHeldTheLock() {
+        cycle(new LeaderLease.HeldByOther(new MemberName("b")), RuleId.TAKEOVER_DEPOSES);
+
+        assertThat(tracker.start(Instant.EPOCH).rule()).isEqualTo("H1550");
     }
 }

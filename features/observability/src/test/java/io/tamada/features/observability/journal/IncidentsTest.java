@@ -175,12 +175,14 @@ class IncidentsTest {
         HttpServer api = api("{}");
         try {
             assertThat(cycle()).isEmpty();
-            assertThat(incidents.whyGone("a")).contains("its agent is responding");
+            assertThat(incidents.whyGone("a", "its lease expired"))
+                    .contains("its agent is responding");
         } finally {
             api.stop(0);
         }
-        assertThat(incidents.whyGone("a")).contains("the agent is not running");
-        assertThat(incidents.whyGone("never seen"))
+        assertThat(incidents.whyGone("a", "its lease expired"))
+                .contains("the agent is not running");
+        assertThat(incidents.whyGone("never seen", "its lease expired"))
                 .contains("it crashed, hung or lost its network connection");
         assertThat(noted).hasSize(3).allMatch(line -> line.startsWith("leader_gone"));
     }

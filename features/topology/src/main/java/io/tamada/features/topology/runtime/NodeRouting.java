@@ -3,6 +3,8 @@ package io.tamada.features.topology.runtime;
 import io.tamada.config.AgentSettings;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.loop.Snapshot;
+import io.tamada.core.member.Member;
+import io.tamada.core.member.MemberName;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.topology.plan.NodeReport;
 import io.tamada.features.topology.plan.TopologySettings;
@@ -31,6 +33,7 @@ final class NodeRouting {
 
     private volatile @Nullable SupervisedHaproxy own;
     private boolean hasLookedForLeftover;
+    private @Nullable MemberName lastPrimary;
 
     NodeRouting(FeatureContext context) {
         this.context = context;
@@ -52,6 +55,22 @@ final class NodeRouting {
             proxy.setBalance(values.get(TopologySettings.BALANCE));
             proxy.setWanted(wanted || permanent != null);
         }
+    }
+
+    /// Tells HAProxy about a new primary of a cluster with fast failover.
+    void follow(ClusterView view) {
+        Member primary = view.runningPrimary();
+        SupervisedHaproxy proxy = proxy();
+        if (primary == null) {
+            return;
+        }
+        if (proxy != null
+                && primary.fastFailover()
+                && lastPrimary != null
+                && !lastPrimary.equals(primary.name())) {
+            proxy.routeTo(primary.name());
+        }
+        lastPrimary = primary.name();
     }
 
     private SupervisedHaproxy adopt() throws IOException {

@@ -53,6 +53,7 @@ public final class TopologyFeature implements Feature {
             values = ClusterConfigCodec.values(snapshot.config());
         }
         routing.apply(values);
+        routing.follow(view);
         tasks.observe(view, values, snapshot.at());
     }
 

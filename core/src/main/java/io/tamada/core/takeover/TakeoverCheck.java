@@ -1,0 +1,108 @@
+package io.tamada.core.takeover;
+
+import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.cluster.SyncState;
+import io.tamada.core.cluster.TakeoverState.TakeoverPledge;
+import io.tamada.core.member.Member;
+import io.tamada.core.member.MemberName;
+import io.tamada.core.member.TakeoverSupport;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The conditions of a fast failover that can be read from etcd.
+public final class TakeoverCheck {
+
+    private TakeoverCheck() {}
+
+    /// Returns why the cluster must wait for the lease, or null if nothing in etcd says so.
+    public static @Nullable String whyOff(ClusterConfig config, ClusterView view) {
+        if (!config.fastFailover()) {
+            return "tamada.fast_failover is off";
+        }
+        if (!config.synchronous().isOn() || config.standbyCluster()) {
+            return "the cluster does not use synchronous replication";
+        }
+        if (config.pause() || !config.automaticFailover()) {
+            return "the cluster is paused, or automatic failover is off";
+        }
+        if (view.failover() != null) {
+            return "a switchover or a failover has been requested";
+        }
+        for (Member member : view.members()) {
+            if (!member.fastFailover()) {
+                return member.name()
+                        + " runs Patroni or an earlier release of Tamada, or has not read the setting yet";
+            }
+        }
+        SyncState sync = view.sync();
+        if (sync == null
+                || view.leader() == null
+                || !sync.isLeader(view.leader().name())
+                || sync.standbys().size() <= sync.quorum()) {
+            return "the leader has no synchronous standby";
+        }
+        MemberName rebuilding = view.rebuilding();
+        return rebuilding != null && sync.lists(rebuilding)
+                ? "the synchronous standby " + rebuilding + " is being re-cloned"
+                : null;
+    }
+
+    /// Returns why no synchronous standby would propose a takeover, or null if one would.
+    public static @Nullable String whyNoProposer(ClusterView view, SyncState sync) {
+        List<TakeoverSupport> candidates =
+                view.members().stream()
+                        .filter(
+                                it ->
+                                        sync.lists(it.name())
+                                                && !it.tags().neverLeads()
+                                                && it.whyNot() == null)
+                        .map(Member::takeover)
+                        .toList();
+        if (candidates.contains(TakeoverSupport.REGULAR_HEARTBEATS)) {
+            return null;
+        }
+        if (candidates.isEmpty()) {
+            return "no synchronous standby may become the leader";
+        }
+        return candidates.contains(TakeoverSupport.IRREGULAR_HEARTBEATS)
+                ? "a heartbeat has taken more than 400 ms within the last ten minutes"
+                : "no synchronous standby gets responses to its heartbeats";
+    }
+
+    /// Returns whether the candidate may depose the leader.
+    ///
+    /// Commits wait for all but `quorum` of the listed standbys. If the candidate and `quorum`
+    /// others receive no WAL, too few are left for another commit, and one of them has every
+    /// acknowledged commit. The candidate must therefore not be behind any standby that it counts.
+    public static boolean hasEnoughPledges(
+            SyncState sync, TakeoverPledge candidate, List<TakeoverPledge> pledges) {
+        long others =
+                pledges.stream()
+                        .filter(
+                                it ->
+                                        !it.member().equals(candidate.member())
+                                                && sync.lists(it.member()))
+                        .filter(
+                                it ->
+                                        it.timeline().equals(candidate.timeline())
+                                                && !it.position().isAfter(candidate.position()))
+                        .count();
+        return sync.lists(candidate.member()) && others >= sync.quorum();
+    }
+
+    /// Returns whether etcd looks as it does between the two transactions of another member's
+    /// takeover. Only that member can be elected then.
+    public static boolean isOtherTakingOver(
+            ClusterConfig config, ClusterView view, MemberName self) {
+        SyncState sync = view.sync();
+        return config.fastFailover()
+                && config.synchronous().isOn()
+                && view.leader() == null
+                && view.failover() == null
+                && sync != null
+                && sync.standbys().isEmpty()
+                && !sync.isLeader(self)
+                && view.members().stream().anyMatch(it -> sync.isLeader(it.name()));
+    }
+}
