@@ -136,12 +136,14 @@ final class FactReader {
                         && !postgres.mayBePrimary()
                         && records.suspicion().since() == null
                         && TakeoverCheck.isOtherTakingOver(config.current(), view, self.name());
+        Duration dueIn = dueIn(view);
+        Duration pauseEndsIn = pauseEndsIn();
         List<PeerReport> peers =
                 !awaitsTakeover
                                 && PeerPolling.areNeeded(
                                         view,
-                                        dueIn(view),
-                                        pauseEndsIn(),
+                                        dueIn,
+                                        pauseEndsIn,
                                         postgres,
                                         self.name(),
                                         records.suspicion())
@@ -172,8 +174,9 @@ final class FactReader {
                         runner.confirmedSentAt(),
                         records.suspicion()),
                 runner.writes(),
-                dueIn(view),
-                pauseEndsIn(),
+                // A request must not become due after the decision not to query its candidates.
+                peers.isEmpty() ? dueIn : dueIn(view),
+                peers.isEmpty() ? pauseEndsIn : pauseEndsIn(),
                 ports.serverRequests().latest(),
                 peers,
                 memory,

@@ -29,6 +29,7 @@ import io.tamada.core.Facts;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterStatus;
 import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.cluster.FailoverRequest;
 import io.tamada.core.cluster.Initialization;
 import io.tamada.core.cluster.LeaderKey;
 import io.tamada.core.cluster.PauseNote;
@@ -89,6 +90,7 @@ class HaLoopTest {
     private List<PeerReport> reports = List.of();
     private final SafeText settings = new SafeText();
     private Monotonic now = NOW;
+    private Duration wallClockReadTime = Duration.ZERO;
 
     /// What the store shows.
     private static final class SafeText {
@@ -126,6 +128,7 @@ class HaLoopTest {
 
                                 @Override
                                 public Duration untilWall(long epochMillis) {
+                                    now = now.plus(wallClockReadTime);
                                     return now.until(NOW.plus(Duration.ofMillis(epochMillis)));
                                 }
                             },
@@ -227,6 +230,22 @@ class HaLoopTest {
         store.renewal = new RenewResult.Renewed(NOW, Duration.ofSeconds(30));
         tickAt(0);
         assertThat(deadline.covers(in(10))).isTrue();
+    }
+
+    @Test
+    void aSwitchoverThatBecomesDueDuringACycleWaitsForTheNextOne() {
+        lead();
+        var request = new FailoverRequest(A.value(), B.value(), "soon", 1003L, 2);
+        store.read =
+                new ReadResult.View(
+                        ((ReadResult.View) store.read).view().withFailover(request), true, false);
+        wallClockReadTime = Duration.ofMillis(2);
+
+        tickAt(1);
+        assertThat(store.calls).doesNotContain("clear 2");
+
+        tickAt(2);
+        assertThat(asked).contains(B);
     }
 
     @Test
