@@ -18,6 +18,7 @@
 #define VIGIL_SHARE 20
 
 static enum guard_state state = STATE_DISARMED;
+static int64_t armed_at;
 static int64_t quit_at;
 static int64_t kill_at;
 static int quit_sent;
@@ -48,6 +49,7 @@ int guard_serve(const struct request *request, struct reply *reply)
     switch (request->type) {
     case REQUEST_ARM:
         state = STATE_ARMED;
+        armed_at = boottime();
         quit_at = request->quit_at;
         kill_at = request->kill_at;
         quit_sent = 0;
@@ -104,7 +106,8 @@ void guard_act(void)
     int64_t now = boottime();
     if (state == STATE_ARMED && now >= kill_at) {
         state = STATE_FIRED;
-        lateness = now - kill_at;
+        /* A suspended agent may deliver an expired deadline, which is no delay of the guard. */
+        lateness = now - (kill_at > armed_at ? kill_at : armed_at);
         strike();
     } else if (state == STATE_FIRED) {
         strike();

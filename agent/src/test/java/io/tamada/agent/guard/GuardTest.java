@@ -126,6 +126,17 @@ class GuardTest {
         }
     }
 
+    /// A late guard is reported as a frozen node, but here only the agent was late.
+    @Test
+    void aDeadlineThatArrivesExpiredIsNoDelayOfTheGuard() throws Exception {
+        try (GuardedNode guarded = new GuardedNode(new TestInstance(root, "node-a"))) {
+            guarded.agent().arm(guarded.in(-10_000), guarded.in(-10_000));
+
+            GuardedNode.await("the event", () -> !guarded.fencings.isEmpty());
+            assertThat(guarded.fencings.getFirst().lateness()).isLessThan(Duration.ofSeconds(10));
+        }
+    }
+
     @Test
     void aGuardThatWasDisarmedStrikesNobody() throws Exception {
         try (GuardedNode guarded = GuardedNode.primary(root)) {
@@ -387,7 +398,7 @@ class GuardTest {
             agent.arm(guarded.in(100), guarded.in(200));
             guarded.awaitEnd();
             GuardedNode.await("the first word", () -> !guarded.fencings.isEmpty());
-            assertThat(guarded.fencings.getFirst())
+            assertThat(guarded.fencings.getFirst().at())
                     .isBetween(before.plusMillis(150), before.plusMillis(1_200));
             agent.close();
 

@@ -15,7 +15,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -29,7 +28,7 @@ final class GuardedNode implements AutoCloseable {
 
     final TestInstance node;
     private final PosixClock clock = new PosixClock();
-    final List<Instant> fencings = new CopyOnWriteArrayList<>();
+    final List<Guard.FencingEvent> fencings = new CopyOnWriteArrayList<>();
     private final List<Guard> guards = new ArrayList<>();
     private final List<Connection> sessions = new ArrayList<>();
 
@@ -54,7 +53,7 @@ final class GuardedNode implements AutoCloseable {
                         () -> node.control.processes().whyUnseen(),
                         FencingStatus.FencingMode.AUTOMATIC,
                         clock,
-                        fencing -> fencings.add(fencing.at()));
+                        fencings::add);
         guards.add(guard);
         guard.start();
         await("a guard", () -> guard.layer().state() != FencingStatus.LayerState.UNAVAILABLE);
