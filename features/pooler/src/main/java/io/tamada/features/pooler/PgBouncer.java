@@ -266,26 +266,48 @@ final class PgBouncer implements SupervisedProgram, PoolerProcess {
         return true;
     }
 
-    /// Releases before 1.24 can only disconnect all clients of a database.
+    @Override
+    public synchronized void abortAndPause(Duration limit) throws IOException {
+        Set<String> databases = killClientsOf(_ -> true);
+        // Resuming the databases first would let their clients reach the former server again.
+        try {
+            console.execute("PAUSE");
+        } finally {
+            resumeDatabases(databases);
+        }
+        pause(limit, /* serverLives= */ false);
+    }
+
     @Override
     public void dropFormerServer() throws IOException {
+        resumeDatabases(killClientsOf(server -> "1".equals(server.get("close_needed"))));
+    }
+
+    /// Releases before 1.24 can only disconnect all clients of a database, which also pauses it.
+    ///
+    /// @return the databases that the caller must resume.
+    private Set<String> killClientsOf(Predicate<Map<String, String>> servers) throws IOException {
         Set<@Nullable String> stuck = new HashSet<>();
-        show("SERVERS").stream()
-                .filter(server -> "1".equals(server.get("close_needed")))
-                .forEach(server -> stuck.add(server.get("ptr")));
-        Set<String> commands = new LinkedHashSet<>();
+        show("SERVERS").stream().filter(servers).forEach(server -> stuck.add(server.get("ptr")));
+        Set<String> databases = new LinkedHashSet<>();
         for (Map<String, String> client :
                 stuck.isEmpty() ? List.<Map<String, String>>of() : show("CLIENTS")) {
-            if (stuck.contains(client.get("link"))) {
-                String database = quoted(client.getOrDefault("database", ""));
-                commands.addAll(
-                        config != null && config.release().killsSingleClients()
-                                ? List.of("KILL_CLIENT " + client.get("id"))
-                                : List.of("KILL " + database, "RESUME " + database));
+            if (!stuck.contains(client.get("link"))) {
+                continue;
+            }
+            String database = client.getOrDefault("database", "");
+            if (config != null && config.release().killsSingleClients()) {
+                console.execute("KILL_CLIENT " + client.get("id"));
+            } else if (databases.add(database)) {
+                console.execute("KILL " + quoted(database));
             }
         }
-        for (String command : commands) {
-            console.execute(command);
+        return databases;
+    }
+
+    private void resumeDatabases(Set<String> databases) throws IOException {
+        for (String database : databases) {
+            console.execute("RESUME " + quoted(database));
         }
     }
 

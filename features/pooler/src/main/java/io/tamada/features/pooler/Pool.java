@@ -120,7 +120,10 @@ final class Pool {
             if (!bouncer.pointsAt(next.server())
                     && (access == PoolerAccess.READ_WRITE || isGone(view))) {
                 dropDue = true;
-                if (pausedAt == null || planned) {
+                if (pausedAt == null && isTakenOver(view)) {
+                    recordPause(ttl.plus(OUTAGE), false);
+                    bouncer.abortAndPause(ttl.plus(OUTAGE));
+                } else if (pausedAt == null || planned) {
                     pause(ttl.plus(OUTAGE), false);
                 }
             }
@@ -182,6 +185,12 @@ final class Pool {
         writtenRoute = route;
     }
 
+    /// Returns whether the writers' server was replaced while it was unreachable, so that none of
+    /// their transactions can commit.
+    private boolean isTakenOver(ClusterView view) {
+        return access == PoolerAccess.READ_WRITE && replacement == null && isGone(view);
+    }
+
     private boolean isGone(ClusterView view) {
         if (target != null && replacement != null) {
             return !target.server().equals(replacement.primary())
@@ -240,10 +249,14 @@ final class Pool {
     }
 
     private void pause(Duration limit, boolean beforeStop) throws IOException {
+        recordPause(limit, beforeStop);
+        bouncer.pause(limit, beforeStop);
+    }
+
+    private void recordPause(Duration limit, boolean beforeStop) {
         pausedAt = Objects.requireNonNullElseGet(pausedAt, clock::now);
         expiry = clock.now().plus(limit);
         planned = beforeStop;
-        bouncer.pause(limit, beforeStop);
     }
 
     private void resume() throws IOException {

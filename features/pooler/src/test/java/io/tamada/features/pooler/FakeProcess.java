@@ -64,6 +64,12 @@ final class FakeProcess implements PoolerProcess {
     }
 
     @Override
+    public void abortAndPause(Duration limit) {
+        commands.add("abort");
+        pause(limit, false);
+    }
+
+    @Override
     public boolean isPaused() {
         return paused;
     }

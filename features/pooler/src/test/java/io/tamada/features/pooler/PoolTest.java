@@ -78,6 +78,20 @@ class PoolTest {
     }
 
     @Test
+    void transactionsOnASilentLeaderAreAbortedBeforeItsSuccessorAcceptsLogins() throws IOException {
+        serve(cluster("a", "b"));
+        assertThat(follow(cluster("b"))).containsExactly("abort", "pause", "configure b");
+        servers.getLast().problem = null;
+        assertThat(follow(cluster("b"))).containsExactly("resume", "drop");
+    }
+
+    @Test
+    void transactionsOnAFormerLeaderThatIsStillAMemberAreNotAbortedEarly() throws IOException {
+        serve(cluster("a", "b"));
+        assertThat(follow(cluster("b", "a"))).containsExactly("pause", "configure b");
+    }
+
+    @Test
     void afterAChangeoverClientsWaitForThePrimaryOfTheNewClusterAndIgnoreTheOldLeader()
             throws IOException {
         var first = new Upstream("10.0.0.1", 20_000);
