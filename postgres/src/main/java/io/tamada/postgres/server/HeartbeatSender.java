@@ -93,7 +93,8 @@ final class HeartbeatSender {
             Monotonic now = time.now();
             HeartbeatState after = HeartbeatState.answered(before, sentAt, now);
             state = after;
-            if (!after.isRegular() && (before == null || before.isRegular())) {
+            // A deposed primary may respond long after this standby has stopped watching it.
+            if (!closed && !after.isRegular() && (before == null || before.isRegular())) {
                 LOG.warn(
                         "A heartbeat to {} took {} ms; this standby proposes no takeover for ten minutes",
                         primary,
