@@ -50,8 +50,15 @@ class FastFailoverTest {
         WriteLedger ledger = CLUSTERS.closing(WriteLedger.begin(cluster, old));
         ledger.awaitAnyWriteAfter(System.nanoTime(), TIMEOUT);
 
+        awaitArmedMetric(old, 1);
         old.killHard();
         TestNode primary = cluster.awaitPrimaryOtherThan(old, TIMEOUT);
+        Await.until(
+                "the reason in /cluster",
+                TIMEOUT,
+                () -> primary.fastFailover().path("reason").asText().contains("the last takeover"),
+                () -> primary.fastFailover().toString());
+        awaitArmedMetric(primary, 0);
         old.start();
 
         assertThat(cluster.awaitOnePrimaryAndStreaming(3, TIMEOUT)).isSameAs(primary);
@@ -62,6 +69,23 @@ class FastFailoverTest {
                 () -> cluster.tamada("why"));
         assertThat(cluster.tamada("why")).contains("H1550").doesNotContain("expired");
         assertThat(ledger.end().missingOn(primary)).isEmpty();
+    }
+
+    private static void awaitArmedMetric(TestNode node, int value) {
+        Await.until(
+                "tamada_fast_failover_armed " + value,
+                TIMEOUT,
+                () ->
+                        node.rest("/metrics")
+                                .body()
+                                .lines()
+                                .anyMatch(
+                                        line ->
+                                                line.matches(
+                                                        "tamada_fast_failover_armed\\S* "
+                                                                + value
+                                                                + ".*")),
+                () -> node.rest("/metrics").body());
     }
 
     @Test

@@ -353,7 +353,14 @@ public final class TestCluster implements AutoCloseable {
         Await.until(
                 "fast failover to be armed",
                 BOOTSTRAP,
-                () -> takeoverState().startsWith("ARMED"),
+                () ->
+                        nodes.stream()
+                                .anyMatch(
+                                        it ->
+                                                it.rest("/primary").status() == 200
+                                                        && it.fastFailover()
+                                                                .path("armed")
+                                                                .asBoolean()),
                 this::takeoverState);
     }
 

@@ -1,5 +1,7 @@
 package io.tamada.chaos.cluster;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -178,6 +180,14 @@ public final class TestNode {
 
     public Rest.RestResponse rest(String path) {
         return Rest.query(restPort, path);
+    }
+
+    /// Returns the field `fast_failover` of `/cluster`.
+    public JsonNode fastFailover() {
+        Rest.RestResponse response = rest("/cluster");
+        return response.status() == 200
+                ? response.json().path("fast_failover")
+                : MissingNode.getInstance();
     }
 
     public String name() {

@@ -4,8 +4,6 @@ import io.tamada.config.DcsSettings;
 import io.tamada.config.mapping.SettingsMapping;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
-import io.tamada.core.cluster.TakeoverState;
-import io.tamada.core.cluster.TakeoverState.TakeoverPhase;
 import io.tamada.core.member.Member;
 import io.tamada.core.net.HostPort;
 import io.tamada.core.port.EtcdCluster.EtcdMemberStatus;
@@ -30,14 +28,7 @@ final class FastFailoverCheck {
         if (config == null || !config.fastFailover()) {
             return;
         }
-        String reason = TakeoverCheck.whyOff(config, view);
-        TakeoverState state = view.takeover();
-        if (reason == null && state.phase() != TakeoverPhase.ARMED) {
-            reason =
-                    state.phase() == TakeoverPhase.DISARMED
-                            ? state.detail()
-                            : "the leader has not armed it yet";
-        }
+        String reason = TakeoverCheck.whyNotArmed(config, view);
         if (reason == null && sharesMachineWithEtcdLeader(settings, view)) {
             diagnosis.warn(
                     SUBJECT,

@@ -7,6 +7,7 @@ import io.tamada.core.cluster.TakeoverState.TakeoverPledge;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.member.TakeoverSupport;
+import io.tamada.core.postgres.Upstream;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +49,19 @@ public final class TakeoverCheck {
                 : null;
     }
 
+    /// Returns why a failure of the primary would not lead to a takeover now, or null if it would.
+    public static @Nullable String whyNotArmed(ClusterConfig config, ClusterView view) {
+        String off = whyOff(config, view);
+        if (off != null) {
+            return off;
+        }
+        return switch (view.takeover().phase()) {
+            case ARMED, PROPOSED -> null;
+            case DISARMED -> view.takeover().detail();
+            case VOID -> "the leader has not armed it yet";
+        };
+    }
+
     /// Returns why no synchronous standby would propose a takeover, or null if one would.
     public static @Nullable String whyNoProposer(ClusterView view, SyncState sync) {
         List<TakeoverSupport> candidates =
@@ -68,6 +82,15 @@ public final class TakeoverCheck {
         return candidates.contains(TakeoverSupport.IRREGULAR_HEARTBEATS)
                 ? "a heartbeat has taken more than 400 ms within the last ten minutes"
                 : "no synchronous standby gets responses to its heartbeats";
+    }
+
+    /// Returns the address of the running primary, or null if there is none or if it is this
+    /// member.
+    public static @Nullable Upstream remotePrimary(ClusterView view, MemberName self) {
+        Member primary = view.runningPrimary();
+        return primary == null || primary.name().equals(self)
+                ? null
+                : Upstream.ofConnUrl(primary.connUrl());
     }
 
     /// Returns whether the candidate may depose the leader.

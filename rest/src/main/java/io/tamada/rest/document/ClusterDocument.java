@@ -5,6 +5,7 @@ import io.tamada.core.cluster.FailoverRequest;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.Member;
 import io.tamada.core.membership.MembershipStatus;
+import io.tamada.core.takeover.TakeoverCheck;
 import io.tamada.rest.health.HealthVerdict;
 import java.util.Comparator;
 import java.util.List;
@@ -18,13 +19,20 @@ import org.jspecify.annotations.Nullable;
 /// @param scope the name of the cluster.
 /// @param tamada the state of the agent that responds.
 /// @param membership present only on a node with managed etcd.
+/// @param fastFailover present only if `tamada.fast_failover` is on.
 public record ClusterDocument(
         List<ClusterMember> members,
         @Nullable Boolean pause,
         @Nullable ScheduledSwitchover scheduledSwitchover,
         String scope,
         AgentStatus tamada,
-        @Nullable MembershipDocument membership) {
+        @Nullable MembershipDocument membership,
+        @Nullable FastFailoverStatus fastFailover) {
+
+    /// Whether an unreachable primary would be replaced before its lease expires.
+    ///
+    /// @param reason present if fast failover is not armed.
+    public record FastFailoverStatus(boolean armed, @Nullable String reason) {}
 
     /// The time of a scheduled switchover, its leader and its candidate.
     public record ScheduledSwitchover(String at, @Nullable String from, @Nullable String to) {}
@@ -35,6 +43,7 @@ public record ClusterDocument(
             ClusterView view,
             @Nullable MembershipStatus membership) {
         FailoverRequest request = view.failover();
+        String notArmed = TakeoverCheck.whyNotArmed(snapshot.config(), view);
         return new ClusterDocument(
                 view.members().stream()
                         .sorted(Comparator.comparing(Member::name))
@@ -47,6 +56,9 @@ public record ClusterDocument(
                                 request.scheduledAt(), request.leader(), request.candidate()),
                 header.scope(),
                 AgentStatus.of(header, snapshot, null, HealthVerdict.HEALTHY),
-                membership == null ? null : MembershipDocument.of(membership));
+                membership == null ? null : MembershipDocument.of(membership),
+                snapshot.config().fastFailover()
+                        ? new FastFailoverStatus(notArmed == null, notArmed)
+                        : null);
     }
 }

@@ -13,6 +13,7 @@ import io.tamada.core.cluster.SyncState;
 import io.tamada.core.decision.RuleId;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.postgres.ServerTask;
+import io.tamada.core.takeover.TakeoverCheck;
 import io.tamada.features.observability.events.DroppedEvents;
 import io.tamada.features.observability.events.EventDestination;
 import io.tamada.features.observability.events.EventRecorder;
@@ -84,6 +85,19 @@ public final class Meters {
                 snapshot ->
                         snapshot.config().synchronous().isOn()
                                 ? snapshot.config().synchronous().nodeCount()
+                                : 0);
+        gauge(
+                "tamada.fast.failover.enabled",
+                null,
+                "1 if fast failover is turned on in the configuration, 0 otherwise.",
+                snapshot -> snapshot.config().fastFailover() ? 1 : 0);
+        gauge(
+                "tamada.fast.failover.armed",
+                null,
+                "1 if an unreachable primary would be replaced before its lease expires, 0 otherwise.",
+                snapshot ->
+                        TakeoverCheck.whyNotArmed(snapshot.config(), view(snapshot)) == null
+                                ? 1
                                 : 0);
         for (RuleId rule : RuleId.values()) {
             decisions(rule);
