@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /// The response of `GET /cluster`, which uses Patroni's field names.
-public record ReportedCluster(String scope, List<ReportedMember> members) {
+///
+/// @param notArmedBecause why fast failover is not armed; empty if it is armed or turned off.
+public record ReportedCluster(String scope, List<ReportedMember> members, String notArmedBecause) {
 
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int DEFAULT_REST_PORT = 8008;
@@ -78,7 +80,10 @@ public record ReportedCluster(String scope, List<ReportedMember> members) {
         for (JsonNode node : root.path("members")) {
             members.add(member(node));
         }
-        return new ReportedCluster(root.path("scope").asText(""), members);
+        return new ReportedCluster(
+                root.path("scope").asText(""),
+                members,
+                root.path("fast_failover").path("reason").asText(""));
     }
 
     private static ReportedMember member(JsonNode node) {

@@ -8,8 +8,10 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Instant;
 import java.time.OffsetDateTime;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.Properties;
+import java.util.stream.Collectors;
 
 /// The SQL queries of the demo, which prepare the writer's database and verify the final state.
 record DemoDatabase(int writePort, DemoSecrets secrets) {
@@ -26,8 +28,12 @@ record DemoDatabase(int writePort, DemoSecrets secrets) {
     private static final int TIMEOUT_SECONDS = 30;
 
     static String url(int port, String database) {
-        return "jdbc:postgresql://127.0.0.1:"
-                + port
+        return url(List.of(port), database);
+    }
+
+    static String url(List<Integer> ports, String database) {
+        return "jdbc:postgresql://"
+                + ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","))
                 + "/"
                 + database
                 + "?connectTimeout=2&loginTimeout=3&ApplicationName=tamada-demo";

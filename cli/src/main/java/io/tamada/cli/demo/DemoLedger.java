@@ -25,6 +25,11 @@ final class DemoLedger {
     /// @param lostOtherwise all other missing rows; no failure may lose these.
     record LedgerResult(long acknowledged, long lostByFailover, long lostOtherwise) {
 
+        /// Returns the result for synchronous replication, with which no failover may lose a row.
+        LedgerResult synchronous() {
+            return new LedgerResult(acknowledged, 0, lostByFailover + lostOtherwise);
+        }
+
         boolean isSound() {
             return lostOtherwise == 0;
         }

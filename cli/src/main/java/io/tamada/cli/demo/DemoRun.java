@@ -71,12 +71,18 @@ final class DemoRun {
         this.wanted = settings.nodes();
         this.resizeRequest = new ResizeRequest(directory);
         this.database = new DemoDatabase(ports.write(), cluster.secrets());
-        this.writer =
-                new DemoWriter(
-                        settings.pooling() ? ports.pooled() : ports.write(), cluster.secrets());
+        this.writer = new DemoWriter(writerPorts(settings, ports), cluster.secrets());
         this.backups = new DemoBackups(ports.rest());
         this.rescue = new TableRescue(settings, directory, database, backups, screen);
         this.provisioner = new DemoProvisioner(cluster.requests(), cluster, screen);
+    }
+
+    /// HAProxy retries a refused connection after a second, which is longer than a takeover.
+    private static List<Integer> writerPorts(DemoSettings settings, DemoPorts ports) {
+        if (settings.fastFailover()) {
+            return settings.pooling() ? ports.poolers() : ports.postgres();
+        }
+        return List.of(settings.pooling() ? ports.pooled() : ports.write());
     }
 
     static DemoRun prepare(DemoSettings settings, Screen screen, Keyboard keyboard)
@@ -178,7 +184,8 @@ final class DemoRun {
             }
             boolean early = runFor == null || now - start < runFor.minus(LAST_KILL).toNanos();
             if (killEvery != null && early && now - lastKill >= killEvery.toNanos()) {
-                if (appearsHealthy()) {
+                if (appearsHealthy()
+                        && (notArmedBecause().isEmpty() || cluster.nodes().size() == 1)) {
                     killLeader();
                     lastKill = now;
                 }
@@ -305,8 +312,15 @@ final class DemoRun {
     private void killLeader() throws DemoFailure {
         for (DemoNode node : cluster.nodes()) {
             if (node.name().equals(leader) && !node.isDown()) {
+                String reason = notArmedBecause();
                 node.kill();
                 nodeDown(node);
+                if (!reason.isEmpty()) {
+                    screen.print(
+                            DemoClock.now()
+                                    + "  this failover waits for the lease, because "
+                                    + reason);
+                }
                 return;
             }
         }
@@ -354,6 +368,12 @@ final class DemoRun {
         if (writing) {
             String status = writer.status().describe();
             block.add(status);
+            if (settings.fastFailover()) {
+                String reason = notArmedBecause();
+                block.add(
+                        "  fast failover: "
+                                + (reason.isEmpty() ? "armed" : "off, because " + reason));
+            }
             if (settings.backups()) {
                 block.add(backups.describe());
             }
@@ -404,6 +424,15 @@ final class DemoRun {
 
     private @Nullable ReportedCluster lastSeen() {
         return poll == null ? null : poll.last();
+    }
+
+    /// Returns an empty string if fast failover is armed, or if the demo does not use it.
+    private String notArmedBecause() {
+        ReportedCluster seen = lastSeen();
+        if (!settings.fastFailover()) {
+            return "";
+        }
+        return seen == null ? "no node responds" : seen.notArmedBecause();
     }
 
     private String dashboard() {
@@ -458,6 +487,10 @@ final class DemoRun {
                     "To create another cluster on these nodes: tamada -c %s cluster create shop"
                             .formatted(cluster.configFile()));
         }
+        if (settings.fastFailover()) {
+            screen.print(
+                    "The writer lists all nodes in its connection string, and does not use HAProxy.");
+        }
         if (settings.hasApiPassword()) {
             screen.print(
                     "The login of the dashboard is tamada, with the password "
@@ -483,6 +516,9 @@ final class DemoRun {
         while (true) {
             try {
                 DemoLedger.LedgerResult verdict = database.verify(writer.ledger());
+                if (settings.fastFailover()) {
+                    verdict = verdict.synchronous();
+                }
                 screen.print("Result: " + verdict.describe() + ".");
                 return verdict.isSound();
             } catch (SQLException notNow) {

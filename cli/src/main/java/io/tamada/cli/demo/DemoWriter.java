@@ -5,9 +5,10 @@ import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Properties;
 
-/// A minimal client that inserts one row after another through HAProxy and reconnects after errors.
+/// A minimal client that inserts one row after another and reconnects after errors.
 final class DemoWriter implements AutoCloseable {
 
     /// The pause is long enough to keep the load low and short enough to measure an interruption.
@@ -57,9 +58,12 @@ final class DemoWriter implements AutoCloseable {
     private long windowWrites;
     private long perSecond;
 
-    DemoWriter(int port, DemoSecrets secrets) {
+    /// @param ports the port of a proxy, or those of all servers, among which the driver finds the
+    ///     primary.
+    DemoWriter(List<Integer> ports, DemoSecrets secrets) {
         url =
-                DemoDatabase.url(port, DemoDatabase.APPLICATION)
+                DemoDatabase.url(ports, DemoDatabase.APPLICATION)
+                        + (ports.size() > 1 ? "&targetServerType=primary&hostRecheckSeconds=0" : "")
                         + "&prepareThreshold=0&socketTimeout="
                         + TIMEOUT_SECONDS;
         login = DemoDatabase.login(DemoDatabase.APPLICATION, secrets.application());

@@ -43,6 +43,12 @@ final class DemoLedgerTest {
     }
 
     @Test
+    void aSynchronousFailoverMayLoseNoRow() {
+        assertThat(verify(ledger(1, 2, 4), Set.of(1L, 4L)).synchronous())
+                .isEqualTo(new DemoLedger.LedgerResult(3, 0, 1));
+    }
+
+    @Test
     void aWholeRunBeforeAnInterruptionMayBeLost() {
         assertThat(verify(ledger(1, 3, 5), Set.of(1L, 5L)))
                 .isEqualTo(new DemoLedger.LedgerResult(3, 1, 0));

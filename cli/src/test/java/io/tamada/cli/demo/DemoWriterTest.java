@@ -33,7 +33,7 @@ final class DemoWriterTest {
             database.prepare();
             assertThat(database.isPrimary(server.port)).isTrue();
             assertThat(database.streamingStandbys()).isZero();
-            var writer = new DemoWriter(server.port, secrets);
+            var writer = new DemoWriter(List.of(server.port), secrets);
             try {
                 writer.start();
                 await("the first writes", () -> writer.status().acknowledged() > 20);
