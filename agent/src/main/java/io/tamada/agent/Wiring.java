@@ -27,6 +27,7 @@ import io.tamada.core.member.MemberRole;
 import io.tamada.core.port.ClusterStore;
 import io.tamada.core.postgres.DataDirectory;
 import io.tamada.core.postgres.Upstream;
+import io.tamada.core.takeover.TakeoverCheck;
 import io.tamada.core.time.Monotonic;
 import io.tamada.dcs.ClusterKeys;
 import io.tamada.dcs.EtcdClientSettings;
@@ -449,12 +450,10 @@ public final class Wiring {
     /// A fast failover cannot wait for an etcd member that has failed together with the primary.
     private @Nullable String hostToAvoid(Snapshot snapshot) {
         ClusterView view = snapshot.view();
-        Member primary =
-                view == null || !snapshot.config().fastFailover() ? null : view.runningPrimary();
         Upstream server =
-                primary == null || primary.name().equals(settings.name())
+                view == null || !snapshot.config().fastFailover()
                         ? null
-                        : Upstream.ofConnUrl(primary.connUrl());
+                        : TakeoverCheck.remotePrimary(view, settings.name());
         return server == null ? null : server.host();
     }
 

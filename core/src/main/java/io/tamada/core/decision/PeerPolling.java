@@ -9,6 +9,7 @@ import io.tamada.core.member.MemberName;
 import io.tamada.core.postgres.DataDirectory;
 import io.tamada.core.postgres.LocalPostgres;
 import io.tamada.core.postgres.ServerTask;
+import io.tamada.core.takeover.TakeoverCheck;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -71,6 +72,20 @@ public final class PeerPolling {
                         && !config.pause();
         return ((request != null && !promotes) || isVetoed(view, postgres))
                 && view.leader().name().equals(self);
+    }
+
+    /// Returns whether the queries are skipped because another member is taking over. A query would
+    /// wait for the unreachable former primary, and delay the switch to the new one.
+    public static boolean awaitsTakeover(
+            ClusterConfig config,
+            @Nullable ClusterView view,
+            LocalPostgres postgres,
+            MemberName self,
+            LocalKnowledge.StaleDcsSuspicion suspicion) {
+        return view != null
+                && !postgres.mayBePrimary()
+                && suspicion.since() == null
+                && TakeoverCheck.isOtherTakingOver(config, view, self);
     }
 
     /// Returns whether the `pre_promote` script has failed in synchronous mode. The leader must

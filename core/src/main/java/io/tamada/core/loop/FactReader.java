@@ -13,7 +13,6 @@ import io.tamada.core.lease.WriteDeadline;
 import io.tamada.core.member.MemberProfile;
 import io.tamada.core.port.ClusterStore.ReadResult;
 import io.tamada.core.postgres.LocalPostgres;
-import io.tamada.core.takeover.TakeoverCheck;
 import io.tamada.core.time.Monotonic;
 import java.time.Duration;
 import java.util.List;
@@ -129,13 +128,9 @@ final class FactReader {
                 config.timing(self, lastView),
                 ports.time().now());
         Monotonic peersAskedAt = ports.time().now();
-        // A query would wait for the unreachable former primary, and delay the switch to the new
-        // one.
         boolean awaitsTakeover =
-                view != null
-                        && !postgres.mayBePrimary()
-                        && records.suspicion().since() == null
-                        && TakeoverCheck.isOtherTakingOver(config.current(), view, self.name());
+                PeerPolling.awaitsTakeover(
+                        config.current(), view, postgres, self.name(), records.suspicion());
         Duration dueIn = dueIn(view);
         Duration pauseEndsIn = pauseEndsIn();
         List<PeerReport> peers =

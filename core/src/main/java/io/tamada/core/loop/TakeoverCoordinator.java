@@ -2,11 +2,11 @@ package io.tamada.core.loop;
 
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
-import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.port.PrimaryLink;
 import io.tamada.core.postgres.Upstream;
 import io.tamada.core.takeover.Detachment;
+import io.tamada.core.takeover.TakeoverCheck;
 import io.tamada.core.takeover.TakeoverFacts;
 import io.tamada.core.time.Monotonic;
 import org.jspecify.annotations.Nullable;
@@ -49,12 +49,8 @@ final class TakeoverCoordinator {
 
     /// Only a synchronous standby sends heartbeats.
     private static @Nullable Upstream watched(ClusterView view, MemberName self) {
-        Member primary = view.runningPrimary();
-        return primary == null
-                        || primary.name().equals(self)
-                        || view.sync() == null
-                        || !view.sync().lists(self)
-                ? null
-                : Upstream.ofConnUrl(primary.connUrl());
+        return view.sync() != null && view.sync().lists(self)
+                ? TakeoverCheck.remotePrimary(view, self)
+                : null;
     }
 }

@@ -218,7 +218,7 @@ public final class LiveConfiguration {
 
     /// While a standby is detached, its files name no upstream, whoever asks for one. The former
     /// upstream is forgotten, because it may be a deposed primary.
-    public void detach(boolean value) {
+    public void setDetached(boolean value) {
         wasDetached = true;
         upstream = null;
         detached = value;

@@ -35,7 +35,7 @@ public final class Sessions {
     private static final Logger LOG = LoggerFactory.getLogger(Sessions.class);
 
     private static final Driver DRIVER = new Driver();
-    private static final String APPLICATION_NAME = "tamada";
+    static final String APPLICATION_NAME = "tamada";
     private static final int CONNECT_TIMEOUT_SECONDS = 2;
 
     /// The driver has no Unix sockets of its own. It makes this class by name, so that the

@@ -84,7 +84,7 @@ public final class StandbyLink implements PrimaryLink {
 
     private void set(Detachment next) {
         detachment = next;
-        instance.configuration().detach(next.active());
+        instance.configuration().setDetached(next.active());
     }
 
     /// Each request has its own place in the queue, after every earlier change of the upstream.

@@ -85,7 +85,7 @@ final class StatusQuery {
                        AND NOT EXISTS (SELECT FROM pg_catalog.pg_db_role_setting,
                                                    pg_catalog.unnest(setconfig) one
                             WHERE one ~* '^synchronous_commit=(off|local|false|no|0)$') AS commits_wait,
-                   EXISTS (SELECT FROM pg_catalog.pg_stat_activity WHERE application_name = 'tamada'
+                   EXISTS (SELECT FROM pg_catalog.pg_stat_activity WHERE application_name = '%s'
                        AND (state = 'disabled' OR (query = ''
                             AND query_start > pg_catalog.now() - interval '1 second')))
                        AS receives_heartbeats,
@@ -103,7 +103,8 @@ final class StatusQuery {
                            'max_replication_slots', 'max_worker_processes', 'wal_log_hints'))
                        AS controlled
               FROM (SELECT 1) one LEFT JOIN pg_catalog.pg_stat_wal_receiver r ON true;
-            """;
+            """
+                    .formatted(Sessions.APPLICATION_NAME);
 
     private static final String SLOTS =
             """
