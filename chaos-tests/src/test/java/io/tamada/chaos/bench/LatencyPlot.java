@@ -92,8 +92,12 @@ final class LatencyPlot {
                                         x(it.at()), y(it.latencySeconds())));
         PlottedWrite peak = Collections.max(slowest.values(), byLatency);
         svg.format(
-                "<text x='%.0f' y='%.0f' text-anchor='middle'>%s: %.2f s</text></g>",
-                x(peak.at()), y(peak.latencySeconds()) - 9, name, peak.latencySeconds());
+                "<text x='%.0f' y='%.0f' text-anchor='%s'>%s: %.2f s</text></g>",
+                x(peak.at()),
+                y(peak.latencySeconds()) - 9,
+                peak.at() < end / 2 ? "start" : "middle",
+                name,
+                peak.latencySeconds());
     }
 
     private double x(double seconds) {
