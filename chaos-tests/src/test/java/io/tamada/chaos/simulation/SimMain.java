@@ -67,6 +67,14 @@ public final class SimMain {
         List<Simulation.Result> failures = sweep.failures();
         System.out.print(sweep.total().text());
         System.out.print(sweep.speed());
+        List<Long> lossy =
+                sweep.results().stream()
+                        .filter(it -> it.options().fastFailover() && it.report().lostToFailover > 0)
+                        .map(Simulation.Result::seed)
+                        .toList();
+        if (!lossy.isEmpty()) {
+            System.out.println("seeds with fast failover that lost transactions: " + lossy);
+        }
         for (Simulation.Result failure : failures) {
             System.out.println("seed " + failure.seed() + ": " + failure.violation());
         }
