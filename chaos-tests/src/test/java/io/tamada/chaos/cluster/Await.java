@@ -7,7 +7,9 @@ import java.util.function.Supplier;
 /// Waiting for what no event tells: looks again and again until a deadline.
 public final class Await {
 
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+    /// A longer interval saves processor time in long runs that do not measure with this class.
+    private static final Duration POLL_INTERVAL =
+            Duration.ofMillis(Long.getLong("tamada.poll.millis", 20));
 
     private Await() {}
 

@@ -1,5 +1,6 @@
 package io.tamada.chaos.cluster;
 
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.TreeMap;
@@ -29,9 +30,6 @@ final class TestNodeConfig {
               use_slots: true
               parameters:
         %s
-          initdb:
-            - encoding: UTF8
-            - data-checksums
         %spostgresql:
           listen: 127.0.0.1:%d
           connect_address: 127.0.0.1:%d
@@ -61,7 +59,7 @@ final class TestNodeConfig {
                         plan.retryTimeoutSeconds(),
                         settings("    ", plan.dcs()),
                         parameters(plan),
-                        settings("  ", plan.bootstrap()),
+                        settings("  ", bootstrap(plan)),
                         node.postgresPort(),
                         node.postgresPort(),
                         node.dataDirectory(),
@@ -72,6 +70,12 @@ final class TestNodeConfig {
                         Sql.REWIND_PASSWORD,
                         node.directory(),
                         settings("  ", plan.local()));
+    }
+
+    private static SequencedMap<String, String> bootstrap(ClusterPlan plan) {
+        var all = new LinkedHashMap<>(plan.bootstrap());
+        all.putIfAbsent("initdb", "[{encoding: UTF8}, data-checksums]");
+        return all;
     }
 
     private static List<String> quoted(List<String> hosts) {

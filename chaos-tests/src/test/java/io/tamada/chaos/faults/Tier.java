@@ -1,9 +1,11 @@
 package io.tamada.chaos.faults;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.chaos.cluster.Await;
 import io.tamada.chaos.cluster.ClusterPlan;
 import io.tamada.chaos.cluster.EtcdRoute;
 import io.tamada.chaos.cluster.LedgerReport;
+import io.tamada.chaos.cluster.Rest;
 import io.tamada.chaos.cluster.TestCluster;
 import io.tamada.chaos.cluster.TestNode;
 import io.tamada.chaos.cluster.WriteLedger;
@@ -31,6 +33,7 @@ final class Tier implements AutoCloseable {
     private int clusters;
     private @Nullable TestCluster cluster;
     private @Nullable ClusterPlan plan;
+    private @Nullable TestNode lastFaulted;
     private Row.Preparation preparation = Row.Preparation.NONE;
 
     FaultHost machine() {
@@ -65,19 +68,18 @@ final class Tier implements AutoCloseable {
             throws Exception {
         TestCluster here = clusterFor(row);
         int nodes = here.nodes().size();
-        if (here.plan().hasFastFailover()) {
-            armFastFailover(here);
-        }
         TestNode primary = here.awaitOnePrimaryAndStreaming(nodes, TestCluster.BOOTSTRAP);
+        if (here.plan().hasFastFailover()) {
+            primary = armFastFailover(here);
+        }
         switch (here.plan().dcs().getOrDefault("synchronous_mode", "off")) {
             case Rows.SYNCHRONOUS -> here.awaitSynchronousStandbys("sync", 1, RECOVERY_TIMEOUT);
             case Rows.QUORUM ->
                     here.awaitSynchronousStandbys("quorum", nodes - 1, RECOVERY_TIMEOUT);
             default -> {}
         }
-        if (here.plan().hasFastFailover()) {
-            here.awaitFastFailover();
-        }
+
+        lastFaulted = primary;
         SplittableRandom random = new SplittableRandom(seed);
         Instant began = Instant.now();
         LedgerReport report;
@@ -121,18 +123,38 @@ final class Tier implements AutoCloseable {
     }
 
     /// A takeover or a slow heartbeat in the previous repeat turns fast failover off for minutes.
-    /// Restarting the leader ends that wait, because it applies only to the present leader.
-    private static void armFastFailover(TestCluster here) {
-        TestNode leader =
-                here.awaitOnePrimaryAndStreaming(here.nodes().size(), TestCluster.BOOTSTRAP);
-        Await.until(
-                "a lasting state of fast failover",
+    /// A switchover ends that wait, because it applies only to the present leader. The member that
+    /// was replaced is the best candidate, but synchronous mode may refuse it.
+    ///
+    /// @return the leader.
+    private TestNode armFastFailover(TestCluster here) {
+        return Await.value(
+                "fast failover to be armed",
                 RECOVERY_TIMEOUT,
-                () -> here.takeoverState().matches("ARMED|.*(last takeover|last ten minutes).*"),
-                here::takeoverState);
-        if (!here.takeoverState().equals("ARMED")) {
-            leader.stop(RECOVERY_TIMEOUT);
-            leader.start();
+                () -> {
+                    TestNode leader =
+                            here.awaitOnePrimaryAndStreaming(
+                                    here.nodes().size(), TestCluster.BOOTSTRAP);
+                    JsonNode state = leader.fastFailover();
+                    String reason = state.path("reason").asText();
+                    if (reason.matches(".*(last takeover|last ten minutes).*")) {
+                        switchOver(here, leader);
+                    }
+                    return state.path("armed").asBoolean()
+                            ? new Await.Seen.Yes<>(leader)
+                            : new Await.Seen.NotYet<TestNode>(reason);
+                });
+    }
+
+    private void switchOver(TestCluster here, TestNode leader) {
+        List<TestNode> others = here.others(leader);
+        for (TestNode candidate : others.getLast() == lastFaulted ? others.reversed() : others) {
+            String request =
+                    "{\"leader\": \"%s\", \"candidate\": \"%s\"}"
+                            .formatted(leader.name(), candidate.name());
+            if (Rest.command(leader.restPort(), "POST", "/switchover", request).status() == 200) {
+                return;
+            }
         }
     }
 
@@ -156,6 +178,9 @@ final class Tier implements AutoCloseable {
 
     private TestCluster clusterFor(Row row) {
         ClusterPlan wanted = row.plan().apply(ClusterPlan.threeNodes());
+        if (row.clients() == Row.Clients.BUSY) {
+            wanted = withSmallSegments(wanted);
+        }
         if (cluster != null && wanted.equals(plan) && row.preparation() == preparation) {
             return cluster;
         }
@@ -167,6 +192,14 @@ final class Tier implements AutoCloseable {
         preparation = row.preparation();
         preparation.on(started);
         return started.start();
+    }
+
+    /// Every promotion copies a WAL segment, and `pg_rewind` copies all of them. With segments of
+    /// the usual size, each of many repeats would take longer than the one before.
+    private static ClusterPlan withSmallSegments(ClusterPlan plan) {
+        return plan.withBootstrap(
+                        "initdb", "[{encoding: UTF8}, data-checksums, {wal-segsize: '1'}]")
+                .withParameter("wal_keep_size", "8MB");
     }
 
     private void endAfterFailure(Row row, Row.Variant variant, int repeat) {
