@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -44,6 +45,10 @@ public final class Incidents {
     private int slowReadings;
     private long term;
     private long polls;
+
+    /// When the local checks of the previous poll began. They do not wait for anything, so their
+    /// time counts towards a pause of this process, which may begin during them.
+    private @Nullable Monotonic checksBeganAt;
 
     public Incidents(Consumer<JournalEntry> journal, TimeSource clock, WebRequests members) {
         this.journal = journal;
@@ -125,6 +130,7 @@ public final class Incidents {
             return;
         }
         whoIsUnreachable(snapshot);
+        Monotonic began = clock.now();
         if (++polls % PULSES_A_TTL == 0) {
             stands(IncidentCause.PROCESS_STOPPED, probes.stoppedProcesses().get());
         }
@@ -137,6 +143,7 @@ public final class Incidents {
             }
         }
         term = currentTerm;
+        checksBeganAt = began;
     }
 
     private void sleep() throws InterruptedException {
@@ -145,7 +152,8 @@ public final class Incidents {
                 snapshot == null || snapshot.view() == null
                         ? FIRST_PULSE
                         : snapshot.timing().ttl().dividedBy(PULSES_A_TTL);
-        Monotonic due = clock.now().plus(pulse);
+        Monotonic due = Objects.requireNonNullElseGet(checksBeganAt, clock::now).plus(pulse);
+        checksBeganAt = null;
         Thread.sleep(pulse);
         Duration late = due.until(clock.now());
         if (late.compareTo(LATE) > 0) {

@@ -107,6 +107,13 @@ class IncidentsWatchTest {
     }
 
     @Test
+    void aPauseThatBeginsDuringTheChecksIsNoticed() throws InterruptedException {
+        long pause = Duration.ofSeconds(5).toNanos();
+        incidents.poll(new Incidents.Probes(List::of, List::of, () -> clockNanos.addAndGet(pause)));
+        assertThat(poll()).singleElement().asString().endsWith("the pause lasted at least 4998 ms");
+    }
+
+    @Test
     void theFirstRaftTermIsNoElection() throws InterruptedException {
         lead();
         assertThat(poll()).isEmpty();
