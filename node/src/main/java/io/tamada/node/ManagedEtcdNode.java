@@ -10,6 +10,7 @@ import io.tamada.core.loop.MembershipLoop;
 import io.tamada.core.loop.MembershipStatusHolder;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.loop.SnapshotHolder;
+import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.membership.EtcdBootstrapPlanner;
 import io.tamada.core.membership.EtcdMember;
@@ -22,6 +23,7 @@ import io.tamada.core.membership.MembershipStatus;
 import io.tamada.core.membership.MembershipStep;
 import io.tamada.core.membership.NodeAddress;
 import io.tamada.core.membership.NodeId;
+import io.tamada.core.membership.PrimaryUptime;
 import io.tamada.core.membership.StableHostName;
 import io.tamada.core.membership.ThisNode;
 import io.tamada.dcs.EtcdDepartures;
@@ -66,6 +68,8 @@ final class ManagedEtcdNode implements NodeServices, AutoCloseable {
     private static final long MIN_RECLAIM_BYTES = 100L << 20;
     private static final Duration LEAVING_CYCLE_INTERVAL = Duration.ofSeconds(1);
 
+    private final SystemClock clock = new SystemClock();
+    private final PrimaryUptime uptime = new PrimaryUptime();
     private final NodeSettings settings;
     private final NodeId id;
     private final MemberName name;
@@ -104,7 +108,7 @@ final class ManagedEtcdNode implements NodeServices, AutoCloseable {
         this.remembered = PreviousRunState.of(files, id);
         this.certificates = new CertificateWatch(parts.secret().certificates(), () -> reload.run());
         this.mark = new BootstrapMarker(new NodeDirectory(settings.places().volume()).begin());
-        SystemClock clock = new SystemClock();
+
         desk = new HandshakeApi(key, clock);
         connection = EtcdConnection.open(SettingsMapping.etcd(parts.agent().etcd3()));
         connection.follow(storeUrls());
@@ -207,8 +211,10 @@ final class ManagedEtcdNode implements NodeServices, AutoCloseable {
 
     private MembershipPlan planMembership(MembershipFacts facts) {
         Snapshot snapshot = snapshot();
-        return snapshot != null && snapshot.config().fastFailover()
-                ? MembershipPlanner.planForFastFailover(facts, circumstances().primaryRuns())
+        return snapshot != null
+                        && snapshot.config().fastFailover()
+                        && !snapshot.config().standbyCluster()
+                ? MembershipPlanner.planForFastFailover(facts, circumstances().primaryHasSettled())
                 : MembershipPlanner.plan(facts);
     }
 
@@ -342,16 +348,17 @@ final class ManagedEtcdNode implements NodeServices, AutoCloseable {
     /// The facts whose change requires a cycle of the membership loop at once.
     private record Circumstances(
             @Nullable MemberName primary,
-            boolean primaryRuns,
+            boolean primaryHasSettled,
             @Nullable Departures departures,
             boolean etcdRuns) {}
 
     private Circumstances circumstances() {
         Snapshot snapshot = snapshot();
         ClusterView view = snapshot == null ? null : snapshot.view();
+        Member primary = view == null ? null : view.runningPrimary();
         return new Circumstances(
                 view == null || view.leader() == null ? null : view.leader().name(),
-                view != null && view.runningPrimary() != null,
+                uptime.observe(primary == null ? null : primary.name(), clock.now()),
                 view == null ? null : view.departures(),
                 etcd.observe().running());
     }

@@ -65,14 +65,15 @@ public final class MembershipPlanner {
         return new MembershipPlanner(facts, LEADER_MOVE_INTERVAL).decide();
     }
 
-    /// Plans like [#plan], but moves etcd's leader away from the primary almost at once. If both
+    /// Plans like [#plan], but moves etcd's leader away from the primary within seconds. If both
     /// fail together, the election in etcd takes longer than the rest of a fast failover.
     ///
-    /// @param primaryRuns false during a promotion, which a move would delay.
-    public static MembershipPlan planForFastFailover(MembershipFacts facts, boolean primaryRuns) {
+    /// @param primaryHasSettled see [PrimaryUptime].
+    public static MembershipPlan planForFastFailover(
+            MembershipFacts facts, boolean primaryHasSettled) {
         return new MembershipPlanner(
                         facts,
-                        primaryRuns
+                        primaryHasSettled
                                 ? URGENT_LEADER_MOVE_INTERVAL
                                 : ChronoUnit.FOREVER.getDuration())
                 .decide();
