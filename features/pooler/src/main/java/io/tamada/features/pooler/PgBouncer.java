@@ -140,10 +140,7 @@ final class PgBouncer implements SupervisedProgram, PoolerProcess {
         if (!paused && !serverLives) {
             console.execute("PAUSE");
         }
-        expiryNanos = System.nanoTime() + limit.toNanos();
-        // SIGHUP reverts the values that were changed with SET, and SIGUSR2 resumes.
-        expireBy(DelayedSignal.arm(process.pid(), "HUP USR2", limit));
-        limits = limits.withWaitTimeout(PoolLimits.WAIT_TIMEOUT);
+        limitPause(process, limit);
         try {
             if (!paused && serverLives) {
                 finishLogins();
@@ -152,6 +149,13 @@ final class PgBouncer implements SupervisedProgram, PoolerProcess {
         } finally {
             applyLimits();
         }
+    }
+
+    private void limitPause(SupervisedProcess process, Duration limit) throws IOException {
+        expiryNanos = System.nanoTime() + limit.toNanos();
+        // SIGHUP reverts the values that were changed with SET, and SIGUSR2 resumes.
+        expireBy(DelayedSignal.arm(process.pid(), "HUP USR2", limit));
+        limits = Objects.requireNonNull(limits).withWaitTimeout(PoolLimits.WAIT_TIMEOUT);
     }
 
     @Override
@@ -268,6 +272,10 @@ final class PgBouncer implements SupervisedProgram, PoolerProcess {
 
     @Override
     public synchronized void abortAndPause(Duration limit) throws IOException {
+        SupervisedProcess process = supervisor.process();
+        if (process == null || limits == null) {
+            return;
+        }
         Set<String> databases = killClientsOf(_ -> true);
         // Resuming the databases first would let their clients reach the former server again.
         try {
@@ -275,7 +283,8 @@ final class PgBouncer implements SupervisedProgram, PoolerProcess {
         } finally {
             resumeDatabases(databases);
         }
-        pause(limit, /* serverLives= */ false);
+        limitPause(process, limit);
+        applyLimits();
     }
 
     @Override
