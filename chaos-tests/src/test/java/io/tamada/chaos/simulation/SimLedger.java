@@ -124,6 +124,11 @@ final class SimLedger {
                 report.acknowledgedWhileExcused++;
             } else if (!present[promise.transaction]) {
                 report.lostToFailover++;
+                world.trace()
+                        .line(
+                                promise.by.name(),
+                                "lost transaction",
+                                "acknowledged at " + Trace.seconds(promise.atNanos));
                 if (promise.promised) {
                     lostPromises++;
                     if (first.isEmpty()) {
