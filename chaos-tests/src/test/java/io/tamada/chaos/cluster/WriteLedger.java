@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /// Numbered writes and when each was acknowledged, by one clock. One writer is pinned to every
 /// node, past any proxy: a server that should not take writes is asked to, all the time.
@@ -53,6 +54,7 @@ public final class WriteLedger implements AutoCloseable {
     private final ConcurrentLinkedQueue<Acknowledged> acknowledged = new ConcurrentLinkedQueue<>();
     private final ConcurrentLinkedQueue<Failed> failed = new ConcurrentLinkedQueue<>();
     private final List<Thread> writers = new ArrayList<>();
+    private final AtomicInteger highestTimeline = new AtomicInteger();
     private volatile boolean ended;
 
     private WriteLedger(TestCluster cluster) {
@@ -146,6 +148,7 @@ public final class WriteLedger implements AutoCloseable {
             String writer, long sequence, String server, int timeline, long sentNanos) {
         acknowledged.add(
                 new Acknowledged(writer, sequence, server, timeline, sentNanos, System.nanoTime()));
+        highestTimeline.accumulateAndGet(timeline, Math::max);
     }
 
     /// Records that a write has ended with an error now.
@@ -160,7 +163,7 @@ public final class WriteLedger implements AutoCloseable {
 
     /// Whether some server acknowledged a write on a later timeline than `timeline`.
     public boolean isBeyond(int timeline) {
-        return acknowledged.stream().anyMatch(each -> each.timeline > timeline);
+        return highestTimeline.get() > timeline;
     }
 
     public boolean hasWriteOfAnotherThan(String server) {
