@@ -372,7 +372,7 @@ final class DemoRun {
                 String reason = notArmedBecause();
                 block.add(
                         "  fast failover: "
-                                + (reason.isEmpty() ? "armed" : "off, because " + reason));
+                                + (reason.isEmpty() ? "armed" : "not armed, because " + reason));
             }
             if (settings.backups()) {
                 block.add(backups.describe());

@@ -39,7 +39,7 @@ final class FastFailoverCheck {
         } else {
             diagnosis.warn(
                     SUBJECT,
-                    "it is off, because " + reason,
+                    "it is not armed, because " + reason,
                     "until that changes, a failover waits for the lease");
         }
     }

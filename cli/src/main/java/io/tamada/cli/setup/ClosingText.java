@@ -84,6 +84,9 @@ record ClosingText(
         lines.addAll(connecting());
         lines.add("");
         lines.addAll(ReplicationNotice.lines(config.synchronous(), service));
+        if (config.fastFailover()) {
+            lines.addAll(ReplicationNotice.FAST_FAILOVER_ON);
+        }
         if (!backups.isEmpty()) {
             lines.add("");
             lines.addAll(backups);

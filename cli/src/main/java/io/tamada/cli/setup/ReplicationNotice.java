@@ -15,6 +15,12 @@ final class ReplicationNotice {
             accept commits that do not wait for a standby. Those commits are lost.
             Use fast failover?""";
 
+    static final List<String> FAST_FAILOVER_ON =
+            List.of(
+                    "Fast failover is on. It needs a synchronous standby; `tamada doctor` shows whether it is armed.",
+                    "A former primary that is cut off can still answer reads, and accept commits that do not wait",
+                    "for a standby, until it learns of the takeover. Those commits are lost.");
+
     static final String QUESTION =
             """
             With asynchronous replication, a failover can lose the most recent commits.

@@ -36,7 +36,7 @@ public final class SyncRace {
         if (sync.lists(self) || (quorumMode && !sync.standbys().isEmpty())) {
             return null;
         }
-        return "it is not a synchronous standby: etcd lists %s for the leader %s (etcd key 'sync')"
+        return "it is not a synchronous standby: etcd lists %s for the most recent leader, %s (etcd key 'sync')"
                 .formatted(
                         sync.standbys().isEmpty() ? "none" : String.join(", ", sync.standbys()),
                         sync.leader());

@@ -88,9 +88,9 @@ class SyncRaceTest {
     @Test
     void nobodyButTheLeaderMayLeadWhereNobodyIsListed() {
         published("b", 0);
-        assertThat(standby()).contains("lists none for the leader b");
+        assertThat(standby()).contains("lists none for the most recent leader, b");
         settings = config().synchronous(SynchronousMode.QUORUM);
-        assertThat(standby()).contains("lists none for the leader b");
+        assertThat(standby()).contains("lists none for the most recent leader, b");
         published("A", 0);
         assertThat(standby()).isNull();
         assertThat(standby(standbyPeer(B, 1, 6000))).as("ahead, and may not lead").isNull();

@@ -14,9 +14,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Implements the heartbeats and the pledge of fast failover for the local server.
 public final class StandbyLink implements PrimaryLink {
+
+    private static final Logger LOG = LoggerFactory.getLogger(StandbyLink.class);
 
     /// This file exists while the standby is detached, so that the next agent keeps the pledge.
     private static final String MARKER = "detached";
@@ -72,6 +76,7 @@ public final class StandbyLink implements PrimaryLink {
 
     @Override
     public synchronized void reattach() {
+        LOG.info("The takeover proposal is closed, so this member is released from its pledge");
         generation++;
         set(Detachment.NONE);
         enqueue();

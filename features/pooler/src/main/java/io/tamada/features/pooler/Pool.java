@@ -269,7 +269,7 @@ final class Pool {
             notifyAll();
             if (clients > 0) {
                 LOG.info(
-                        "{} clients of the {} pooler have resumed after {} ms",
+                        "{} client(s) of the {} pooler resumed after {} ms",
                         clients,
                         access.label(),
                         waited.time().toMillis());
