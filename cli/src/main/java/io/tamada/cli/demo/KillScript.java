@@ -26,9 +26,17 @@ record KillScript(Path directory) {
             echo "no such node: $node" >&2
             exit 2
         fi
+        # Running readlink for every process would take seconds, and slow down the failover.
+        locate() {
+            if cd -P "$1/cwd"; then
+                place=$PWD
+                case $place in /proc/*) ;; /*) return 0 ;; esac
+            fi
+            place=$(readlink "$1/cwd")
+        }
         list() {
             for process in /proc/[0-9]*; do
-                if place=$(readlink "$process/cwd" 2>/dev/null); then
+                if locate "$process" 2>/dev/null; then
                     case $place in "$dir/$node" | "$dir/$node"/*) ;; *) continue ;; esac
                 else
                     # The kernel hides the working directory of an agent that has changed its user.
