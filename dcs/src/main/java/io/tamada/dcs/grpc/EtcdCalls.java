@@ -51,15 +51,32 @@ final class EtcdCalls {
             Function<A, Header> header,
             Repetition repetition) {}
 
+    /// Sends the request of a call to one endpoint, and waits for an outcome.
+    private interface RequestSender<R> {
+        EndpointOutcome<R> send(Endpoint endpoint, Duration timeout);
+    }
+
     <Q, R, A> KvResult<A> call(EtcdCall<Q, R, A> call, Duration timeout) {
         EndpointRetry tour = new EndpointRetry(endpoints, timeout);
-        for (Endpoint endpoint = tour.next(); endpoint != null; endpoint = tour.next()) {
-            KvResult<A> response = call(endpoint, call, tour, tour.timeout());
-            if (response != null) {
-                return response;
+        try (HedgedRequests<R> hedged = new HedgedRequests<>()) {
+            RequestSender<R> sender =
+                    call.repetition() == Repetition.HARMLESS
+                            ? (endpoint, share) ->
+                                    hedged.await(endpoint, send(endpoint, call, tour.left()), share)
+                            : cancellingAtTimeout(call);
+            for (Endpoint endpoint = tour.next(); endpoint != null; endpoint = tour.next()) {
+                Duration share = tour.timeout();
+                KvResult<A> response =
+                        evaluate(attempt(endpoint, sender, share), call, tour, share);
+                if (response != null) {
+                    return response;
+                }
             }
+            Duration left = tour.left();
+            EndpointOutcome<R> late = hedged.awaitLateResponse(left);
+            KvResult<A> response = late == null ? null : evaluate(late, call, tour, left);
+            return response != null ? response : tour.exhausted();
         }
-        return tour.exhausted();
     }
 
     /// As {@link #call}, and only of an endpoint that has just answered a linearizable reading: it
@@ -88,33 +105,55 @@ final class EtcdCalls {
     /// The reply, or null when the next endpoint is to be asked.
     private <Q, R, A> @Nullable KvResult<A> call(
             Endpoint endpoint, EtcdCall<Q, R, A> call, EndpointRetry tour, Duration timeout) {
-        return switch (attempt(endpoint, call, timeout)) {
+        return evaluate(attempt(endpoint, cancellingAtTimeout(call), timeout), call, tour, timeout);
+    }
+
+    private <Q, R> RequestSender<R> cancellingAtTimeout(EtcdCall<Q, R, ?> call) {
+        return (endpoint, timeout) ->
+                new EndpointOutcome<>(endpoint, send(endpoint, call, timeout).await(timeout));
+    }
+
+    private <Q, R> SentRequest<R> send(
+            Endpoint endpoint, EtcdCall<Q, R, ?> call, Duration timeout) {
+        return SentRequest.send(
+                endpoint.channel(), call.method(), call.request(), credentials.headers(), timeout);
+    }
+
+    /// Returns the result of the call, or null if the next endpoint has to be tried.
+    private <R, A> @Nullable KvResult<A> evaluate(
+            EndpointOutcome<R> outcome,
+            EtcdCall<?, R, A> call,
+            EndpointRetry tour,
+            Duration waited) {
+        return switch (outcome.attempt()) {
             case CallAttempt.Answered<R>(R response) ->
-                    judged(endpoint, call, call.answer().apply(response), tour);
-            case CallAttempt.Failed<R> failed -> failed(endpoint, call, failed, tour, timeout);
+                    judged(outcome.endpoint(), call, call.answer().apply(response), tour);
+            case CallAttempt.Failed<R> failed ->
+                    failed(outcome.endpoint(), call, failed, tour, waited);
         };
     }
 
-    /// One try at one endpoint. A token that etcd refuses is fetched anew, once.
-    private <Q, R, A> CallAttempt<R> attempt(
-            Endpoint endpoint, EtcdCall<Q, R, A> call, Duration timeout) {
-        CallAttempt<R> attempt = authenticated(endpoint, call, timeout);
-        if (attempt instanceof CallAttempt.Failed<R>(var failure, _, _)
+    /// Tries one endpoint. If etcd refuses the token, the request is repeated once with a new one.
+    private <R> EndpointOutcome<R> attempt(
+            Endpoint endpoint, RequestSender<R> sender, Duration timeout) {
+        EndpointOutcome<R> outcome = authenticated(endpoint, sender, timeout);
+        if (outcome.attempt() instanceof CallAttempt.Failed<R>(var failure, _, _)
                 && failure == CallAttempt.CallFailure.TOKEN_REFUSED) {
             credentials.drop();
-            attempt = authenticated(endpoint, call, timeout);
+            outcome = authenticated(endpoint, sender, timeout);
         }
-        return attempt;
+        return outcome;
     }
 
-    private <Q, R, A> CallAttempt<R> authenticated(
-            Endpoint endpoint, EtcdCall<Q, R, A> call, Duration timeout) {
+    private <R> EndpointOutcome<R> authenticated(
+            Endpoint endpoint, RequestSender<R> sender, Duration timeout) {
         var refused = credentials.ensure(endpoint, timeout);
         if (refused != null) {
-            return new CallAttempt.Failed<>(refused.failure(), refused.reach(), refused.reason());
+            return new EndpointOutcome<>(
+                    endpoint,
+                    new CallAttempt.Failed<>(refused.failure(), refused.reach(), refused.reason()));
         }
-        return CallAttempt.call(
-                endpoint.channel(), call.method(), call.request(), credentials.headers(), timeout);
+        return sender.send(endpoint, timeout);
     }
 
     /// The reply, or null when the next endpoint is to be asked.
