@@ -229,6 +229,22 @@ class PoolingTest {
         hanging.agent().signal(TestSignal.STOP);
         assertThat(isPaused(hanging)).isTrue();
         clients.awaitAll(Duration.ofSeconds(8));
+
+        crashBetweenKillAndResume(hanging);
+        hanging.start();
+        clients.awaitAll(TIMEOUT);
+    }
+
+    /// KILL disconnects the clients of a database, and leaves that database paused.
+    private static void crashBetweenKillAndResume(TestNode node) {
+        node.killAgent();
+        Standalone.run(
+                node,
+                "psql",
+                "-c",
+                "KILL app",
+                "host=%s.tamada/pooler port=%d user=pgbouncer"
+                        .formatted(node.dataDirectory(), node.poolerPort()));
     }
 
     /// By the last word of its own log.

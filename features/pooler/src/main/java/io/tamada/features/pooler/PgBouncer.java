@@ -48,6 +48,12 @@ final class PgBouncer implements SupervisedProgram, PoolerProcess {
 
     private long appliedPid;
 
+    /// KILL also pauses a database. It stays in this set until RESUME has been sent for it.
+    private final Set<String> killedDatabases = new LinkedHashSet<>();
+
+    /// An earlier agent may have crashed after KILL, and SIGUSR2 does not resume single databases.
+    private boolean mayHaveInheritedPauses;
+
     PgBouncer(Path directory, int port) {
         this.directory = directory;
         this.ini = directory.resolve("pgbouncer.ini");
@@ -57,11 +63,12 @@ final class PgBouncer implements SupervisedProgram, PoolerProcess {
     }
 
     /// Adopts the process of an earlier agent and resumes it, in case it was left paused.
-    void adopt() throws IOException {
+    synchronized void adopt() throws IOException {
         supervisor.start();
         SupervisedProcess process = supervisor.process();
         if (process != null) {
             var _ = PosixKill.signal(process.pid(), PosixKill.SIGUSR2);
+            mayHaveInheritedPauses = true;
         }
     }
 
@@ -183,6 +190,8 @@ final class PgBouncer implements SupervisedProgram, PoolerProcess {
         if (!isPaused()) {
             limits = next;
             applyLimits();
+            // This method is called regularly, so it also repeats a RESUME that has failed.
+            resumeKilledDatabases();
         }
     }
 
@@ -222,9 +231,11 @@ final class PgBouncer implements SupervisedProgram, PoolerProcess {
     @Override
     public synchronized void disconnect(String database) throws IOException {
         if (!isPaused()) {
-            // KILL also pauses the database.
-            console.execute("KILL " + quoted(database));
-            console.execute("RESUME " + quoted(database));
+            try {
+                killDatabase(database);
+            } finally {
+                resumeKilledDatabases();
+            }
         }
     }
 
@@ -276,29 +287,31 @@ final class PgBouncer implements SupervisedProgram, PoolerProcess {
         if (process == null || limits == null) {
             return;
         }
-        Set<String> databases = killClientsOf(_ -> true);
-        // Resuming the databases first would let their clients reach the former server again.
         try {
+            killClientsOf(_ -> true);
+            // Resuming the databases first would let their clients reach the former server again.
             console.execute("PAUSE");
         } finally {
-            resumeDatabases(databases);
+            resumeKilledDatabases();
         }
         limitPause(process, limit);
         applyLimits();
     }
 
     @Override
-    public void dropFormerServer() throws IOException {
-        resumeDatabases(killClientsOf(server -> "1".equals(server.get("close_needed"))));
+    public synchronized void dropFormerServer() throws IOException {
+        try {
+            killClientsOf(server -> "1".equals(server.get("close_needed")));
+        } finally {
+            resumeKilledDatabases();
+        }
     }
 
-    /// Releases before 1.24 can only disconnect all clients of a database, which also pauses it.
-    ///
-    /// @return the databases that the caller must resume.
-    private Set<String> killClientsOf(Predicate<Map<String, String>> servers) throws IOException {
+    /// Releases before 1.24 can only disconnect all clients of a database.
+    private void killClientsOf(Predicate<Map<String, String>> servers) throws IOException {
         Set<@Nullable String> stuck = new HashSet<>();
         show("SERVERS").stream().filter(servers).forEach(server -> stuck.add(server.get("ptr")));
-        Set<String> databases = new LinkedHashSet<>();
+
         for (Map<String, String> client :
                 stuck.isEmpty() ? List.<Map<String, String>>of() : show("CLIENTS")) {
             if (!stuck.contains(client.get("link"))) {
@@ -307,16 +320,27 @@ final class PgBouncer implements SupervisedProgram, PoolerProcess {
             String database = client.getOrDefault("database", "");
             if (config != null && config.release().killsSingleClients()) {
                 console.execute("KILL_CLIENT " + client.get("id"));
-            } else if (databases.add(database)) {
-                console.execute("KILL " + quoted(database));
+            } else if (!killedDatabases.contains(database)) {
+                killDatabase(database);
             }
         }
-        return databases;
     }
 
-    private void resumeDatabases(Set<String> databases) throws IOException {
-        for (String database : databases) {
+    private void killDatabase(String database) throws IOException {
+        killedDatabases.add(database);
+        console.execute("KILL " + quoted(database));
+    }
+
+    private void resumeKilledDatabases() throws IOException {
+        if (mayHaveInheritedPauses) {
+            show("DATABASES").stream()
+                    .filter(row -> "1".equals(row.get("paused")))
+                    .forEach(row -> killedDatabases.add(row.getOrDefault("name", "")));
+            mayHaveInheritedPauses = false;
+        }
+        for (String database : List.copyOf(killedDatabases)) {
             console.execute("RESUME " + quoted(database));
+            killedDatabases.remove(database);
         }
     }
 

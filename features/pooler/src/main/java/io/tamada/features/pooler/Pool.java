@@ -120,7 +120,7 @@ final class Pool {
             if (!bouncer.pointsAt(next.server())
                     && (access == PoolerAccess.READ_WRITE || isGone(view))) {
                 dropDue = true;
-                if (pausedAt == null && isTakenOver(view)) {
+                if (pausedAt == null && isWritersServerGone(view)) {
                     recordPause(ttl.plus(OUTAGE), false);
                     bouncer.abortAndPause(ttl.plus(OUTAGE));
                 } else if (pausedAt == null || planned) {
@@ -187,7 +187,7 @@ final class Pool {
 
     /// Returns whether the writers' server was replaced while it was unreachable, so that none of
     /// their transactions can commit.
-    private boolean isTakenOver(ClusterView view) {
+    private boolean isWritersServerGone(ClusterView view) {
         return access == PoolerAccess.READ_WRITE && replacement == null && isGone(view);
     }
 
