@@ -99,7 +99,12 @@ final class FailoverSpeed {
                 }
                 Await.pause(MARGIN);
                 Outage outage = fail(cluster, old, signal, ledger, pooled);
-                System.out.printf(Locale.ROOT, "  %s: %.2f s%n", mode, outage.direct());
+                System.out.printf(
+                        Locale.ROOT,
+                        "  %s: %.2f s, through a pooler %.2f s%n",
+                        mode,
+                        outage.direct(),
+                        outage.pooled());
                 if (Boolean.getBoolean("tamada.keep.logs")) {
                     var _ =
                             cluster.keepLogs(

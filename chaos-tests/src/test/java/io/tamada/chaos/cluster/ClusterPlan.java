@@ -105,6 +105,11 @@ public record ClusterPlan(
         return with(parameters, dcs, and(local, name, value));
     }
 
+    /// @param option in YAML; it is added to the default options.
+    public ClusterPlan withInitdbOption(String option) {
+        return withBootstrap("initdb", "[%s, %s]".formatted(TestNodeConfig.INITDB_OPTIONS, option));
+    }
+
     /// @param value in YAML.
     public ClusterPlan withBootstrap(String name, String value) {
         return new ClusterPlan(

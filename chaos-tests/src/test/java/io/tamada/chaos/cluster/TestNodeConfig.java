@@ -8,6 +8,8 @@ import java.util.TreeMap;
 /// The Patroni YAML of one node, in the words that Patroni 3 and Tamada share.
 final class TestNodeConfig {
 
+    static final String INITDB_OPTIONS = "{encoding: UTF8}, data-checksums";
+
     private TestNodeConfig() {}
 
     static String render(TestNode node, ClusterPlan plan, String scope, TestEtcd etcd) {
@@ -74,7 +76,7 @@ final class TestNodeConfig {
 
     private static SequencedMap<String, String> bootstrap(ClusterPlan plan) {
         var all = new LinkedHashMap<>(plan.bootstrap());
-        all.putIfAbsent("initdb", "[{encoding: UTF8}, data-checksums]");
+        all.putIfAbsent("initdb", "[" + INITDB_OPTIONS + "]");
         return all;
     }
 

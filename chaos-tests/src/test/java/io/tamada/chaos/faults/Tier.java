@@ -68,10 +68,10 @@ final class Tier implements AutoCloseable {
             throws Exception {
         TestCluster here = clusterFor(row);
         int nodes = here.nodes().size();
-        TestNode primary = here.awaitOnePrimaryAndStreaming(nodes, TestCluster.BOOTSTRAP);
-        if (here.plan().hasFastFailover()) {
-            primary = armFastFailover(here);
-        }
+        TestNode primary =
+                here.plan().hasFastFailover()
+                        ? armFastFailover(here)
+                        : here.awaitOnePrimaryAndStreaming(nodes, TestCluster.BOOTSTRAP);
         switch (here.plan().dcs().getOrDefault("synchronous_mode", "off")) {
             case Rows.SYNCHRONOUS -> here.awaitSynchronousStandbys("sync", 1, RECOVERY_TIMEOUT);
             case Rows.QUORUM ->
@@ -197,9 +197,7 @@ final class Tier implements AutoCloseable {
     /// Every promotion copies a WAL segment, and `pg_rewind` copies all of them. With segments of
     /// the usual size, each of many repeats would take longer than the one before.
     private static ClusterPlan withSmallSegments(ClusterPlan plan) {
-        return plan.withBootstrap(
-                        "initdb", "[{encoding: UTF8}, data-checksums, {wal-segsize: '1'}]")
-                .withParameter("wal_keep_size", "8MB");
+        return plan.withInitdbOption("{wal-segsize: '1'}").withParameter("wal_keep_size", "8MB");
     }
 
     private void endAfterFailure(Row row, Row.Variant variant, int repeat) {

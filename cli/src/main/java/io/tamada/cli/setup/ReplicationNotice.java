@@ -8,18 +8,22 @@ import java.util.List;
 /// Explains what a cluster's replication mode means for its commits, and how to change the mode.
 final class ReplicationNotice {
 
-    static final String FAST_FAILOVER_QUESTION =
+    private static final String FAST_FAILOVER_RISK =
             """
-            Fast failover replaces an unreachable primary in about a second, without waiting for its lease.
             Until it learns of the takeover, a former primary that is cut off can still answer reads, and
             accept commits that do not wait for a standby. Those commits are lost.
-            Use fast failover?""";
+            """;
+
+    static final String FAST_FAILOVER_QUESTION =
+            "Fast failover replaces an unreachable primary in about a second, without waiting for its lease.\n"
+                    + FAST_FAILOVER_RISK
+                    + "Use fast failover?";
 
     static final List<String> FAST_FAILOVER_ON =
-            List.of(
-                    "Fast failover is on. It needs a synchronous standby; `tamada doctor` shows whether it is armed.",
-                    "A former primary that is cut off can still answer reads, and accept commits that do not wait",
-                    "for a standby, until it learns of the takeover. Those commits are lost.");
+            ("Fast failover is on. It needs a synchronous standby; `tamada doctor` shows whether it is armed.\n"
+                            + FAST_FAILOVER_RISK)
+                    .lines()
+                    .toList();
 
     static final String QUESTION =
             """
