@@ -7,6 +7,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
@@ -43,10 +44,11 @@ public final class ServerWatch implements TargetWatch {
     private final Runnable wake;
     private final HbaReader hba = new HbaReader();
     private final AtomicBoolean ended = new AtomicBoolean();
+    private final CompletableFuture<Boolean> activated = new CompletableFuture<>();
     private volatile @Nullable String problem = "the server has not responded yet";
     private volatile @Nullable Connection session;
     private volatile boolean closed;
-    private long sinceNanos = System.nanoTime();
+    private volatile long sinceNanos = System.nanoTime();
 
     /// @param wake called after every change.
     public ServerWatch(
@@ -70,6 +72,17 @@ public final class ServerWatch implements TargetWatch {
     }
 
     @Override
+    public void activate() {
+        sinceNanos = System.nanoTime();
+        activated.complete(true);
+    }
+
+    /// Returns false if the watch was closed instead.
+    private boolean awaitActivation() {
+        return activated.join();
+    }
+
+    @Override
     public @Nullable String problem() {
         return problem;
     }
@@ -88,6 +101,9 @@ public final class ServerWatch implements TargetWatch {
                             Sessions.SessionKind.ORDINARY,
                             PooledServer.TIMEOUT)) {
                 session = open;
+                if (!awaitActivation()) {
+                    return;
+                }
                 ServerProbe probe = new SessionProbe(open, hba);
                 inspect(() -> inspector.connected(probe));
                 while (!closed) {
@@ -108,6 +124,9 @@ public final class ServerWatch implements TargetWatch {
                     inspect(() -> inspector.inspect(probe));
                 }
             } catch (SQLException failure) {
+                if (!awaitActivation()) {
+                    return;
+                }
                 // A server without free connection slots still serves the pooler's connections.
                 boolean full = TOO_MANY_CONNECTIONS.equals(failure.getSQLState());
                 report(full ? null : String.valueOf(failure.getMessage()));
@@ -161,6 +180,7 @@ public final class ServerWatch implements TargetWatch {
     @Override
     public void close() {
         closed = true;
+        activated.complete(false);
         Connection open = session;
         try {
             if (open != null) {

@@ -18,6 +18,9 @@ public interface TargetWatch extends AutoCloseable {
         void serverIsFull();
     }
 
+    /// Begins the reports and the inspections. Until this call, the watch only logs in.
+    void activate();
+
     /// Returns why the server accepts no clients, or null if it does.
     @Nullable String problem();
 

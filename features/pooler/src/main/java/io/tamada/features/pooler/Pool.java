@@ -50,8 +50,7 @@ final class Pool {
     private final MemberName self;
     private final PoolerProcess bouncer;
     private final TimeSource clock;
-    private final BiFunction<PoolTarget, TargetWatch.Inspector, TargetWatch> watches;
-    private final Runnable wake;
+    private final TargetWatches watches;
     private final Map<MemberName, Monotonic> shunnedUntil = new HashMap<>();
 
     private @Nullable PoolTarget target;
@@ -87,8 +86,13 @@ final class Pool {
         this.self = self;
         this.bouncer = bouncer;
         this.clock = clock;
-        this.watches = watches;
-        this.wake = wake;
+        this.watches =
+                new TargetWatches(
+                        server -> {
+                            PoolGovernor inspector = new PoolGovernor(bouncer, clock, wake);
+                            return new TargetWatches.GovernedWatch(
+                                    watches.apply(server, inspector), inspector);
+                        });
         this.pointedAt = clock.now();
         this.bestAt = pointedAt;
         this.expiry = pointedAt;
@@ -128,6 +132,9 @@ final class Pool {
                 }
             }
             point(next);
+        }
+        if (access == PoolerAccess.READ_WRITE && replacement == null) {
+            watches.prepareForTakeover(view);
         }
         // Checked first, so that the pause does not end before the server's rules are applied.
         boolean available = problem() == null;
@@ -221,15 +228,17 @@ final class Pool {
     }
 
     private void point(PoolTarget next) {
+        TargetWatches.GovernedWatch opened = watches.activate(next);
         forget();
         target = next;
-        governor = new PoolGovernor(bouncer, clock, wake);
-        watch = watches.apply(next, governor);
+        governor = opened.governor();
+        watch = opened.watch();
         pointedAt = clock.now();
         LOG.info("the {} pooler routes to {}", access.label(), next.member());
     }
 
     synchronized void forget() {
+        watches.closePrepared();
         if (watch != null) {
             watch.close();
         }

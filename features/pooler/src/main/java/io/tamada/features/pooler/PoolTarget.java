@@ -7,7 +7,9 @@ import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberRole;
 import io.tamada.core.postgres.Upstream;
 import io.tamada.postgres.pooler.ReplacementWatch;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +39,18 @@ record PoolTarget(MemberName member, Upstream server, boolean primary) {
                                                                 || !it.host().equals(here.host())))
                                 .orElse(roles.primary());
         return new PoolTarget(new MemberName(server.toString()), server, writes);
+    }
+
+    /// Returns the targets that writers can have after a takeover.
+    static List<PoolTarget> takeoverCandidates(ClusterView view) {
+        List<PoolTarget> candidates = new ArrayList<>();
+        for (Member member : view.members()) {
+            Upstream server = Upstream.ofConnUrl(member.connUrl());
+            if (server != null && view.sync() != null && view.sync().lists(member.name())) {
+                candidates.add(new PoolTarget(member.name(), server, true));
+            }
+        }
+        return candidates;
     }
 
     /// Chooses the target. Writers go to the leader. Readers go to this node's own standby, or else

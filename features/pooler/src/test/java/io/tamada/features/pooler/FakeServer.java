@@ -17,6 +17,7 @@ final class FakeServer implements TargetWatch, ServerProbe {
     int used = 5;
     int loadQueries;
     boolean closed;
+    boolean active;
     private boolean ended;
 
     void fail() {
@@ -34,6 +35,11 @@ final class FakeServer implements TargetWatch, ServerProbe {
         boolean result = ended;
         ended = false;
         return result;
+    }
+
+    @Override
+    public void activate() {
+        active = true;
     }
 
     @Override

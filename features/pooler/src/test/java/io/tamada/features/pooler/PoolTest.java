@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.cluster.SyncState;
+import io.tamada.core.cluster.TakeoverState;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.postgres.Upstream;
 import io.tamada.postgres.pooler.ReplacementWatch;
@@ -83,6 +85,37 @@ class PoolTest {
         assertThat(follow(cluster("b"))).containsExactly("abort", "pause", "configure b");
         servers.getLast().problem = null;
         assertThat(follow(cluster("b"))).containsExactly("resume", "drop");
+    }
+
+    private static ClusterView proposed(String... synchronous) {
+        return cluster("a", "b", "c", "d")
+                .withSync(new SyncState("a", List.of(synchronous), 0))
+                .withTakeover(
+                        new TakeoverState(
+                                TakeoverState.TakeoverPhase.PROPOSED, "b", 7, 1, List.of()));
+    }
+
+    @Test
+    void theLoginToASynchronousStandbyBeginsWithTheTakeoverProposal() throws IOException {
+        serve(cluster("a", "b", "c", "d"));
+
+        assertThat(follow(proposed("b", "c"))).isEmpty();
+        follow(proposed("b", "c"));
+        follow(cluster("b", "c", "d").withLeader(null));
+        assertThat(servers).extracting(it -> it.active).containsExactly(true, false, false);
+
+        follow(cluster("c", "b", "d"));
+        assertThat(servers).extracting(it -> it.active).containsExactly(true, false, true);
+        assertThat(servers).extracting(it -> it.closed).containsExactly(true, true, false);
+    }
+
+    @Test
+    void aVetoClosesThePreparedLoginAndDisturbsNoClient() throws IOException {
+        serve(cluster("a", "b", "c", "d"));
+        follow(proposed("b"));
+
+        assertThat(follow(cluster("a", "b", "c", "d"))).isEmpty();
+        assertThat(servers).extracting(it -> it.closed).containsExactly(false, true);
     }
 
     @Test
