@@ -23,6 +23,7 @@ final class Endpoint {
     private boolean unreachable;
     private final AtomicLong unansweredNanos = new AtomicLong();
     private volatile long avoidedUntilNanos = System.nanoTime();
+    private volatile long slowUntilNanos = System.nanoTime();
     private volatile long clusterId;
     private volatile long term;
     private volatile boolean hasFailed;
@@ -96,6 +97,15 @@ final class Endpoint {
 
     boolean isAvoided() {
         return avoidedUntilNanos - System.nanoTime() > 0;
+    }
+
+    void markSlowFor(Duration duration) {
+        slowUntilNanos = System.nanoTime() + duration.toNanos();
+    }
+
+    /// Returns whether a request has recently timed out here, even if others were answered since.
+    boolean isSlow() {
+        return slowUntilNanos - System.nanoTime() > 0;
     }
 
     /// Whether this one's avoidance ends before the other's.

@@ -188,7 +188,10 @@ final class Endpoints {
 
     /// The endpoint has answered well: it is asked first from now on.
     void settleOn(Endpoint endpoint) {
-        endpointLog.isOver(this, endpoint.address());
+        // While all of etcd is slow, timeouts and responses alternate several times a second.
+        if (!endpoint.isSlow()) {
+            endpointLog.isOver(this, endpoint.address());
+        }
         if (endpoint != current()) {
             settleAgain(endpoint);
         }
@@ -198,7 +201,7 @@ final class Endpoints {
         int index = ring.all().indexOf(endpoint);
         // It may have left etcd while it answered.
         if (index >= 0) {
-            if (endpointLog.isNewlyAsked(endpoint.address())) {
+            if (!endpoint.isSlow() && endpointLog.isNewlyAsked(endpoint.address())) {
                 LOG.info("switched to the etcd endpoint {}", endpoint);
             }
             ring = new Ring(ring.all(), index);
@@ -209,6 +212,7 @@ final class Endpoints {
     /// explains. The connection stays at first: new TLS handshakes with every endpoint would take
     /// the time that is left for a renewal.
     void late(Endpoint endpoint, Duration waited, String reason) {
+        endpoint.markSlowFor(AVOID_UNREACHABLE);
         if (endpoint.recordTimeout(waited).compareTo(CONNECTION_KEPT_FOR) >= 0) {
             endpoint.discard();
         }

@@ -170,6 +170,19 @@ final class EndpointLogTest {
     }
 
     @Test
+    void slowEndpointsAreLoggedOnceAlthoughTheyKeepResponding() {
+        for (int call = 0; call < 6; call++) {
+            first.endpoints.late(first.ring.get(call % 2), Duration.ofMillis(250), "slow");
+            first.answers(call % 2, 7, 3);
+        }
+
+        assertThat(said())
+                .containsExactly(
+                        "etcd at etcd-a:2379 does not answer: slow",
+                        "etcd at etcd-b:2379 does not answer: slow");
+    }
+
+    @Test
     void aConnectionOutlivesShortTimeoutsUntilTheyAddUp() {
         Endpoint endpoint = first.ring.getFirst();
         var channel = endpoint.channel();
