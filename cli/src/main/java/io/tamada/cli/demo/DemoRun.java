@@ -71,7 +71,8 @@ final class DemoRun {
         this.wanted = settings.nodes();
         this.resizeRequest = new ResizeRequest(directory);
         this.database = new DemoDatabase(ports.write(), cluster.secrets());
-        this.writer = new DemoWriter(writerPorts(settings, ports), cluster.secrets());
+        this.writer =
+                new DemoWriter(writerPorts(settings, ports), cluster.secrets(), settings.pooling());
         this.backups = new DemoBackups(ports.rest());
         this.rescue = new TableRescue(settings, directory, database, backups, screen);
         this.provisioner = new DemoProvisioner(cluster.requests(), cluster, screen);

@@ -18,6 +18,10 @@ final class DemoWriter implements AutoCloseable {
     private static final Duration STOP = Duration.ofSeconds(10);
     private static final int TIMEOUT_SECONDS = 2;
 
+    /// A pooler can hold a write during a failover without returning an error, so a wait of this
+    /// length counts as an interruption. No takeover is shorter.
+    private static final Duration HELD_BY_POOLER = Duration.ofMillis(300);
+
     /// @param perSecond the number of writes acknowledged in about the last second.
     /// @param lastInterruptionMillis the time between the acknowledged writes before and after the
     ///     last interruption; negative before the first interruption.
@@ -44,6 +48,7 @@ final class DemoWriter implements AutoCloseable {
     }
 
     private final String url;
+    private final boolean pooled;
     private final Properties login;
     private final DemoLedger ledger = new DemoLedger();
     private final Thread thread;
@@ -60,7 +65,8 @@ final class DemoWriter implements AutoCloseable {
 
     /// @param ports the port of a proxy, or those of all servers, among which the driver finds the
     ///     primary.
-    DemoWriter(List<Integer> ports, DemoSecrets secrets) {
+    DemoWriter(List<Integer> ports, DemoSecrets secrets, boolean pooled) {
+        this.pooled = pooled;
         url =
                 DemoDatabase.url(ports, DemoDatabase.APPLICATION)
                         + (ports.size() > 1 ? "&targetServerType=primary&hostRecheckSeconds=0" : "")
@@ -121,8 +127,10 @@ final class DemoWriter implements AutoCloseable {
 
     private synchronized void acknowledged(long row) {
         long now = System.nanoTime();
+        boolean held =
+                pooled && ledger.rows() > 0 && now - lastAckNanos >= HELD_BY_POOLER.toNanos();
         ledger.acknowledged(row);
-        if (failing) {
+        if (failing || held) {
             failing = false;
             lastInterruptionMillis = (now - lastAckNanos) / 1_000_000;
         }

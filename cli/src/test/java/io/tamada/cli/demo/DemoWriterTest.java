@@ -8,7 +8,9 @@ import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +35,7 @@ final class DemoWriterTest {
             database.prepare();
             assertThat(database.isPrimary(server.port)).isTrue();
             assertThat(database.streamingStandbys()).isZero();
-            var writer = new DemoWriter(List.of(server.port), secrets);
+            var writer = new DemoWriter(List.of(server.port), secrets, /* pooled= */ false);
             try {
                 writer.start();
                 await("the first writes", () -> writer.status().acknowledged() > 20);
@@ -64,12 +66,35 @@ final class DemoWriterTest {
         }
     }
 
+    @Test
+    void aPooledWriteThatWaitsWithoutAnErrorIsAnInterruption() throws Exception {
+        DemoSecrets secrets = DemoSecrets.random();
+        var server = new PlainPostgres(secrets);
+        try (var writer = new DemoWriter(List.of(server.port), secrets, /* pooled= */ true)) {
+            new DemoDatabase(server.port, secrets).prepare();
+            writer.start();
+            await("the first write", () -> writer.status().acknowledged() > 0);
+
+            try (var connection = connect(server.port, secrets);
+                    var statement = connection.createStatement()) {
+                statement.execute("BEGIN; LOCK writes; SELECT pg_sleep(0.6); COMMIT");
+            }
+
+            await("an interruption", () -> writer.status().lastInterruptionMillis() > 0);
+            assertThat(writer.status().problem()).isEmpty();
+        } finally {
+            server.remove();
+        }
+    }
+
+    private static Connection connect(int port, DemoSecrets secrets) throws SQLException {
+        return DriverManager.getConnection(
+                DemoDatabase.url(port, DemoDatabase.APPLICATION),
+                DemoDatabase.login(DemoDatabase.APPLICATION, secrets.application()));
+    }
+
     private static void deleteRow(int port, DemoSecrets secrets, long number) throws Exception {
-        try (var connection =
-                        DriverManager.getConnection(
-                                DemoDatabase.url(port, DemoDatabase.APPLICATION),
-                                DemoDatabase.login(
-                                        DemoDatabase.APPLICATION, secrets.application()));
+        try (var connection = connect(port, secrets);
                 var statement = connection.createStatement()) {
             assertThat(statement.executeUpdate("DELETE FROM writes WHERE number = " + number))
                     .isEqualTo(1);
