@@ -55,20 +55,27 @@ final class FailoverSpeed {
                                 .toList();
                 System.out.printf(
                         Locale.ROOT,
-                        "%s, ttl %d, SIG%s, %d rounds: median %.2f s, longest %.2f s, through a pooler %+.2f s, a synchronous standby after %.2f s more%n",
+                        "%s, ttl %d, SIG%s, %d rounds: median %.2f s, longest %.2f s%s, a synchronous standby after %.2f s more%n",
                         program.name(),
                         plan.ttlSeconds(),
                         signal,
                         rounds,
                         Bench.median(outages.stream().map(Outage::direct).toList()),
                         outages.getLast().direct(),
-                        Bench.median(
-                                outages.stream().map(it -> it.pooled() - it.direct()).toList()),
+                        poolerWait(outages),
                         Bench.median(outages.stream().map(Outage::alone).toList()));
                 plot.putIfAbsent(program.name(), outages.get(rounds / 2).writes());
             }
         }
         LatencyPlot.write(plot, Path.of("target/failover-latency.svg"));
+    }
+
+    /// Describes the median additional wait. The text is empty without poolers.
+    private static String poolerWait(List<Outage> outages) {
+        double wait = Bench.median(outages.stream().map(it -> it.pooled() - it.direct()).toList());
+        return Double.isNaN(wait)
+                ? ""
+                : String.format(Locale.ROOT, ", through a pooler %+.2f s", wait);
     }
 
     private static Outage measure(ClusterPlan plan, String mode, TestSignal signal) {
@@ -101,10 +108,10 @@ final class FailoverSpeed {
                 Outage outage = fail(cluster, old, signal, ledger, pooled);
                 System.out.printf(
                         Locale.ROOT,
-                        "  %s: %.2f s, through a pooler %.2f s%n",
+                        "  %s: %.2f s%s%n",
                         mode,
                         outage.direct(),
-                        outage.pooled());
+                        poolerWait(List.of(outage)));
                 if (Boolean.getBoolean("tamada.keep.logs")) {
                     var _ =
                             cluster.keepLogs(
