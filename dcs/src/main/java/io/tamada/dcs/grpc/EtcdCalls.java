@@ -75,6 +75,9 @@ final class EtcdCalls {
             Duration left = tour.left();
             EndpointOutcome<R> late = hedged.awaitLateResponse(left);
             KvResult<A> response = late == null ? null : evaluate(late, call, tour, left);
+            if (hedged.abandon()) {
+                tour.maybeApplied();
+            }
             return response != null ? response : tour.exhausted();
         }
     }

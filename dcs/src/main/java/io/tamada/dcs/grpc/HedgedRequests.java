@@ -1,7 +1,9 @@
 package io.tamada.dcs.grpc;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
@@ -16,6 +18,7 @@ final class HedgedRequests<R> implements AutoCloseable {
 
     private final Map<SentRequest<R>, Endpoint> open = new HashMap<>();
     private final BlockingQueue<SentRequest<R>> completed = new LinkedBlockingQueue<>();
+    private final List<SentRequest<R>> leftOpen = new ArrayList<>();
 
     /// Waits for the outcome of a new request, or for a response to an earlier one. The new request
     /// stays open after the timeout.
@@ -23,6 +26,9 @@ final class HedgedRequests<R> implements AutoCloseable {
         open.put(request, endpoint);
         request.whenDone(() -> completed.add(request));
         EndpointOutcome<R> outcome = next(request, timeout);
+        if (open.containsKey(request)) {
+            leftOpen.add(request);
+        }
         return outcome != null
                 ? outcome
                 : new EndpointOutcome<>(endpoint, request.timedOut(timeout));
@@ -52,6 +58,15 @@ final class HedgedRequests<R> implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
         return null;
+    }
+
+    /// Cancels the open requests. One that was still waiting for a connection at its timeout may
+    /// have been sent since.
+    ///
+    /// @return whether a request that was left open may have reached etcd.
+    boolean abandon() {
+        close();
+        return leftOpen.stream().anyMatch(SentRequest::mayHaveArrived);
     }
 
     @Override

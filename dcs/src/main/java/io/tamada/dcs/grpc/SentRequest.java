@@ -79,6 +79,10 @@ final class SentRequest<R> {
         response.cancel(true);
     }
 
+    boolean mayHaveArrived() {
+        return watcher.reach() == CallEffect.MAYBE_APPLIED;
+    }
+
     CallAttempt<R> timedOut(Duration timeout) {
         return new CallAttempt.Failed<>(
                 CallFailure.TIMED_OUT,
