@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -24,14 +25,24 @@ class TopologyJourneyTest {
     private static final int HAPROXY = 5000;
     private static final String ALIAS = "/v1/projects/any/services/main/postgres";
 
-    private final ProvisionedNodes cluster = new ProvisionedNodes(/* provisions= */ true);
-    private final SetupNodes nodes = cluster.nodes;
+    @SuppressWarnings("NullAway.Init")
+    private ProvisionedNodes cluster;
 
-    TopologyJourneyTest() throws IOException {}
+    @SuppressWarnings("NullAway.Init")
+    private SetupNodes nodes;
+
+    /// JUnit also runs the constructor for a skipped test, so it must not start the cluster.
+    @BeforeEach
+    void start() throws IOException {
+        cluster = new ProvisionedNodes(/* provisions= */ true);
+        nodes = cluster.nodes;
+    }
 
     @AfterEach
     void close() throws IOException {
-        cluster.close();
+        if (cluster != null) {
+            cluster.close();
+        }
     }
 
     private int stage() {
