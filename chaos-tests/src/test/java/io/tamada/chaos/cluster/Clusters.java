@@ -34,8 +34,11 @@ public final class Clusters implements BeforeEachCallback, AfterEachCallback, Af
         return cluster;
     }
 
-    /// The cluster of the class, started when the first test asks for it, and whole.
+    /// Returns a healthy cluster. The previous test's cluster is reused if it has the same plan.
     public TestCluster healthy(ClusterPlan plan) {
+        if (!shared.isEmpty() && !shared.getFirst().plan().equals(plan)) {
+            endAll(shared);
+        }
         if (shared.isEmpty()) {
             shared.add(TestCluster.planned(plan, "test" + NUMBER.incrementAndGet()));
             shared.getFirst().start();
