@@ -99,7 +99,9 @@ class WalArchiveTest {
         assertThat(overview.path("gaps")).isNotEmpty();
         assertThat(archived()).contains("00000003.history").doesNotContain(discarded);
         assertThat(events(first, "archive_gap")).isOne();
-        assertThat(events(first, "archive_failing")).isEqualTo(2);
+        assertThat(events(first, "archive_failing"))
+                .as(() -> first.rest("/events?after=0").body())
+                .isEqualTo(2);
 
         // A command that reports success without archiving is a failure too.
         Sql.execute(first.postgresPort(), "ALTER SYSTEM SET archive_command = 'true'");

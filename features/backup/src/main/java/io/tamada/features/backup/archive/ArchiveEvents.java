@@ -1,10 +1,11 @@
 package io.tamada.features.backup.archive;
 
 import io.tamada.core.cluster.EventKind;
-import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.backup.member.BackupRecords;
 import io.tamada.features.backup.repository.BackupException;
 import java.time.Instant;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,12 +20,22 @@ final class ArchiveEvents {
 
     record ArchiveRecord(boolean failing, ReportedGaps gaps, @Nullable Instant discardedAt) {}
 
-    private final BackupServices services;
+    /// Provides the records, or fails while the agent is not connected to etcd.
+    interface RecordAccess {
+        BackupRecords open() throws BackupException;
+    }
+
+    private final String member;
+    private final BiConsumer<EventKind, String> events;
+    private final RecordAccess records;
     private volatile ArchiveRecord known = new ArchiveRecord(false, ReportedGaps.NONE, null);
     private boolean isLoaded;
+    private boolean hasUnstoredChange;
 
-    ArchiveEvents(BackupServices services) {
-        this.services = services;
+    ArchiveEvents(String member, BiConsumer<EventKind, String> events, RecordAccess records) {
+        this.member = member;
+        this.events = events;
+        this.records = records;
     }
 
     @Nullable Instant discardedAt() {
@@ -32,47 +43,49 @@ final class ArchiveEvents {
     }
 
     synchronized void failing(String problem) {
-        if (!load().failing()) {
-            services.event(
+        if (!synchronize().failing()) {
+            events.accept(
                     EventKind.ARCHIVE_FAILING,
-                    "WAL archiving is failing on %s. %s".formatted(services.name(), problem),
-                    "");
+                    "WAL archiving is failing on %s. %s".formatted(member, problem));
             store(new ArchiveRecord(true, known.gaps(), known.discardedAt()));
         }
     }
 
     synchronized void working() {
-        if (load().failing()) {
-            services.event(
+        if (synchronize().failing()) {
+            events.accept(
                     EventKind.ARCHIVE_RECOVERED,
-                    "WAL archiving works again on %s.".formatted(services.name()),
-                    "");
+                    "WAL archiving works again on %s.".formatted(member));
             store(new ArchiveRecord(false, known.gaps(), known.discardedAt()));
         }
     }
 
     synchronized void discarded(ReportedGaps.GapSpan gap, String text) {
-        if (load().gaps().includes(gap)) {
+        if (synchronize().gaps().includes(gap)) {
             LOG.warn("{}", text);
         } else {
-            services.event(EventKind.ARCHIVE_GAP, text, "");
+            events.accept(EventKind.ARCHIVE_GAP, text);
         }
         store(new ArchiveRecord(known.failing(), known.gaps().with(gap), Instant.now()));
     }
 
     synchronized void found(ReportedGaps.GapSpan gap, String text) {
-        if (!load().gaps().includes(gap)) {
-            services.event(EventKind.ARCHIVE_GAP, text, "");
+        if (!synchronize().gaps().includes(gap)) {
+            events.accept(EventKind.ARCHIVE_GAP, text);
             store(new ArchiveRecord(known.failing(), known.gaps().with(gap), known.discardedAt()));
         }
     }
 
-    private ArchiveRecord load() {
+    /// Reads the record once, and repeats a failed write, because the next leader relies on it.
+    private ArchiveRecord synchronize() {
+        if (hasUnstoredChange) {
+            store(known);
+        }
         if (!isLoaded) {
             try {
                 known =
                         Objects.requireNonNullElse(
-                                services.records().read(RECORD, ArchiveRecord.class), known);
+                                records.open().read(RECORD, ArchiveRecord.class), known);
                 isLoaded = true;
             } catch (BackupException failure) {
                 LOG.debug("Cannot read which events were recorded. {}", failure.reason());
@@ -84,8 +97,10 @@ final class ArchiveEvents {
     private void store(ArchiveRecord changed) {
         known = changed;
         isLoaded = true;
+        hasUnstoredChange = true;
         try {
-            services.records().write(RECORD, changed);
+            records.open().write(RECORD, changed);
+            hasUnstoredChange = false;
         } catch (BackupException failure) {
             LOG.debug("Cannot store which events were recorded. {}", failure.reason());
         }

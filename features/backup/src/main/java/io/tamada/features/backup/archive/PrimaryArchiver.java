@@ -53,7 +53,11 @@ final class PrimaryArchiver {
         this.session = session;
         this.repository = repository;
         this.ancestry = ancestry;
-        this.events = new ArchiveEvents(services);
+        this.events =
+                new ArchiveEvents(
+                        services.name(),
+                        (kind, text) -> services.event(kind, text, ""),
+                        services::records);
         this.repair = new ArchiveRepair(services, events, ancestry);
         this.progressAt = services.context().clock().now();
     }

@@ -2,22 +2,13 @@ package io.tamada.features.backup.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.micronaut.http.annotation.Header;
 import io.tamada.dcs.ClusterKeys;
-import io.tamada.dcs.kv.Bytes;
-import io.tamada.dcs.kv.EtcdKv;
-import io.tamada.dcs.kv.KeyRange;
-import io.tamada.dcs.kv.KvResult;
-import io.tamada.dcs.kv.Txn;
 import io.tamada.features.api.ClusterScene;
+import io.tamada.features.backup.RecordingKv;
 import io.tamada.features.backup.member.BackupRecords;
 import io.tamada.features.backup.report.ProofResult;
 import io.tamada.features.backup.repository.BackupException;
-import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -88,50 +79,5 @@ class MonitoredRecordsTest {
         kv.isDown = false;
         run(10, readAt(2));
         assertThat(etcd.read(CatalogSummary.RECORD, CatalogSummary.class)).isEqualTo(readAt(2));
-    }
-
-    /// Stores single keys, and counts the requests.
-    private static final class RecordingKv implements EtcdKv {
-
-        private static final Header HEADER = new Header(1, 1, 1, 1);
-
-        private final Map<Bytes, Bytes> values = new HashMap<>();
-        private int requests;
-        private boolean isDown;
-
-        @Override
-        public KvResult<RangeResult> range(KeyRange range, Duration timeout) {
-            Bytes key = ((KeyRange.Key) range).key();
-            Bytes value = values.get(key);
-            return answer(
-                    new RangeResult(
-                            HEADER,
-                            value == null
-                                    ? List.of()
-                                    : List.of(new KeyValue(key, value, 1, 1, 0))));
-        }
-
-        @Override
-        public KvResult<TxnResult> txn(Txn txn, Duration timeout) {
-            if (!isDown && txn.then().getFirst() instanceof Txn.Op.Put(var key, var value, _)) {
-                values.put(key, value);
-            }
-            return answer(new TxnResult(HEADER, true, List.of()));
-        }
-
-        private <T> KvResult<T> answer(T result) {
-            requests++;
-            return isDown ? new KvResult.Unknown<>("timeout") : new KvResult.Answered<>(result);
-        }
-
-        @Override
-        public KvResult<GrantResult> leaseGrant(long ttlSeconds, Duration timeout) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public KvResult<LeaseRenewal> leaseKeepAliveOnce(long leaseId, Duration timeout) {
-            throw new UnsupportedOperationException();
-        }
     }
 }
