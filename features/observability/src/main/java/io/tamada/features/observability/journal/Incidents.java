@@ -164,6 +164,7 @@ public final class Incidents {
     }
 
     /// Asks the other members whether they reach etcd. After one ttl, they have noticed an outage.
+    /// Each poll asks again until a member responds.
     void whoIsUnreachable(Snapshot snapshot) {
         if (snapshot.storeFailure() == null
                 || snapshot.view() == null
@@ -172,7 +173,7 @@ public final class Incidents {
             return;
         }
         if (clock.now().isBefore(snapshot.viewAt().plus(snapshot.timing().ttl()))
-                || !standing.add(IncidentCause.ETCD_SILENT)) {
+                || standing.contains(IncidentCause.ETCD_SILENT)) {
             return;
         }
         List<String> urls =
@@ -191,12 +192,14 @@ public final class Incidents {
                             ? JsonBody.parse(body)
                             : null;
             if (why != null && !why.has("store_failure")) {
+                standing.add(IncidentCause.ETCD_SILENT);
                 note(IncidentCause.CUT_OFF, why.path("member").asText() + " can reach etcd");
                 return;
             }
             shared |= why != null;
         }
         if (shared) {
+            standing.add(IncidentCause.ETCD_SILENT);
             note(IncidentCause.ETCD_DOWN, "none of the responding members can reach etcd");
         }
     }

@@ -2,6 +2,7 @@ package io.tamada.features.observability.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.tamada.core.decision.RuleId;
 import io.tamada.core.lease.LeaderLease;
@@ -204,6 +205,25 @@ class IncidentsTest {
             incidents.whoIsUnreachable(lastRead);
             incidents.whoIsUnreachable(lastRead);
             assertThat(noted).singleElement().asString().startsWith(cause);
+        } finally {
+            api.stop(0);
+        }
+    }
+
+    @Test
+    void theMembersAreAskedAgainIfNoneHasResponded() throws IOException {
+        HttpServer api = api("{\"member\": \"a\"}");
+        try {
+            api.createContext("/why", HttpExchange::close);
+            scene.storeFailure = "timeout";
+            Snapshot lastRead = scene.snapshot();
+            scene.pass(30);
+            incidents.whoIsUnreachable(lastRead);
+            assertThat(noted).isEmpty();
+
+            api.removeContext("/why");
+            incidents.whoIsUnreachable(lastRead);
+            assertThat(noted).singleElement().asString().startsWith("cut_off");
         } finally {
             api.stop(0);
         }
