@@ -190,7 +190,12 @@ final class PgBouncer implements SupervisedProgram, PoolerProcess {
         if (!isPaused()) {
             limits = next;
             applyLimits();
-            // This method is called regularly, so it also repeats a RESUME that has failed.
+        }
+    }
+
+    @Override
+    public synchronized void resumeLeftoverDatabases() throws IOException {
+        if (!isPaused()) {
             resumeKilledDatabases();
         }
     }

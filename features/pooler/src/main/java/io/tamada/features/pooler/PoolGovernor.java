@@ -75,6 +75,7 @@ final class PoolGovernor implements TargetWatch.Inspector {
             return;
         }
         try {
+            process.resumeLeftoverDatabases();
             List<PoolUsage> pools = pools();
             if (pools.stream().anyMatch(PoolUsage::isInUse)) {
                 limit(now, pools, server.load());

@@ -49,6 +49,10 @@ interface PoolerProcess {
     /// The limits stay in effect across reloads. The call has no effect during a pause.
     void limit(PoolLimits limits) throws IOException;
 
+    /// Resumes the databases that an error or a crash has left paused after their clients were
+    /// disconnected. The call has no effect during a pause.
+    void resumeLeftoverDatabases() throws IOException;
+
     /// Replaces the server connections of a database as they become idle.
     void reconnect(String database) throws IOException;
 

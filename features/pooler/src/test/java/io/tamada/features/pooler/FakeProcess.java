@@ -19,6 +19,7 @@ final class FakeProcess implements PoolerProcess {
     boolean diskIsFull;
     boolean drains = true;
     boolean consoleFails;
+    boolean hasLeftoverDatabases;
 
     /// Returns the commands since the previous call.
     List<String> takeCommands() {
@@ -96,6 +97,11 @@ final class FakeProcess implements PoolerProcess {
     @Override
     public List<PoolUsage> pools() {
         return pools;
+    }
+
+    @Override
+    public void resumeLeftoverDatabases() {
+        hasLeftoverDatabases = false;
     }
 
     @Override

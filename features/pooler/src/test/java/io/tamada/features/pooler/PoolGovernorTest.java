@@ -46,6 +46,13 @@ class PoolGovernorTest {
     }
 
     @Test
+    void anInspectionResumesLeftoverDatabases() throws ServerProbe.ProbeException {
+        process.hasLeftoverDatabases = true;
+        inspect(118);
+        assertThat(process.hasLeftoverDatabases).isFalse();
+    }
+
+    @Test
     void aFullServerShrinksThePools() throws ServerProbe.ProbeException {
         inspect(124, busy("shop", 30, 10));
         assertThat(process.limits.size()).isEqualTo(20);
