@@ -1,10 +1,5 @@
 package io.tamada.dcs.grpc;
 
-import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
-import java.time.Duration;
-
 /// One call on one endpoint, and how it ended.
 sealed interface CallAttempt<R> {
 
@@ -30,15 +25,5 @@ sealed interface CallAttempt<R> {
         /// It never left, or the server said that it did not act on it.
         NO_EFFECT,
         MAYBE_APPLIED
-    }
-
-    /// Sends a request and waits for its response.
-    static <Q, R> CallAttempt<R> call(
-            ManagedChannel channel,
-            MethodDescriptor<Q, R> method,
-            Q request,
-            Metadata headers,
-            Duration timeout) {
-        return SentRequest.send(channel, method, request, headers, timeout).await(timeout);
     }
 }

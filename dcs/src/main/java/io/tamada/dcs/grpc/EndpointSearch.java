@@ -152,7 +152,7 @@ final class EndpointSearch implements AutoCloseable {
         if (credentials.ensure(endpoint, RESPONSE_TIMEOUT) != null) {
             return false;
         }
-        return switch (CallAttempt.call(
+        return switch (SentRequest.sendAndAwait(
                 endpoint.channel(),
                 ClusterGrpc.getMemberListMethod(),
                 MemberListRequest.getDefaultInstance(),

@@ -73,7 +73,7 @@ final class EtcdAuthToken {
                         .setNameBytes(ByteString.copyFromUtf8(username))
                         .setPasswordBytes(ByteString.copyFromUtf8(password))
                         .build();
-        return switch (CallAttempt.call(
+        return switch (SentRequest.sendAndAwait(
                 endpoint.channel(),
                 AuthGrpc.getAuthenticateMethod(),
                 request,

@@ -285,7 +285,7 @@ final class GrpcEtcdCluster implements EtcdCluster, EtcdMaintenance {
             }
             Duration left = Duration.ofNanos(Math.max(1, end - System.nanoTime()));
             // A member without a leader still says what it knows of itself.
-            return switch (CallAttempt.call(
+            return switch (SentRequest.sendAndAwait(
                     member.channel(), method, request, credentials.token(), left)) {
                 case CallAttempt.Answered<R>(R response) -> {
                     hasAnswered = true;

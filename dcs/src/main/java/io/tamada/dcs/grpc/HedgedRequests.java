@@ -18,6 +18,8 @@ final class HedgedRequests<R> implements AutoCloseable {
 
     private final Map<SentRequest<R>, Endpoint> open = new HashMap<>();
     private final BlockingQueue<SentRequest<R>> completed = new LinkedBlockingQueue<>();
+
+    /// The requests whose own outcome was not reported. Some of them may have failed since.
     private final List<SentRequest<R>> leftOpen = new ArrayList<>();
 
     /// Waits for the outcome of a new request, or for a response to an earlier one. The new request

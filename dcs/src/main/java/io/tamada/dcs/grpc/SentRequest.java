@@ -50,6 +50,16 @@ final class SentRequest<R> {
         return new SentRequest<>(ClientCalls.futureUnaryCall(call, request), watcher);
     }
 
+    /// Sends a request and waits for its response.
+    static <Q, R> CallAttempt<R> sendAndAwait(
+            ManagedChannel channel,
+            MethodDescriptor<Q, R> method,
+            Q request,
+            Metadata headers,
+            Duration timeout) {
+        return send(channel, method, request, headers, timeout).await(timeout);
+    }
+
     /// Waits for the response, and cancels the request if none arrives in time.
     CallAttempt<R> await(Duration timeout) {
         try {
