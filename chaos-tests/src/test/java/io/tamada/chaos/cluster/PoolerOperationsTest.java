@@ -85,6 +85,7 @@ class PoolerOperationsTest {
         awaitAnswer(leader.poolerPort(), "app", "d" + (DATABASES - 1), "SELECT 1", "1");
 
         manyDatabasesAreServed();
+        connectionsWithoutClientsAreReleased();
         busyPoolsLeaveSlotsForDirectClients();
         aCancelRequestArrivesThroughAnotherNode();
         missingDatabasesAndUnsupportedParametersFailAtOnce();
@@ -120,6 +121,25 @@ class PoolerOperationsTest {
                 assertThat(answer.get()).isEqualTo("1");
             }
         }
+    }
+
+    /// A pooler keeps at most a third of its share for databases without clients. Until it has
+    // closed
+    /// the rest, the server is nearly full, and the first clients of a pool can be refused.
+    private void connectionsWithoutClientsAreReleased() {
+        int limit = FULL_SIZE ? 24 : 8;
+        String count = "SELECT count(*) FROM pg_stat_activity WHERE datname LIKE 'd%'";
+        Await.until(
+                "at most " + limit + " connections to databases without clients",
+                // PgBouncer's usual idle timeout would also close them, after 60 seconds.
+                Duration.ofSeconds(30),
+                () ->
+                        "t"
+                                .equals(
+                                        Sql.peek(
+                                                leader.postgresPort(),
+                                                "SELECT (" + count + ") <= " + limit)),
+                () -> Sql.peek(leader.postgresPort(), count) + " connections");
     }
 
     /// The clients could use twice the connections that the server has.
