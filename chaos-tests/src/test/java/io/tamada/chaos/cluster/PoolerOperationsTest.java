@@ -124,8 +124,7 @@ class PoolerOperationsTest {
     }
 
     /// A pooler keeps at most a third of its share for databases without clients. Until it has
-    // closed
-    /// the rest, the server is nearly full, and the first clients of a pool can be refused.
+    /// closed the rest, the server is nearly full, and the first clients of a pool can be refused.
     private void connectionsWithoutClientsAreReleased() {
         int limit = FULL_SIZE ? 24 : 8;
         String count = "SELECT count(*) FROM pg_stat_activity WHERE datname LIKE 'd%'";
