@@ -36,6 +36,7 @@
     <module>features/backup</module>
     <module>features/databases</module>
     <module>features/rotation</module>
+    <module>features/access</module>
     <module>features/clusters</module>
     <module>features/upgrade</module>
     <module>features/topology</module>

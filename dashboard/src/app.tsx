@@ -1,11 +1,12 @@
 // Starts the dashboard, reads the documents that all tabs need, and holds the login and the open dialog.
 import { type ComponentChild, render } from "preact";
 import { useEffect, useState } from "preact/hooks";
-import { useDocument } from "./api/documents";
+import { ReadLogin, useDocument } from "./api/documents";
 import type { Login } from "./api/requests";
 import type { ClusterEvent, Operation, Overview } from "./api/types";
 import { type Console, ConsoleContext } from "./shell/context";
 import { Layout } from "./shell/layout";
+import { CredentialsForm } from "./shell/login";
 import { restoreTheme } from "./shell/theme";
 import { Dialog, Pending } from "./ui/parts";
 
@@ -14,13 +15,22 @@ const OVERVIEW_POLL = { everyMs: 500, timeoutMs: 2000, whileHidden: true };
 const OPERATIONS_POLL_MS = 2000;
 const EVENTS_POLL_MS = 30_000;
 
+type Session = Pick<Console, "login" | "setLogin">;
+
 function App() {
+  const [login, setLogin] = useState<Login>();
+  return (<ReadLogin.Provider value={login}><Gate login={login} setLogin={setLogin} /></ReadLogin.Provider>);
+}
+
+function Gate(session: Session) {
   const { value: cluster, error, status } = useDocument<Overview>("/ui/overview", OVERVIEW_POLL);
+  if (status === 401)
+    return (<main class="page"><h1>Tamada</h1><div class="card login"><h2>Log in to continue</h2><p>This cluster shows its state only after a login.</p><CredentialsForm needsPassword onLogin={session.setLogin} /></div></main>);
   const problem = status
     ? `This agent cannot report the cluster's state: ${error}.`
     : error && "The agent that serves this page is not responding. Open the dashboard on another member.";
   return cluster ? (
-    <Cluster cluster={cluster} error={problem} />
+    <Cluster cluster={cluster} error={problem} {...session} />
   ) : (
     <main class="page">
       <h1>Tamada</h1>
@@ -29,8 +39,7 @@ function App() {
   );
 }
 
-function Cluster({ cluster, error }: { cluster: Overview; error?: string }) {
-  const [login, setLogin] = useState<Login>();
+function Cluster({ cluster, error, login, setLogin }: { cluster: Overview; error?: string } & Session) {
   const [dialog, setDialog] = useState<{ title: string; content: ComponentChild }>();
   const [actions, setActions] = useState(0);
   const version = `${cluster.last_event}.${actions}`;

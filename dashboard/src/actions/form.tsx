@@ -1,4 +1,5 @@
 // Shows an action in a dialog, sends it, and shows the result.
+import { roleOfRequest, useMay } from "../shell/roles";
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { type Answer, send } from "../api/requests";
@@ -18,13 +19,15 @@ interface Props {
 }
 
 export function ActionForm({ action: given, onSuccess, children }: Props) {
-  const { cluster, login, refresh } = useConsole();
+  const { cluster, login, operations, refresh } = useConsole();
   const [answer, setAnswer] = useState<Answer | "waiting">();
   const [typed, setTyped] = useState("");
   const action = typeof given === "function" ? given(cluster) : given;
-  const conditions: Condition[] = [
+  const role = roleOfRequest(action.request, operations);
+const may = useMay(role);
+const conditions: Condition[] = [
     ...action.conditions,
-    [Boolean(login), "You are logged in.", "You are not logged in."],
+    [Boolean(login) && may, "You are logged in.", login ? `This requires the role ${role}.` : "You are not logged in."],
   ];
   const possible = conditions.every(([holds]) => holds) && typed === (action.confirmation?.[1] ?? "");
   async function submit(event: Event) {

@@ -1,4 +1,5 @@
 // Shows the progress of durable operations.
+import { roleOfOperation, useMay } from "../shell/roles";
 import { useDocument } from "../api/documents";
 import type { Operation } from "../api/types";
 import { useConsole } from "../shell/context";
@@ -111,7 +112,8 @@ function CancelForm({ operation }: { operation: Operation }) {
 export function OperationCard({ operation }: { operation: Operation }) {
   const { open } = useConsole();
   const title = titleOf(operation);
-  const button = operation.cancellable && (
+  const may = useMay(roleOfOperation(operation));
+const button = operation.cancellable && may && (
     <button type="button" class="danger" onClick={() => open(`Cancel: ${title}`, <CancelForm operation={operation} />)}>
       {operation.kind === "change-topology" ? "Cancel and roll back…" : "Cancel…"}
     </button>

@@ -1,6 +1,10 @@
 // Reads JSON documents from the agent, and keeps them current.
-import { useEffect, useState } from "preact/hooks";
+import { createContext } from "preact";
+import { useContext, useEffect, useState } from "preact/hooks";
 import { headersOf, type Login } from "./requests";
+
+/** The login for the documents that need one only if the cluster requires a login for reads. */
+export const ReadLogin = createContext<Login | undefined>(undefined);
 
 export interface Loaded<T> {
   /** The last successful response. It is kept while later requests fail. */
@@ -31,7 +35,7 @@ const SETTLE_MS = 250;
 
 async function read<T>(path: string, login: Login | undefined, request: RequestInit): Promise<Loaded<T>> {
   try {
-    const response = await fetch(path, { cache: "no-store", headers: login && headersOf(login), ...request });
+    const response = await fetch(path, { cache: "no-store", headers: headersOf(login), ...request });
     const { ok, status } = response;
     const body = await response.json().catch((error) => (ok ? Promise.reject(error) : {}));
     return ok ? { value: body } : { status, error: body.detail ?? body.error ?? `The status is ${status}.` };
@@ -59,6 +63,7 @@ export function useDocument<T>(path: string | undefined, options: Options<T> = {
   const { login, everyMs, version, timeoutMs = TIMEOUT_MS, whileHidden, nextQuery } = options;
   const body = options.body && JSON.stringify(options.body);
   const key = `${path} ${body}`;
+const readLogin = useContext(ReadLogin);
   const [state, setState] = useState<Loaded<T> & { key?: string; login?: Login }>({});
   const paused = useHidden() && Boolean(everyMs) && !whileHidden;
   useEffect(() => {
@@ -67,7 +72,7 @@ export function useDocument<T>(path: string | undefined, options: Options<T> = {
     let timer = 0;
     async function poll(query: string) {
       const signal = AbortSignal.any([ended.signal, AbortSignal.timeout(timeoutMs)]);
-      const news = await read<T>(path + query, login, { method: body ? "POST" : "GET", body, signal });
+      const news = await read<T>(path + query, login ?? readLogin, { method: body ? "POST" : "GET", body, signal });
       if (ended.signal.aborted) return;
       setState((old) => ({ key, login, value: old.key === key ? old.value : undefined, ...news }));
       if (everyMs) timer = window.setTimeout(poll, everyMs, (news.value && nextQuery?.(news.value)) || "");
@@ -77,7 +82,7 @@ export function useDocument<T>(path: string | undefined, options: Options<T> = {
       ended.abort();
       clearTimeout(timer);
     };
-  }, [key, login, everyMs, version, timeoutMs, paused, nextQuery]);
+  }, [key, login, readLogin, everyMs, version, timeoutMs, paused, nextQuery]);
   // The response for another path could show the password of another application.
   return state.key === key && state.login === login ? state : {};
 }

@@ -1,10 +1,15 @@
 // Sends the requests that change something.
 import type { Config } from "./types";
 
-/** The credentials are kept only in this tab's memory. */
+export type Role = "viewer" | "operator" | "admin";
+
+/** The credentials are kept only in this tab's memory. A token is sent as the password of any user. */
 export interface Login {
   user: string;
   password: string;
+  /** The name and the role that the agent has verified. */
+  name?: string;
+  role?: Role;
 }
 
 export interface Request {
@@ -28,11 +33,11 @@ export function startOperation(kind: string, parameters: Config): Request {
   return { method: "POST", path: "/v1/operations", body: { kind, parameters } };
 }
 
-export function headersOf(login: Login): Headers {
-  const headers = new Headers({
-    "Content-Type": "application/json",
-    "Tamada-Operator": `${encodeURIComponent(login.user) || "an anonymous user"} on the dashboard`,
-  });
+/** X-Requested-With keeps the agent from making the browser prompt for a password. */
+export function headersOf(login: Login | undefined): Headers {
+  const headers = new Headers({ "Content-Type": "application/json", "X-Requested-With": "XMLHttpRequest" });
+  if (!login) return headers;
+  headers.set("Tamada-Operator", `${encodeURIComponent(login.name || login.user) || "an anonymous user"} on the dashboard`);
   if (login.user) {
     const bytes = new TextEncoder().encode(`${login.user}:${login.password}`);
     headers.set("Authorization", `Basic ${btoa(String.fromCharCode(...bytes))}`);

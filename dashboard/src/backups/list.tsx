@@ -1,4 +1,5 @@
 // Lists the backups.
+import { Allowed } from "../shell/roles";
 import { useState } from "preact/hooks";
 import { ActionForm } from "../actions/form";
 import type { Backup } from "../api/types";
@@ -17,11 +18,11 @@ function BackupMenu({ label }: { label: string }) {
   const { open } = useConsole();
   const form = <ActionForm action={(cluster) => deleteBackup(cluster, label)} />;
   return (
-    <Menu label={`Actions: ${label}`}>
+    <Allowed to="admin"><Menu label={`Actions: ${label}`}>
       <MenuItem destructive onSelect={() => open(`Delete the backup ${label}`, form)}>
         Delete…
       </MenuItem>
-    </Menu>
+    </Menu></Allowed>
   );
 }
 

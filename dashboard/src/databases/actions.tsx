@@ -1,4 +1,5 @@
 // Defines the actions on databases and their logins.
+import { Allowed } from "../shell/roles";
 import { useState } from "preact/hooks";
 import type { Action, Condition } from "../actions/action";
 import { ActionForm } from "../actions/form";
@@ -142,7 +143,7 @@ export function DatabaseMenu({ database, rotating, text }: { database: Database;
     </MenuItem>
   );
   return (
-    <Menu label={`Actions: ${name}`} button={text}>
+    <Allowed to="admin"><Menu label={`Actions: ${name}`} button={text}>
       {state === "unmanaged" && item("Adopt", (cluster) => create(cluster, name, [], true))}
       {state === "ready" && (
         <>
@@ -157,6 +158,6 @@ export function DatabaseMenu({ database, rotating, text }: { database: Database;
       {drop_at
         ? item("Cancel the drop", (cluster) => undrop(cluster, name))
         : state !== "unmanaged" && item("Drop", (cluster) => drop(cluster, database), true)}
-    </Menu>
+    </Menu></Allowed>
   );
 }

@@ -1,4 +1,5 @@
 // Shows the Databases tab. The names of the databases are private, so it requires a login.
+import { Allowed } from "../shell/roles";
 import { useDocument } from "../api/documents";
 import type { Database, DatabaseDetails } from "../api/types";
 import { useConsole } from "../shell/context";
@@ -36,7 +37,7 @@ function RowActions({ database }: { database: Database }) {
   const { name, state } = database;
   return (
     <div class="buttons end">
-      {state === "ready" && (
+      <Allowed to="admin">{state === "ready" && (
         <button
           type="button"
           aria-label={`Connect to ${name}`}
@@ -44,7 +45,7 @@ function RowActions({ database }: { database: Database }) {
         >
           Connect
         </button>
-      )}
+      )}</Allowed>
       <DatabaseMenu database={database} />
     </div>
   );
@@ -116,9 +117,9 @@ function OneDatabase({ name }: { name: string }) {
           <Remark {...value.database} />
           {value.drop?.problem && <Notice health="warning">{value.drop.problem}</Notice>}
           {value.database.state === "ready" && (
-            <Card title="Connect">
+            <Allowed to="admin"><Card title="Connect">
               <Connect database={value.database} />
-            </Card>
+            </Card></Allowed>
           )}
           <Card title="Logins">
             <Table
@@ -143,9 +144,9 @@ function AllDatabases() {
       <button type="button" onClick={refresh}>
         Refresh
       </button>
-      <button type="button" class="primary" onClick={() => open("Create a database", <CreateForm />)}>
+      <Allowed to="admin"><button type="button" class="primary" onClick={() => open("Create a database", <CreateForm />)}>
         Create a database
-      </button>
+      </button></Allowed>
     </>
   );
   return (

@@ -1,4 +1,5 @@
 // Shows where clients connect. The connection strings with passwords require a login.
+import { Allowed } from "../shell/roles";
 import { useState } from "preact/hooks";
 import type { Overview, Topology } from "../api/types";
 import { Connect } from "../databases/connect";
@@ -56,7 +57,7 @@ function DatabaseChooser() {
 
 export function ConnectionStrings() {
   return (
-    <Private reason="Connection strings contain passwords.">
+    <Private reason="Connection strings contain passwords." to="admin">
       <DatabaseChooser />
     </Private>
   );
@@ -78,11 +79,11 @@ export function ConnectCard({ topology }: { topology?: Topology }) {
         The connection strings of a database include its login and TLS options, for psql, JDBC, psycopg and
         node-postgres.
       </p>
-      <div class="buttons">
+      <Allowed to="admin"><div class="buttons">
         <button type="button" onClick={() => open("Connect", <ConnectionStrings />)}>
           Show connection strings
         </button>
-      </div>
+      </div></Allowed>
     </Card>
   );
 }

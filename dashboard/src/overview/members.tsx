@@ -1,4 +1,5 @@
 // Shows the members in the database layer of the diagram, each with a menu of actions.
+import { Allowed } from "../shell/roles";
 import { MEMBER_ACTIONS, whyNot } from "../actions/cluster";
 import { ActionForm } from "../actions/form";
 import type { Member } from "../api/types";
@@ -35,14 +36,14 @@ function MemberMenu({ name, leads }: { name: string; leads: boolean }) {
     </MenuItem>
   );
   return (
-    <Menu label={`Actions: ${name}`}>
+    <Allowed to="operator"><Menu label={`Actions: ${name}`}>
       <MenuLink href={link("queries", "", { member: name })}>Show queries</MenuLink>
       <MenuLink href={link("queries", "logs", { member: name })}>Show logs</MenuLink>
       {!leads && item("Make leader")}
       {item("Reload")}
       {item("Restart")}
-      {!leads && item("Reinitialize")}
-    </Menu>
+      <Allowed to="admin">{!leads && item("Reinitialize")}</Allowed>
+    </Menu></Allowed>
   );
 }
 

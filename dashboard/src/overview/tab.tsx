@@ -1,4 +1,5 @@
 // Shows the Overview tab, and its view of all events.
+import { Allowed } from "../shell/roles";
 import { resume, rollingRestart } from "../actions/cluster";
 import { ActionForm } from "../actions/form";
 import { ActiveOperations, OperationHistory } from "../actions/operation";
@@ -20,21 +21,21 @@ function ClusterActions() {
   const { cluster, open } = useConsole();
   return (
     <>
-      <Menu label="Manage the cluster" button="Manage">
-        {cluster.pause ? (
+      <Allowed to="operator"><Menu label="Manage the cluster" button="Manage">
+        <Allowed to="admin">{cluster.pause ? (
           <MenuItem onSelect={() => open("Resume", <ActionForm action={resume} />)}>
             Resume automatic failover…
           </MenuItem>
         ) : (
           <MenuItem onSelect={() => open("Pause", <PauseForm />)}>Pause for maintenance…</MenuItem>
-        )}
+        )}</Allowed>
         <MenuItem onSelect={() => open("Rolling restart", <ActionForm action={(now) => rollingRestart(now, false)} />)}>
           Restart all members…
         </MenuItem>
-      </Menu>
-      <button type="button" class="primary" onClick={() => open("Connect", <ConnectionStrings />)}>
+      </Menu></Allowed>
+      <Allowed to="admin"><button type="button" class="primary" onClick={() => open("Connect", <ConnectionStrings />)}>
         Connect
-      </button>
+      </button></Allowed>
     </>
   );
 }

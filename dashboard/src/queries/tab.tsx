@@ -106,7 +106,7 @@ export function QueriesTab({ route }: { route: Route }) {
   const views = <Views route={route} views={VIEWS} href={(view) => link("queries", view, { member })} />;
   return (
     <Page title="Queries" actions={views}>
-      <Private reason="Queries and logs can contain data.">
+      <Private reason="Queries and logs can contain data." to="operator">
         <View route={route} />
       </Private>
     </Page>

@@ -109,7 +109,7 @@ const ROLLBACK: TopologyRequest = { change: "rollback" };
 export function RollbackForm() {
   const { value, error } = usePlan(ROLLBACK);
   return (
-    <Private reason="A rollback changes the cluster.">
+    <Private reason="A rollback changes the cluster." to="admin">
       {value ? <PlanForm offered={value} /> : <Pending error={error} />}
     </Private>
   );

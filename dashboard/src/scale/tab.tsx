@@ -1,4 +1,5 @@
 // Shows the Scale tab: the current stage, the possible changes with their cost, and the progress of a change.
+import { Allowed } from "../shell/roles";
 import { isActive, OperationCard, OperationHistory } from "../actions/operation";
 import { useDocument } from "../api/documents";
 import type { JoinCommand, Operation, Topology, TopologyPlan, TopologyPlans } from "../api/types";
@@ -24,7 +25,7 @@ function Offer({ plan, isNext }: { plan: TopologyPlan; isNext: boolean }) {
         <Bullets items={plan.adds} />
       </div>
       <Resources plan={plan} />
-      <div class="buttons">
+      <Allowed to="admin"><div class="buttons">
         <button
           type="button"
           class={isNext ? "primary" : ""}
@@ -32,7 +33,7 @@ function Offer({ plan, isNext }: { plan: TopologyPlan; isNext: boolean }) {
         >
           {plan.title}…
         </button>
-      </div>
+      </div></Allowed>
     </Card>
   );
 }
@@ -54,7 +55,7 @@ function Join() {
 function AwaitedNode({ name }: { name: string }) {
   const { open } = useConsole();
   const command = (
-    <Private reason="The command contains a token that admits a node to the cluster.">
+    <Private reason="The command contains a token that admits a node to the cluster." to="admin">
       <Join />
     </Private>
   );
@@ -62,9 +63,9 @@ function AwaitedNode({ name }: { name: string }) {
     <Notice health="warning">
       <div class="row">
         The change is waiting for the node {name}. Install Tamada on a new machine, and run the join command there.
-        <button type="button" class="primary" onClick={() => open(`Join ${name}`, command)}>
+        <Allowed to="admin"><button type="button" class="primary" onClick={() => open(`Join ${name}`, command)}>
           Show the join command
-        </button>
+        </button></Allowed>
       </div>
     </Notice>
   );
@@ -88,9 +89,9 @@ function LastChange({ operation, checkpoint }: { operation: Operation; checkpoin
           )}
         </div>
         {checkpoint && (
-          <button type="button" class="danger" onClick={() => open("Roll back", <RollbackForm />)}>
+          <Allowed to="admin"><button type="button" class="danger" onClick={() => open("Roll back", <RollbackForm />)}>
             Roll back…
-          </button>
+          </button></Allowed>
         )}
       </div>
     </Notice>
@@ -138,7 +139,7 @@ export function ScaleTab() {
   const expansions = plans.filter((plan) => !isReduction(plan));
   const reductions = plans.filter(isReduction);
   const scaleDown = reductions.length > 0 && (
-    <Menu label="Scale down" button="Scale down">
+    <Allowed to="admin"><Menu label="Scale down" button="Scale down">
       {reductions.map((plan) => (
         <MenuItem key={plan.title} destructive onSelect={() => open(plan.title, <PlanForm offered={plan} />)}>
           <span>
@@ -149,7 +150,7 @@ export function ScaleTab() {
           </span>
         </MenuItem>
       ))}
-    </Menu>
+    </Menu></Allowed>
   );
   return (
     <Page title="Scale" actions={scaleDown} stale={Boolean(error)}>

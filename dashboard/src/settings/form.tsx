@@ -1,4 +1,5 @@
 // Builds the form of the dynamic configuration from the settings schema.
+import { useMay } from "../shell/roles";
 import { useState } from "preact/hooks";
 import { useDocument } from "../api/documents";
 import type { Config, SettingSchema } from "../api/types";
@@ -70,7 +71,8 @@ export function SettingsForm({ route, config }: { route: Route; config: Config }
   const { value: schema, error } = useDocument<{ settings: SettingSchema[] }>("/v1/config/schema");
   const [edits, setEdits] = useState<Record<string, string>>({});
   const [added, setAdded] = useState<string[]>([]);
-  if (!schema) return <Pending error={error} />;
+  const mayEdit = useMay("admin");
+if (!schema) return <Pending error={error} />;
 
   const stored = valueAt(config, PARAMETERS);
   const fields = fieldsOf(schema.settings, [
@@ -107,8 +109,8 @@ export function SettingsForm({ route, config }: { route: Route; config: Config }
         </div>
         <Card title={search ? "Search results" : titleOf(group)}>
           {search && shown.length === 0 && <p class="empty">No setting matches.</p>}
-          {!search && group === PARAMETER_GROUP && <AddParameter onAdd={(name) => setAdded([name, ...added])} />}
-          <ul class="list">
+          {mayEdit && !search && group === PARAMETER_GROUP && <AddParameter onAdd={(name) => setAdded([name, ...added])} />}
+          <fieldset class="plain" disabled={!mayEdit}><ul class="list">
             {shown.map((field) => (
               <SettingField
                 key={field.key}
@@ -118,7 +120,7 @@ export function SettingsForm({ route, config }: { route: Route; config: Config }
                 onEdit={(text) => setEdits((old) => ({ ...old, [field.key]: text }))}
               />
             ))}
-          </ul>
+          </ul></fieldset>
         </Card>
       </div>
       <ReviewBar

@@ -1,4 +1,5 @@
 // Edits the whole dynamic configuration as JSON, including the settings that the form does not have.
+import { useMay } from "../shell/roles";
 import { useState } from "preact/hooks";
 import type { Config } from "../api/types";
 import { difference, isObject, parseJson } from "./patch";
@@ -9,6 +10,7 @@ export function JsonEditor({ config }: { config: Config }) {
   const [draft, setDraft] = useState<{ before: Config; text: string }>();
   const { before, text } = draft ?? { before: config, text: JSON.stringify(config, null, 2) };
   const after = parseJson(text);
+  const mayEdit = useMay("admin");
   return (
     <>
       <div class="card">
@@ -16,6 +18,7 @@ export function JsonEditor({ config }: { config: Config }) {
           Configuration, as JSON
           <textarea
             rows={26}
+            readOnly={!mayEdit}
             spellcheck={false}
             value={text}
             onInput={(event) => setDraft({ before, text: event.currentTarget.value })}

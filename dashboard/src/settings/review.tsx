@@ -1,5 +1,6 @@
 // Shows what a change of the configuration would do, and applies it.
 
+import { useMay } from "../shell/roles";
 import type { Condition } from "../actions/action";
 import { configure } from "../actions/cluster";
 import { ActionForm } from "../actions/form";
@@ -88,8 +89,9 @@ interface BarProps {
 /** Appears at the bottom of the window while there are edits. */
 export function ReviewBar({ config, patch, problem, onDiscard }: BarProps) {
   const { open } = useConsole();
-  const count = flatten(patch).length;
-  if (count === 0 && !problem) return null;
+  const mayEdit = useMay("admin");
+const count = flatten(patch).length;
+  if (!mayEdit || (count === 0 && !problem)) return null;
   const review = () => open("Review the changes", <Review config={config} patch={patch} onApplied={onDiscard} />);
   return (
     <div class="card review">

@@ -1,4 +1,5 @@
 // Shows the Settings tab: the dynamic configuration as a form or as JSON, and its history.
+import { Allowed, useMay } from "../shell/roles";
 import { rollingRestart } from "../actions/cluster";
 import { ActionForm } from "../actions/form";
 import { ActiveOperations } from "../actions/operation";
@@ -48,9 +49,9 @@ function PendingRestarts() {
     <Notice health="warning">
       <div class="row">
         A changed parameter takes effect only after a restart of {names.join(", ")}.
-        <button type="button" onClick={restart}>
+        <Allowed to="operator"><button type="button" onClick={restart}>
           Restart one at a time…
-        </button>
+        </button></Allowed>
       </div>
     </Notice>
   );
@@ -58,7 +59,8 @@ function PendingRestarts() {
 
 export function SettingsTab({ route }: { route: Route }) {
   const { version } = useConsole();
-  const { value: config, error } = useDocument<Config>("/config", { everyMs: POLL_MS, version });
+const mayEdit = useMay("admin");
+const { value: config, error } = useDocument<Config>("/config", { everyMs: POLL_MS, version });
   return (
     <Page title="Settings" actions={<Views route={route} views={VIEWS} href={(view) => link("settings", view)} />}>
       <PendingRestarts />
@@ -70,7 +72,8 @@ export function SettingsTab({ route }: { route: Route }) {
       ) : (
         <>
           {(error || !config) && <Pending error={error} />}
-          {config &&
+          {!mayEdit && <p class="quiet">Only the role admin can change the settings.</p>}
+{config &&
             (route.view === "json" ? <JsonEditor config={config} /> : <SettingsForm route={route} config={config} />)}
         </>
       )}

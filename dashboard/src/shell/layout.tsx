@@ -1,4 +1,5 @@
 // Lays out the header, the navigation and the selected tab.
+import { useMay } from "./roles";
 import type { FunctionComponent } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import { isActive, titleOf } from "../actions/operation";
@@ -44,6 +45,7 @@ export function Layout() {
   const main = useRef<HTMLElement>(null);
   const isHealthy = !error && (cluster.health === "good" || isHealthySingleServer(cluster));
   const running = operations.find(isActive);
+const readsQueries = useMay("operator");
 
   const title = `${isHealthy ? "" : "⚠ "}${cluster.scope} · ${sentence(tab, "")} · Tamada`;
   useEffect(() => {
@@ -71,14 +73,15 @@ export function Layout() {
               <Mark health="busy" /> {titleOf(running)}
             </a>
           )}
-          <ThemeMenu />
+          {login?.role && <span class="quiet account">{`${login.name} (${login.role})`}</span>}
+<ThemeMenu />
           <button type="button" onClick={() => (login ? setLogin() : open("Log in", <LoginForm onLogin={close} />))}>
             {login ? "Log out" : "Log in"}
           </button>
         </div>
       </header>
       <nav class="tabs" aria-label="Tabs">
-        {TABS.map(([name]) => (
+        {TABS.filter(([name]) => name !== "queries" || readsQueries).map(([name]) => (
           <a key={name} href={link(name)} aria-current={name === tab && "page"}>
             <Icon name={name} />
             {sentence(name, "")}

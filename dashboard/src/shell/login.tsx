@@ -1,35 +1,46 @@
 // Asks for the credentials of the REST API.
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
-import { send } from "../api/requests";
+import { type Login, type Role, send } from "../api/requests";
 import { Icon } from "../ui/icons";
 import { Notice } from "../ui/parts";
 import { useConsole } from "./context";
+import { useMay } from "./roles";
 
 export function LoginForm({ onLogin }: { onLogin?: () => void }) {
   const { cluster, setLogin } = useConsole();
+  function accept(login: Login) {
+    setLogin(login);
+    onLogin?.();
+  }
+  return <CredentialsForm needsPassword={cluster.needs_password} onLogin={accept} />;
+}
+
+export function CredentialsForm({ needsPassword, onLogin }: { needsPassword: boolean; onLogin: (login: Login) => void }) {
   const [refusal, setRefusal] = useState("");
   async function submit(event: Event) {
     event.preventDefault();
     const fields = new FormData(event.currentTarget as HTMLFormElement);
-    const login = { user: String(fields.get("user") ?? ""), password: String(fields.get("password") ?? "") };
+    const field = (name: string) => String(fields.get(name) ?? "");
+    const token = field("token").trim();
+    const login = token ? { user: "token", password: token } : { user: field("user"), password: field("password") };
     const answer = await send(login, { method: "POST", path: "/ui/login", body: {} });
     if (!answer.ok) return setRefusal(answer.text);
-    setLogin(login);
-    onLogin?.();
+    onLogin({ ...login, ...JSON.parse(answer.text) });
   }
   return (
     <form class="stack" onSubmit={submit}>
-      {cluster.needs_password ? (
+      <label>Access token<input name="token" type="password" autocomplete="off" placeholder="From tamada access create" /></label>
+      {needsPassword ? (
         <>
           <p class="quiet">
-            Enter the user name and password from <code>restapi.authentication</code>. After <code>tamada setup</code>,
+            Without a token, enter the shared login from <code>restapi.authentication</code>. After <code>tamada setup</code>,
             the user is <code>tamada</code>, and <code>tamada rotate show api</code> prints the password.
           </p>
           <div class="fields">
             <label>
               User
-              <input name="user" autocomplete="username" required />
+              <input name="user" autocomplete="username" />
             </label>
             <label>
               Password
@@ -39,7 +50,7 @@ export function LoginForm({ onLogin }: { onLogin?: () => void }) {
         </>
       ) : (
         <p class="quiet">
-          This REST API requires no password. Access may be restricted by IP address or client certificate.
+          This REST API requires no token and no password. Access may be restricted by IP address or client certificate.
         </p>
       )}
       {refusal && <Notice health="critical">{refusal}</Notice>}
@@ -52,9 +63,11 @@ export function LoginForm({ onLogin }: { onLogin?: () => void }) {
   );
 }
 
-/** Shows the children only after a login. */
-export function Private({ reason, children }: { reason: string; children: ComponentChildren }) {
+/** Shows the children only after a login with at least this role. */
+export function Private({ reason, to = "viewer", children }: { reason: string; to?: Role; children: ComponentChildren }) {
   const { login } = useConsole();
+  const may = useMay(to);
+  if (!may) return <Notice health="warning">{`${reason} This requires the role ${to}, and you have the role ${login?.role}.`}</Notice>;
   if (login) return <>{children}</>;
   return (
     <div class="card login">

@@ -8,12 +8,16 @@ import io.tamada.config.mapping.SettingsMapping;
 import io.tamada.core.port.ControlStore;
 import io.tamada.dcs.codec.Secrets;
 import io.tamada.features.api.AgentEvent;
+import io.tamada.features.api.RunningFeatures;
 import io.tamada.node.NodeServices;
 import io.tamada.platform.http.WebRequests;
 import io.tamada.platform.log.AgentLog;
 import io.tamada.postgres.LinuxPostgresControl;
+import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.rest.AgentFacts;
 import io.tamada.rest.RestServer;
+import io.tamada.rest.api.AccessAuthority;
+import io.tamada.rest.api.AccessPort;
 import io.tamada.rest.control.ControlPorts;
 import io.tamada.rest.control.DashboardRequests;
 import io.tamada.rest.control.PlannedStopReport;
@@ -21,6 +25,8 @@ import io.tamada.rest.control.TrialStartCheck;
 import io.tamada.rest.http.FailsafeApi;
 import io.tamada.rest.http.ReadApi;
 import io.tamada.rest.peer.HttpPeerProbe;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -81,11 +87,21 @@ final class AgentApi {
                                 author ->
                                         features.publish(new AgentEvent.CommandReceived(author))));
         server.provide(features);
+        server.provide(access(shared, features));
         if (node != null) {
             reads.ofNode(node::membership);
             server.provide(node.handshakes());
         }
         return server;
+    }
+
+    static AccessPort access(SharedState shared, RunningFeatures features) {
+        Path marker =
+                InstanceSettings.stateDirectoryOf(
+                                shared.settings.get().postgresql().dataDirectory())
+                        .resolve(AccessAuthority.LOGIN_MARKER);
+        return new AccessPort(
+                () -> features.find(AccessAuthority.class), () -> Files.exists(marker));
     }
 
     private static AgentFacts facts(SharedState shared, FeatureHost features) {

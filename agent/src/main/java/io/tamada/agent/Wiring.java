@@ -52,6 +52,7 @@ import io.tamada.postgres.LinuxPostgresControl;
 import io.tamada.postgres.files.ClusterRecordFile;
 import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.rest.RestServer;
+import io.tamada.rest.RestServerSettings;
 import io.tamada.rest.peer.HttpPeerProbe;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -150,7 +151,8 @@ public final class Wiring {
                         () -> SettingsMapping.scripts(shared.settings.get()),
                         shared::isRestarting,
                         shared::mayWrite);
-        WebRequests members = new WebRequests(SettingsMapping.peers(settings));
+        WebRequests members =
+                new WebRequests(SettingsMapping.peers(settings), this::readAuthorization);
         this.features =
                 FeatureHost.load(
                         new AgentServices(
@@ -502,5 +504,13 @@ public final class Wiring {
 
     private void takeOver(AgentSettings read) {
         shared.reloaded(read.reloadedInto(startedWith));
+    }
+
+    /// The password is sent with a read only if the other members are going to require it.
+    private @Nullable String readAuthorization() {
+        RestServerSettings.BasicAuth login = shared.rest().login();
+        return login != null && AgentApi.access(shared, features).requiresLoginForReads()
+                ? "Basic " + login.encoded()
+                : null;
     }
 }

@@ -10,6 +10,7 @@ import io.tamada.command.MemberOption;
 import io.tamada.command.RoleChoice;
 import io.tamada.config.DcsSettings;
 import io.tamada.core.member.Member;
+import io.tamada.rest.api.Unaudited;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -18,6 +19,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// Prints the versions of Tamada and of its Java runtime, and those of running members.
+@Unaudited
 @Command(
         name = "version",
         description = {

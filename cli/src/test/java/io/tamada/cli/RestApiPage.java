@@ -58,10 +58,13 @@ final class RestApiPage {
             - **if configured**: the client must present the configured credentials. If the agent has none configured, it accepts
               requests only from trusted addresses. A cluster made by `tamada setup` always has a password.
 
+            The column "role" names the lowest [role](../how-to/accounts.md#roles) whose token may call the endpoint. If reads require
+            a login, that also applies to the endpoints without authentication whose role is `viewer`.
+
             In addition to the listed responses, every endpoint can return [an error](rest-conventions.md#errors).
 
-            | endpoint | authentication | summary |
-            |---|---|---|
+            | endpoint | authentication | role | summary |
+            |---|---|---|---|
             """;
 
     private static final String SCHEMAS =
@@ -124,6 +127,7 @@ final class RestApiPage {
                     row(
                             SchemaMarkdown.link(endpoint.title()),
                             authentication(endpoint.json()),
+                            endpoint.json().path("x-role").asText(),
                             sentence(endpoint.json().path("summary"))));
         }
         endpoints.forEach(endpoint -> page.append(section(endpoint)));

@@ -98,6 +98,9 @@ class VariablesDocumentTest {
             |---|---|---|
             | `PATRONICTL_CONFIG_FILE` | commands with `--config-file` | The configuration file. It takes precedence over the default locations. |
             | `DCS_URL` | commands with `--dcs-url` | The address of etcd, as `HOST:PORT` or `etcd3://HOST:PORT/NAMESPACE`. It overrides the file. |
+            | `TAMADA_URL` | commands with `--config-file` | The REST APIs of one or more members, separated by commas. The command then [uses a token](../how-to/accounts.md#use-a-token) instead of a file. |
+            | `TAMADA_TOKEN` | commands with `TAMADA_URL`, and `haproxy-config` | A token from `tamada access create`. |
+            | `TAMADA_CA_FILE` | commands with `TAMADA_URL` | The CA certificate that verifies the members. By default, the authorities of the Java runtime are used. |
             | `SUDO_USER` | commands that change the cluster | The user who is recorded as the author of a change. By default, it is the user who runs the command. |
             | `TAMADA_JOIN_TOKEN` | `setup` | A single-use token with which a joining node fetches the cluster secret. `tamada expand` prints it. |
             | `TAMADA_SECRET` | `setup` | The cluster secret. If it is not set, the first node generates a secret, and a joining node prompts for it. |

@@ -57,6 +57,9 @@ public final class DcsOptions {
     /// The value of `-c` before a cluster's name has replaced it with a dedicated cluster's file.
     private @Nullable Path hostFile;
 
+    /// The settings of the [RemoteCluster], which cost a request.
+    private @Nullable DcsSettings remote;
+
     /// Aborts the command with an error message and an exit code.
     public static final class CommandException extends Exception {
 
@@ -117,6 +120,9 @@ public final class DcsOptions {
     /// @param named the cluster that the command names; null if it names none.
     void selectDedicated(@Nullable String named) throws CommandException {
         namedCluster = named;
+        if (isRemote()) {
+            return;
+        }
         Path given = file;
         if (given != null
                 && DedicatedFiles.isName(given.toString())
@@ -152,7 +158,18 @@ public final class DcsOptions {
                 : Files.isRegularFile(sibling) ? sibling : Path.of(name);
     }
 
+    /// Whether the command uses a [RemoteCluster]. The options `-c` and `-d` override that.
+    public boolean isRemote() {
+        return file == null && store == null && RemoteCluster.isNamedIn(System.getenv());
+    }
+
     public DcsSettings settings() throws CommandException {
+        if (isRemote()) {
+            if (remote == null) {
+                remote = RemoteCluster.settings(System.getenv(), insecure);
+            }
+            return remote;
+        }
         return switch (DcsSettings.read(place(), url(), System.getenv())) {
             case DcsSettings.DcsSettingsResult.Loaded(var settings) ->
                     insecure ? settings.insecure() : settings;
@@ -203,6 +220,9 @@ public final class DcsOptions {
     /// Returns the agent's settings or fails. Commands that act on the local agent use this,
     /// so it fails if the command names another cluster than that of the agent.
     public AgentSettings requireAgent() throws CommandException {
+        if (isRemote()) {
+            throw RemoteCluster.needsNode();
+        }
         return switch (agentFile()) {
             case SettingsResult.Loaded(var loaded, _)
                     when namedCluster != null && !namedCluster.equals(loaded.scope()) ->
@@ -235,7 +255,7 @@ public final class DcsOptions {
 
     /// Returns the configuration file to use, or null if there is none.
     public @Nullable Path place() {
-        if (file != null) {
+        if (file != null || isRemote()) {
             return file;
         }
         String named = System.getenv("PATRONICTL_CONFIG_FILE");
@@ -268,6 +288,12 @@ public final class DcsOptions {
     public static String scope(@Nullable String named, DcsSettings settings)
             throws CommandException {
         String scope = named == null ? settings.scope() : named;
+        if (settings.isRemote() && !Objects.equals(scope, settings.scope())) {
+            throw new CommandException(
+                    ExitCodes.BAD_CONFIGURATION,
+                    "cluster: found '%.80s', expected %s, to which %s leads"
+                            .formatted(scope, settings.scope(), RemoteCluster.URL));
+        }
         if (scope == null) {
             throw new CommandException(
                     ExitCodes.BAD_CONFIGURATION,
@@ -280,7 +306,7 @@ public final class DcsOptions {
     /// Reads each of the clusters with a linearizable read.
     public static List<Cluster> read(DcsSettings settings, List<String> scopes)
             throws CommandException {
-        try (EtcdConnection etcd = open(settings)) {
+        try (StoreConnection etcd = StoreConnection.open(settings)) {
             List<Cluster> clusters = new ArrayList<>();
             for (String scope : scopes) {
                 var control = new PatroniControlStore(etcd.kv(), settings.namespace(), scope);
@@ -288,7 +314,10 @@ public final class DcsOptions {
                     case ControlStore.ClusterReadResult.Seen seen ->
                             clusters.add(new Cluster(scope, seen));
                     case ControlStore.ClusterReadResult.Unreachable(String reason) ->
-                            throw CommandException.ofStore("etcd is unreachable: " + reason);
+                            throw CommandException.ofStore(
+                                    settings.isRemote()
+                                            ? reason
+                                            : "etcd is unreachable: " + reason);
                 }
             }
             return clusters;
@@ -316,7 +345,7 @@ public final class DcsOptions {
     public static <T> T query(
             DcsSettings settings, String scope, Function<PatroniControlStore, T> request)
             throws CommandException {
-        try (EtcdConnection etcd = open(settings)) {
+        try (StoreConnection etcd = StoreConnection.open(settings)) {
             return request.apply(new PatroniControlStore(etcd.kv(), settings.namespace(), scope));
         }
     }
@@ -332,6 +361,9 @@ public final class DcsOptions {
 
     /// Opens a connection to etcd, which the caller has to close.
     public static EtcdConnection open(DcsSettings settings) throws CommandException {
+        if (settings.isRemote()) {
+            throw RemoteCluster.needsNode();
+        }
         try {
             return EtcdConnection.open(SettingsMapping.etcd(settings.etcd3()));
         } catch (IllegalArgumentException wrong) {

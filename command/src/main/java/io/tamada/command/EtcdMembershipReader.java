@@ -1,7 +1,6 @@
 package io.tamada.command;
 
 import io.tamada.config.DcsSettings;
-import io.tamada.config.mapping.SettingsMapping;
 import io.tamada.core.membership.EtcdMember;
 import io.tamada.core.membership.EtcdMembership;
 import io.tamada.core.membership.NodeRecord;
@@ -28,9 +27,9 @@ public final class EtcdMembershipReader {
 
     /// Returns null if etcd is unreachable, or if the user may not list its members.
     public static @Nullable EtcdMembership read(DcsSettings settings) {
-        try (EtcdConnection etcd = EtcdConnection.open(SettingsMapping.etcd(settings.etcd3()))) {
+        try (EtcdConnection etcd = DcsOptions.open(settings)) {
             return read(etcd, settings);
-        } catch (IllegalArgumentException unusable) {
+        } catch (DcsOptions.CommandException _) {
             return null;
         }
     }

@@ -2,7 +2,6 @@ package io.tamada.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.config.DcsSettings;
-import io.tamada.config.mapping.SettingsMapping;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.LeaderKey;
 import io.tamada.core.cluster.LeaderTerm;
@@ -37,17 +36,20 @@ public final class LeaderChangeReader {
         Instant now = Instant.now();
         Evidence evidence = Evidence.none(now.toEpochMilli());
         LeaderKey key = view.leader();
-        try (EtcdConnection etcd = EtcdConnection.open(SettingsMapping.etcd(settings.etcd3()))) {
+        try (StoreConnection store = StoreConnection.open(settings)) {
+            EtcdConnection etcd = store.etcd();
             var terms =
-                    new PatroniControlStore(etcd.kv(), settings.namespace(), scope)
+                    new PatroniControlStore(store.kv(), settings.namespace(), scope)
                             .leaderTerms(ETCD_TIMEOUT);
             evidence =
                     evidence.withPredecessor(
                                     terms == null ? null : predecessor(key, terms.all(), now))
                             .withLease(
-                                    key == null
+                                    key == null || etcd == null
                                             ? null
                                             : etcd.leaseState(key.leaseId(), ETCD_TIMEOUT));
+        } catch (DcsOptions.CommandException _) {
+            // The view was read with the same settings, and is evidence enough.
         }
         Member leader = view.leaderMember();
         if (leader != null

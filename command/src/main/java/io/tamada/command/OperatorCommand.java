@@ -45,8 +45,11 @@ public abstract class OperatorCommand implements Callable<Integer> {
         }
         DcsOptions store = inheritedOptions();
         try {
+            if (store.isRemote() && getClass().isAnnotationPresent(NodeOnly.class)) {
+                throw RemoteCluster.needsNode();
+            }
             store.selectDedicated(namedCluster());
-            run(store);
+            runAudited(store);
             return CommandLine.ExitCode.OK;
         } catch (DcsOptions.CommandException failure) {
             printError(
@@ -59,12 +62,29 @@ public abstract class OperatorCommand implements Callable<Integer> {
         }
     }
 
+    private void runAudited(DcsOptions store) throws DcsOptions.CommandException {
+        CommandAudit audit = spec == null ? null : CommandAudit.begin(spec, store, namedCluster());
+        DcsOptions.CommandException failure = null;
+        try {
+            run(store);
+        } catch (DcsOptions.CommandException thrown) {
+            failure = thrown;
+        }
+        String problem = audit == null ? null : audit.end(failure);
+        if (problem != null && (failure == null || !failure.isOfStore)) {
+            warn("the audit log has no entry for this command: " + problem);
+        }
+        if (failure != null) {
+            throw failure;
+        }
+    }
+
     /// Omits the note about `-c`, for a command whose suggestions concern the host cluster.
     protected void omitClusterNote(DcsOptions options) {
         options.selected = null;
     }
 
-    private void printError(String line) {
+    protected void printError(String line) {
         hasSuggested |= SUGGESTION.matcher(line).find();
         if (spec != null) {
             spec.commandLine().getErr().println(line);

@@ -1,5 +1,6 @@
 package io.tamada.config;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,12 +18,38 @@ import org.jspecify.annotations.Nullable;
 /// @param authentication the credentials for the REST API: `ctl.authentication`, or else
 ///     `restapi.authentication`; null if there are none.
 /// @param tls the certificates for requests to members whose API uses TLS.
+/// @param remoteUrls the REST APIs through which the command reaches the cluster; empty if it has
+///     access to etcd.
+@RecordBuilder
 public record DcsSettings(
         @Nullable String scope,
         String namespace,
         Etcd3Settings etcd3,
         RestSettings.@Nullable RestCredentials authentication,
-        CtlTlsFiles tls) {
+        CtlTlsFiles tls,
+        List<String> remoteUrls)
+        implements DcsSettingsBuilder.With {
+
+    /// Returns the settings for a cluster whose name is not known yet. They name no etcd.
+    public static DcsSettings remote(
+            List<String> urls, RestSettings.RestCredentials token, CtlTlsFiles tls) {
+        var none =
+                new Etcd3Settings(
+                        List.of(),
+                        Etcd3Settings.UrlScheme.HTTP,
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        Etcd3Settings.SearchSettings.NONE,
+                        false);
+        return new DcsSettings(null, "", none, token, tls, urls);
+    }
+
+    public boolean isRemote() {
+        return !remoteUrls.isEmpty();
+    }
 
     /// @param caFile the PEM file with the CA certificates that verify the members; null for
     ///     the default ones.
@@ -38,11 +65,7 @@ public record DcsSettings(
 
     /// Returns these settings with the verification of certificates disabled.
     public DcsSettings insecure() {
-        return new DcsSettings(
-                scope,
-                namespace,
-                etcd3,
-                authentication,
+        return withTls(
                 new CtlTlsFiles(tls.caFile, tls.certificate, tls.key, tls.keyPassword, true));
     }
 
@@ -87,7 +110,8 @@ public record DcsSettings(
                         SettingsReader.namespace(root),
                         EtcdReader.read(root),
                         rotated(credentials(root), tree),
-                        tls(root));
+                        tls(root),
+                        List.of());
         return problems.hasErrors()
                 ? new DcsSettingsResult.Refused(problems.errors())
                 : new DcsSettingsResult.Loaded(settings);

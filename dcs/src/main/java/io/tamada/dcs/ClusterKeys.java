@@ -8,6 +8,7 @@ import io.tamada.dcs.codec.TakeoverCodec;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.dcs.kv.KeyRange;
 import java.time.Duration;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Where the keys of one cluster stand: `/NAMESPACE/SCOPE/…`, repeated slashes as one, as in
@@ -30,7 +31,7 @@ public final class ClusterKeys {
     private final String prefix;
     final Bytes leader;
     final Bytes initialize;
-    final Bytes config;
+    public final Bytes config;
     final Bytes history;
     final Bytes status;
     final Bytes sync;
@@ -71,6 +72,12 @@ public final class ClusterKeys {
     /// The key that lists the dedicated clusters, which is outside the cluster's prefix too.
     public final Bytes dedicatedClusters;
 
+    /// The prefix of the hashes of the access tokens, which is outside the cluster's prefix too.
+    public final Bytes accessTokens;
+
+    /// The prefix of the audit log, which is outside the cluster's prefix too.
+    public final Bytes auditLog;
+
     /// The prefix of the locks and runners of durable operations. These small keys exist only while
     /// an operation is active. They are below the cluster's prefix, so its watch reports them.
     public final Bytes activeOperations;
@@ -104,6 +111,16 @@ public final class ClusterKeys {
         secrets = Bytes.utf8(sibling + ".tamada-secrets");
         declaredConfig = Bytes.utf8(sibling + ".tamada-declared");
         joinTokens = Bytes.utf8(sibling + ".tamada-join/");
+        accessTokens = Bytes.utf8(sibling + ".tamada-access/");
+        auditLog = Bytes.utf8(sibling + ".tamada-audit/");
+    }
+
+    /// Whether the key describes the state of this cluster, and holds no secret.
+    ///
+    /// @param isPrefix whether this must hold for all keys that begin with `key`.
+    public boolean isStatus(Bytes key, boolean isPrefix) {
+        return Stream.of(prefix(), operationRecords, backupRecords).anyMatch(key::startsWith)
+                || (!isPrefix && (key.equals(events) || key.equals(dedicatedClusters)));
     }
 
     public Bytes prefix() {

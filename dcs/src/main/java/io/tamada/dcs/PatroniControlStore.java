@@ -132,7 +132,12 @@ public final class PatroniControlStore implements ControlStore {
         var _ = write(List.of(), new Op.Delete(keys.secrets), timeout);
         var _ = write(List.of(), new Op.Delete(keys.dedicatedClusters), timeout);
         WriteResult result = delete(all, timeout);
-        for (Bytes prefix : List.of(keys.operationRecords, keys.backupRecords)) {
+        for (Bytes prefix :
+                List.of(
+                        keys.operationRecords,
+                        keys.backupRecords,
+                        keys.accessTokens,
+                        keys.auditLog)) {
             if (result instanceof WriteResult.Done
                     && kv.range(new KeyRange.Prefix(prefix), timeout)
                             instanceof KvResult.Answered<RangeResult>(RangeResult records)) {

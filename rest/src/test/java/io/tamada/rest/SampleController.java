@@ -9,9 +9,11 @@ import io.micronaut.http.annotation.PathVariable;
 import io.micronaut.http.annotation.Post;
 import io.micronaut.http.annotation.QueryValue;
 import io.tamada.rest.api.AccessLevel;
+import io.tamada.rest.api.AccessRole;
 import io.tamada.rest.api.Caller;
 import io.tamada.rest.api.ProblemException;
 import io.tamada.rest.api.RequiresAccess;
+import io.tamada.rest.api.RequiresRole;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -55,6 +57,7 @@ final class SampleController {
 
     @Post
     @RequiresAccess(AccessLevel.AUTHENTICATED)
+    @RequiresRole(AccessRole.OPERATOR)
     HttpResponse<SampleResponse> create(Caller caller, @Body SampleRequest request) {
         service.changes.incrementAndGet();
         return HttpResponse.created(
@@ -76,6 +79,7 @@ final class SampleController {
 
     @Post("/thread")
     @RequiresAccess(AccessLevel.AUTHENTICATED)
+    @RequiresRole(AccessRole.OPERATOR)
     List<String> thread(@Body SampleOwner owner) {
         return List.of(Thread.currentThread().getName());
     }
@@ -93,6 +97,12 @@ final class SampleController {
         return List.of(service.changes.incrementAndGet());
     }
 
+    @Post("/without-role")
+    @RequiresAccess(AccessLevel.AUTHENTICATED)
+    List<String> withoutRole() {
+        return List.of("reached");
+    }
+
     @Post("/public-change")
     @RequiresAccess(AccessLevel.PUBLIC)
     List<Integer> publicChange() {
@@ -101,6 +111,7 @@ final class SampleController {
 
     @Post("/operator-change")
     @RequiresAccess(AccessLevel.OPERATOR)
+    @RequiresRole(AccessRole.OPERATOR)
     List<Integer> operatorChange() {
         return List.of(service.changes.incrementAndGet());
     }

@@ -7,6 +7,7 @@ import io.micronaut.context.ApplicationContext;
 import io.micronaut.http.HttpMethod;
 import io.micronaut.web.router.Router;
 import io.tamada.features.api.JoinToken;
+import io.tamada.rest.control.TrialStartCheck;
 import io.tamada.rest.health.FeatureHealthChecks;
 import io.tamada.rest.http.HealthPath;
 import io.tamada.rest.openapi.OpenApiDocument;
@@ -66,7 +67,7 @@ class OpenApiDocumentTest {
                             .as("the /// comment of the method for %s", name)
                             .isNotBlank();
                     assertThat(operation.has("security"))
-                            .as("@RequiresAccess of %s", name)
+                            .as("@RequiresAccess and @RequiresRole of %s", name)
                             .isTrue();
                     assertThat(operation.path("responses").fieldNames())
                             .toIterable()
@@ -90,7 +91,8 @@ class OpenApiDocumentTest {
     void securityFollowsTheAccessRule() {
         assertThat(document.at("/paths/~1config/get/security")).hasToString("[]");
         assertThat(document.at("/paths/~1config/patch/security"))
-                .hasToString("[{\"password\":[]},{\"clientCertificate\":[]},{}]");
+                .hasToString(
+                        "[{\"password\":[]},{\"clientCertificate\":[]},{\"accessToken\":[]},{}]");
         // A new machine has no credentials yet. It proves in the body that it has a join token.
         String join = "post " + JoinToken.PATH;
         assertThat(document.at("/paths/~1v1~1topology~1join/post/security")).hasToString("[]");
@@ -104,9 +106,53 @@ class OpenApiDocumentTest {
                     if (name.contains(" /v1/") && !name.startsWith("get ") && !name.equals(join)) {
                         assertThat(operation.path("security"))
                                 .as(name)
-                                .hasToString("[{\"password\":[]},{\"clientCertificate\":[]}]");
+                                .hasToString(
+                                        "[{\"password\":[]},{\"clientCertificate\":[]},{\"accessToken\":[]}]");
                     }
                 });
+    }
+
+    /// Giving a lower role another endpoint is a decision, so it must be repeated here.
+    @Test
+    void onlyTheListedEndpointsAreOpenToLowerRoles() {
+        assertThat(protectedEndpoints("viewer"))
+                .containsExactlyInAnyOrder(
+                        "post /ui/login",
+                        "post /v1/store/read",
+                        "post /v1/topology/plan",
+                        "get /v1/access/self",
+                        "get /v1/clusters",
+                        "get /v1/clusters/{name}",
+                        "get /v1/config/history",
+                        "get /v1/databases",
+                        "get /v1/databases/{name}");
+        assertThat(protectedEndpoints("operator"))
+                .containsExactlyInAnyOrder(
+                        "post /switchover",
+                        "delete /switchover",
+                        "post /restart",
+                        "delete /restart",
+                        "post /reload",
+                        "post " + TrialStartCheck.PATH,
+                        "post /pooler",
+                        "post /ui/inspect",
+                        "post /ui/forward",
+                        "post /v1/operations",
+                        "post /v1/operations/{id}/cancel",
+                        "post /v1/topology/switchover",
+                        "post /v1/projects/{projectId}/services/{serviceId}/postgres/switchover",
+                        "get /v1/logs",
+                        "get /v1/queries/running",
+                        "get /v1/queries/heaviest");
+        assertThat(protectedEndpoints("none")).containsExactly("post /failsafe");
+    }
+
+    private List<String> protectedEndpoints(String role) {
+        return operations.entrySet().stream()
+                .filter(it -> !it.getValue().path("security").isEmpty())
+                .filter(it -> it.getValue().path("x-role").asText().equals(role))
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     @Test

@@ -4,8 +4,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.cli.editor.Editor;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
+import io.tamada.command.MemberApi;
 import io.tamada.command.OperatorIdentity;
 import io.tamada.command.Prompter;
+import io.tamada.command.RemoteCluster;
 import io.tamada.command.UnifiedDiff;
 import io.tamada.config.DcsSettings;
 import io.tamada.core.cluster.ConfigChange.Author;
@@ -213,21 +215,41 @@ public final class EditConfigCommand extends DcsCommand {
         }
     }
 
+    private static WriteResult writeThroughApi(DcsSettings settings, Edit edit, long revision)
+            throws DcsOptions.CommandException {
+        MemberApi.MemberApiResponse response =
+                new MemberApi(settings)
+                        .send(
+                                RemoteCluster.members(settings).getFirst(),
+                                "PUT",
+                                "/config?revision=" + revision,
+                                JsonBody.write(edit.document()));
+        return switch (response.status()) {
+            case 200 -> new WriteResult.Done();
+            case 409 -> new WriteResult.Refused(response.text());
+            case 0, 502 -> new WriteResult.Unknown(response.text());
+            default ->
+                    throw new DcsOptions.CommandException(1, response.text() + kept(edit.file()));
+        };
+    }
+
     private static void write(DcsSettings settings, String name, Edit edit, long revision)
             throws DcsOptions.CommandException {
         WriteResult result =
-                DcsOptions.query(
-                        settings,
-                        name,
-                        control ->
-                                control.replaceConfig(
-                                        JsonBody.write(edit.document()),
-                                        revision,
-                                        new Author(
-                                                OperatorIdentity.name(),
-                                                "tamada edit-config",
-                                                Instant.now().toEpochMilli()),
-                                        TIMEOUT));
+                settings.isRemote()
+                        ? writeThroughApi(settings, edit, revision)
+                        : DcsOptions.query(
+                                settings,
+                                name,
+                                control ->
+                                        control.replaceConfig(
+                                                JsonBody.write(edit.document()),
+                                                revision,
+                                                new Author(
+                                                        OperatorIdentity.name(),
+                                                        "tamada edit-config",
+                                                        Instant.now().toEpochMilli()),
+                                                TIMEOUT));
         switch (result) {
             case WriteResult.Done() -> {}
             case WriteResult.Refused _ ->

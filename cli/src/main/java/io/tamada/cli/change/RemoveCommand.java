@@ -5,15 +5,19 @@ import io.tamada.command.DcsOptions;
 import io.tamada.command.ExitCodes;
 import io.tamada.command.FormatOption;
 import io.tamada.command.MemberRows;
+import io.tamada.command.NodeOnly;
 import io.tamada.config.DcsSettings;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.platform.dependency.Dependencies;
+import io.tamada.rest.api.Unaudited;
 import java.time.Duration;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /// Deletes the keys of a cluster from etcd.
+@Unaudited
+@NodeOnly
 @Command(
         name = "remove",
         description = {

@@ -1,5 +1,6 @@
 package io.tamada.cli.cluster;
 
+import io.tamada.command.RemoteCluster;
 import io.tamada.platform.http.WebClient;
 import io.tamada.platform.http.WebFailures;
 import io.tamada.platform.http.WebRequest;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterSource {
 
     private static final int OK = 200;
+    private static final int UNAUTHORIZED = 401;
 
     private final WebClient client;
     private final Duration timeout;
@@ -43,7 +45,11 @@ public final class ClusterSource {
         URI address = member.resolve("/cluster");
         WebResponse response;
         try {
-            response = client.send(WebRequest.of("GET", address.toString(), null), timeout);
+            response =
+                    client.send(
+                            WebRequest.of("GET", address.toString(), null)
+                                    .withHeader("Authorization", authorization()),
+                            timeout);
         } catch (IOException failure) {
             throw new IOException(
                     WebFailures.isTimeout(failure)
@@ -51,6 +57,9 @@ public final class ClusterSource {
                                     .formatted(address, timeout.toMillis())
                             : address + ": " + WebFailures.describe(failure),
                     failure);
+        }
+        if (response.status() == UNAUTHORIZED) {
+            throw new IOException(address + " requires a login: set TAMADA_TOKEN to a valid token");
         }
         if (response.status() != OK) {
             throw new IOException(address + " answered " + response.status());
@@ -60,6 +69,12 @@ public final class ClusterSource {
         } catch (IllegalArgumentException malformed) {
             throw new IOException(address + ": " + malformed.getMessage(), malformed);
         }
+    }
+
+    /// A cluster that requires a login for reads accepts a viewer's token.
+    private static @Nullable String authorization() {
+        String token = System.getenv().getOrDefault(RemoteCluster.TOKEN, "").strip();
+        return token.matches("\\w+") ? "Bearer " + token : null;
     }
 
     private static SSLContext contextTrusting(Path caFile) throws IOException {

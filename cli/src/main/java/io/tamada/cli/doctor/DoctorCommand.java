@@ -11,6 +11,7 @@ import io.tamada.command.MajorityAdvice;
 import io.tamada.command.MemberApi;
 import io.tamada.command.MemberRows;
 import io.tamada.command.MembersWithoutDcs;
+import io.tamada.command.NodeOnly;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.DcsSettings;
 import io.tamada.config.SettingsResult;
@@ -25,6 +26,7 @@ import io.tamada.haproxy.HaproxyRuntime;
 import io.tamada.haproxy.RuntimeResponse;
 import io.tamada.node.NodeVolume;
 import io.tamada.platform.http.ServedCertificate;
+import io.tamada.rest.api.Unaudited;
 import io.tamada.rest.status.FeatureReport;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -41,6 +43,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /// Runs all checks that are possible from this machine. The exit code is 1 if any check fails.
+@Unaudited
+@NodeOnly
 @Command(
         name = "doctor",
         description = {

@@ -3,6 +3,7 @@ package io.tamada.cli.node;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.ExitCodes;
+import io.tamada.command.NodeOnly;
 import io.tamada.command.SingleMemberOption;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -10,6 +11,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /// Removes a node from its cluster permanently.
+@NodeOnly
 @Command(
         name = "leave",
         description = {

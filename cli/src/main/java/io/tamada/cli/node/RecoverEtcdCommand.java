@@ -4,6 +4,7 @@ import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.ExitCodes;
+import io.tamada.command.NodeOnly;
 import io.tamada.node.NodeVolume;
 import io.tamada.node.OperatorRequest;
 import io.tamada.platform.os.FileFailure;
@@ -17,6 +18,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /// Recovers etcd after a majority of its voting members is permanently lost.
+@NodeOnly
 @Command(
         name = "recover-etcd",
         description = {

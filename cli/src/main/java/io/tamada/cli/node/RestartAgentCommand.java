@@ -5,6 +5,7 @@ import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.ExitCodes;
+import io.tamada.command.NodeOnly;
 import io.tamada.command.Systemctl;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.DcsSettings;
@@ -20,6 +21,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /// Restarts the agent of this machine, for example after an upgrade.
+@NodeOnly
 @Command(
         name = "restart-agent",
         description = {

@@ -7,12 +7,14 @@ import io.tamada.command.RoleChoice;
 import io.tamada.config.DcsSettings;
 import io.tamada.core.member.Member;
 import io.tamada.core.net.HostPort;
+import io.tamada.rest.api.Unaudited;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// Prints the address of a member's PostgreSQL server.
+@Unaudited
 @Command(
         name = "dsn",
         description = {

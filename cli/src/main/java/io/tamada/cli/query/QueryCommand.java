@@ -10,6 +10,7 @@ import io.tamada.config.DcsSettings;
 import io.tamada.core.member.Member;
 import io.tamada.core.net.HostPort;
 import io.tamada.postgres.MemberQuery;
+import io.tamada.rest.api.Unaudited;
 import java.nio.file.Path;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
@@ -25,6 +26,7 @@ import picocli.CommandLine.Parameters;
 
 /// Runs SQL on a member's server. As in patronictl, `-c` and `-d` mean the SQL command and the
 /// database here, so the short options that locate the cluster must precede the command's name.
+@Unaudited
 @Command(
         name = "query",
         description = {

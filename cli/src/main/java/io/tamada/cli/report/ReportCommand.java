@@ -8,6 +8,7 @@ import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.ExitCodes;
 import io.tamada.command.MemberApi;
 import io.tamada.command.MembersWithoutDcs;
+import io.tamada.command.NodeOnly;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.DcsSettings;
 import io.tamada.config.TextFile;
@@ -21,6 +22,7 @@ import io.tamada.features.observability.journal.JournalFile;
 import io.tamada.platform.os.FileFailure;
 import io.tamada.postgres.server.ServerInspection;
 import io.tamada.postgres.settings.InstanceSettings;
+import io.tamada.rest.api.Unaudited;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -41,6 +43,8 @@ import picocli.CommandLine.Option;
 /// Collects the information that is needed to analyze a problem elsewhere. If a part cannot be
 /// read, its file contains the error instead, because a report is needed most when something is
 /// broken.
+@Unaudited
+@NodeOnly
 @Command(
         name = "report",
         description = {

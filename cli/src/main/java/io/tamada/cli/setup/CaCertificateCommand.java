@@ -3,6 +3,7 @@ package io.tamada.cli.setup;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
+import io.tamada.command.NodeOnly;
 import io.tamada.command.Prompter;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.NodeDirectory;
@@ -11,6 +12,7 @@ import io.tamada.config.Secret;
 import io.tamada.config.TamadaSettings;
 import io.tamada.node.NodeVolume;
 import io.tamada.platform.os.FileFailure;
+import io.tamada.rest.api.Unaudited;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +21,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /// Prints the CA certificate with which clients verify the nodes of a cluster.
+@Unaudited
+@NodeOnly
 @Command(
         name = "ca-certificate",
         description = "Print the CA certificate that clients need for sslmode=verify-full.",

@@ -8,6 +8,7 @@ import io.tamada.config.SettingsReader;
 import io.tamada.config.SettingsResult;
 import io.tamada.config.YamlDocument;
 import io.tamada.postgres.RunningServer;
+import io.tamada.rest.api.Unaudited;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -23,6 +24,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// Writes an initial configuration file.
+@Unaudited
 @Command(
         name = "generate-config",
         description = {

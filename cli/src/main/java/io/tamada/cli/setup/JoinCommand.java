@@ -2,12 +2,16 @@ package io.tamada.cli.setup;
 
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
+import io.tamada.command.NodeOnly;
 import io.tamada.config.AgentSettings;
+import io.tamada.rest.api.RevealsPassword;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /// Prints the line that adds another machine to this node's cluster.
+@RevealsPassword
+@NodeOnly
 @Command(
         name = "join-command",
         description = {

@@ -4,6 +4,7 @@ import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.ExitCodes;
+import io.tamada.command.NodeOnly;
 import io.tamada.config.AgentSettings;
 import io.tamada.features.backup.catalog.RestoreTarget;
 import io.tamada.features.backup.catalog.RestoreTargets;
@@ -30,6 +31,7 @@ import picocli.CommandLine.Command;
 
 /// Fills the data directory of a container from a backup. The restore uses a directory of its own,
 /// which becomes the data directory only when the recovery has succeeded.
+@NodeOnly
 @Command(
         name = "node-restore",
         description = {

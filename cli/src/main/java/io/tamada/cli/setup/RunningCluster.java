@@ -3,6 +3,7 @@ package io.tamada.cli.setup;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.ShellWord;
+import io.tamada.config.Secret;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.net.HostPort;
 import io.tamada.dcs.codec.ClusterConfigCodec;
@@ -13,6 +14,7 @@ import io.tamada.platform.http.WebRequests;
 import io.tamada.platform.tls.PemFiles;
 import io.tamada.platform.tls.TlsFileException;
 import io.tamada.postgres.settings.PostgresBinDirectory;
+import io.tamada.rest.RestServerSettings;
 import io.tamada.rest.control.JsonBody;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -51,7 +53,7 @@ record RunningCluster(HostPort api, JsonNode document, @Nullable ClusterConfig c
                     var chain = ServedCertificate.chain(api, false);
                     if (!chain.isEmpty()) {
                         chain.getFirst().verify(authority);
-                        return read(api, ca);
+                        return read(api, ca, plan.password(ClusterAccount.RESTAPI));
                     }
                     unreachable.add(api + " (no certificate)");
                 } catch (IOException failure) {
@@ -72,13 +74,20 @@ record RunningCluster(HostPort api, JsonNode document, @Nullable ClusterConfig c
     }
 
     static WebRequests client(CaCertificate ca) {
-        return new WebRequests(
-                new PeerTls(ca.files().caCertificate(), ca.files().identity(), null, null));
+        return new WebRequests(tls(ca));
     }
 
-    private static RunningCluster read(HostPort api, CaCertificate ca) throws CommandException {
+    private static PeerTls tls(CaCertificate ca) {
+        return new PeerTls(ca.files().caCertificate(), ca.files().identity(), null, null);
+    }
+
+    private static RunningCluster read(HostPort api, CaCertificate ca, Secret password)
+            throws CommandException {
+        var login =
+                new RestServerSettings.BasicAuth(
+                        ClusterAccount.RESTAPI.defaultUser(false), password.reveal());
         List<WebRequests.WebResult> answers =
-                client(ca)
+                new WebRequests(tls(ca), () -> "Basic " + login.encoded())
                         .get(
                                 List.of(
                                         "https://" + api + "/cluster",
@@ -90,6 +99,13 @@ record RunningCluster(HostPort api, JsonNode document, @Nullable ClusterConfig c
                     "--join",
                     "a node at %s whose REST API cannot be used (%s)".formatted(api, reason),
                     "the address in restapi.connect_address of a running node");
+        }
+        if (answers.getFirst() instanceof WebRequests.WebResult.Responded(int code, _)
+                && code == 401) {
+            throw SetupPrompts.wrong(
+                    ClusterAccount.RESTAPI.option,
+                    "a password that the cluster rejects",
+                    "the line that `tamada join-command` prints on a running node");
         }
         JsonNode document =
                 answers.getFirst() instanceof WebRequests.WebResult.Responded(_, String body)

@@ -8,6 +8,7 @@ import io.tamada.command.ShellWord;
 import io.tamada.features.api.JoinToken;
 import io.tamada.features.backup.settings.BackupSettings;
 import io.tamada.platform.os.FileFailure;
+import io.tamada.rest.api.Unaudited;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -20,6 +21,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// Configures this machine as a node and starts it.
+@Unaudited
 @Command(
         name = "setup",
         sortOptions = false,

@@ -5,6 +5,7 @@ import io.tamada.command.DcsOptions;
 import io.tamada.command.FormatOption;
 import io.tamada.config.DcsSettings;
 import io.tamada.core.wal.TimelineHistory;
+import io.tamada.rest.api.Unaudited;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -14,6 +15,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /// Shows the timeline history, which has an entry for each failover and switchover.
+@Unaudited
 @Command(
         name = "history",
         description = {

@@ -14,6 +14,7 @@ import io.tamada.core.failover.LeaderChange;
 import io.tamada.core.membership.EtcdMembership;
 import io.tamada.core.slot.SlotName;
 import io.tamada.features.observability.command.ClusterEvents;
+import io.tamada.rest.api.Unaudited;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.format.DateTimeFormatter;
@@ -29,6 +30,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// Lists the members of one or more clusters.
+@Unaudited
 @Command(
         name = "list",
         aliases = "status",

@@ -11,6 +11,7 @@ import io.tamada.command.TextTable;
 import io.tamada.config.DcsSettings;
 import io.tamada.core.member.Member;
 import io.tamada.core.membership.MembershipRule;
+import io.tamada.rest.api.Unaudited;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -23,6 +24,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /// Shows the nodes with managed etcd, their etcd members, and the next planned membership change.
+@Unaudited
 @Command(
         name = "membership",
         description = {

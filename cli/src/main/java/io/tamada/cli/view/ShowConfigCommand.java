@@ -11,6 +11,7 @@ import io.tamada.config.YamlText;
 import io.tamada.core.cluster.ConfigChange;
 import io.tamada.core.port.ControlStore.StoredConfig;
 import io.tamada.dcs.codec.ConfigHistory;
+import io.tamada.rest.api.Unaudited;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +23,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// Shows the dynamic configuration or the history of its changes.
+@Unaudited
 @Command(
         name = "show-config",
         description = "Show the dynamic configuration or its recent changes.",

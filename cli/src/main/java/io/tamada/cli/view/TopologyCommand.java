@@ -6,6 +6,7 @@ import io.tamada.command.MemberRows;
 import io.tamada.command.OutputFormat;
 import io.tamada.command.WatchOptions;
 import io.tamada.config.DcsSettings;
+import io.tamada.rest.api.Unaudited;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -13,6 +14,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /// Shows the members as a replication tree.
+@Unaudited
 @Command(
         name = "topology",
         description = "Show which member replicates from which.",

@@ -1,7 +1,10 @@
 package io.tamada.dcs.kv;
 
+import java.io.IOException;
+
 /// How a call to etcd ended. The difference between *not applied* and *not known* is what every
 /// guard of the cluster store rests on.
+
 public sealed interface KvResult<T> {
 
     record Answered<T>(T value) implements KvResult<T> {}
@@ -11,6 +14,17 @@ public sealed interface KvResult<T> {
 
     /// The request may or may not have been applied, now or a little later.
     record Unknown<T>(String reason) implements KvResult<T> {}
+
+    /// Returns the answer.
+    ///
+    /// @throws IOException with the reason, if there is none.
+    default T orThrow() throws IOException {
+        return switch (this) {
+            case Answered<T>(T value) -> value;
+            case NotApplied<T>(_, String reason) -> throw new IOException(reason);
+            case Unknown<T>(String reason) -> throw new IOException(reason);
+        };
+    }
 
     /// Why a request had no effect.
     enum NotAppliedCause {

@@ -4,6 +4,7 @@ import io.tamada.core.member.Member;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Sends one request to each of several HTTP servers in parallel, and returns the responses without
@@ -32,15 +33,37 @@ public final class WebRequests {
             };
 
     private final PeerRound round;
+    private final Supplier<@Nullable String> readAuthorization;
 
     /// Creates a client for servers that are not cluster members.
     public WebRequests() {
         this.round = new PeerRound(null);
+        this.readAuthorization = () -> null;
     }
 
     /// Creates a client for cluster members.
     public WebRequests(PeerTls tls) {
+        this(tls, () -> null);
+    }
+
+    /// Creates a client for members that may require a login for reads.
+    ///
+    /// @param readAuthorization returns the header for reads that have none, or null to send none.
+    public WebRequests(PeerTls tls, Supplier<@Nullable String> readAuthorization) {
         this.round = new PeerRound(tls);
+        this.readAuthorization = readAuthorization;
+    }
+
+    private PeerRequest authorized(PeerRequest request) {
+        return request.authorization() != null || !request.method().equals("GET")
+                ? request
+                : new PeerRequest(
+                        "GET",
+                        request.path(),
+                        readAuthorization.get(),
+                        null,
+                        request.operator(),
+                        request.userAgent());
     }
 
     /// Forwards an operator's command to a member, with the operator's own credentials.
@@ -77,7 +100,7 @@ public final class WebRequests {
                                         new PeerRound.PeerTarget(
                                                 member.name().value(), member.apiUrl()))
                         .toList(),
-                request,
+                authorized(request),
                 timeout,
                 READING);
     }
@@ -87,6 +110,6 @@ public final class WebRequests {
     public List<WebResult> get(List<String> urls, Duration timeout) {
         List<PeerRound.PeerTarget> targets = new ArrayList<>(urls.size());
         urls.forEach(url -> targets.add(new PeerRound.PeerTarget("web", url)));
-        return round.send(targets, PeerRequest.MONITORING, timeout, READING);
+        return round.send(targets, authorized(PeerRequest.MONITORING), timeout, READING);
     }
 }

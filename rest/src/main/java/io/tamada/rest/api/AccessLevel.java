@@ -3,14 +3,19 @@ package io.tamada.rest.api;
 /// Who may call an endpoint. New endpoints use [#PUBLIC] or [#AUTHENTICATED]; [#TOKEN] is for a
 /// machine that has no credentials yet. The other levels exist for the endpoints outside `/v1`.
 public enum AccessLevel {
-    /// Anyone who can connect. It is valid only for `GET` endpoints that reveal no secret.
+    /// Anyone who can connect, even if reads require a login. It is for the `GET` endpoints on
+    /// which high availability, probes or the login itself depend.
+    OPEN,
+
+    /// Anyone who can connect or, if reads require a login, every role. It is valid only for `GET`
+    /// endpoints that reveal no secret.
     PUBLIC,
 
-    /// A client that passes the allowlist and presents a password or a client certificate. If the
-    /// agent is configured with neither, every request is refused.
+    /// A client that passes the allowlist and presents an access token, the password or a client
+    /// certificate. The endpoint also declares [RequiresRole].
     AUTHENTICATED,
 
-    /// Anyone who can connect. The endpoint itself verifies a token in the request.
+    /// Anyone who can connect. The endpoint itself verifies a join token in the request.
     TOKEN,
 
     /// A client that passes the configured checks, as in Patroni. If none is configured, only the

@@ -4,23 +4,27 @@ import io.tamada.core.cluster.ConfigChange.Author;
 import java.net.InetAddress;
 import java.security.Principal;
 import java.time.Instant;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The client of a request that has passed the access rule. A controller method receives it by
 /// declaring a parameter of this type.
 ///
-/// @param authenticated whether the client was verified by a password or a client certificate. It
-///     is always false for a public endpoint.
+/// @param account anonymous for a public endpoint, unless reads require a login.
 /// @param operator the unverified name in the header [#OPERATOR_HEADER], or null.
 /// @param authorization the `Authorization` header, for requests to other members on the client's
 ///     behalf.
 /// @param request the method and the path, such as `POST /restart`.
+/// @param isStillAdmitted repeats the access check, for a response that lasts long.
 public record Caller(
         InetAddress address,
-        boolean authenticated,
+        Account account,
         @Nullable String operator,
         @Nullable String authorization,
-        String request)
+        String request,
+        AuditNote audit,
+        BooleanSupplier isStillAdmitted)
         implements Principal {
 
     /// The header in which `tamada` and the dashboard send the name of their user.
@@ -28,9 +32,13 @@ public record Caller(
 
     private static final int MAX_NAME_LENGTH = 60;
 
-    /// The name under which a change is recorded, such as `ann@db1 (10.0.0.7)`.
+    /// The name under which a change is recorded, such as `ann@db1 (10.0.0.7)`. The name of a
+    /// token overrides the header.
     public String actor() {
-        String name = operator == null ? "" : operator.strip();
+        String name =
+                account.verification() == Account.Verification.TOKEN
+                        ? account.name()
+                        : Objects.requireNonNullElse(operator, "").strip();
         return name.isEmpty()
                 ? address.getHostAddress()
                 : "%s (%s)"

@@ -7,13 +7,16 @@ import io.micronaut.http.annotation.Body;
 import io.micronaut.http.annotation.Controller;
 import io.micronaut.http.annotation.Patch;
 import io.micronaut.http.annotation.Put;
+import io.micronaut.http.annotation.QueryValue;
 import io.swagger.v3.oas.annotations.media.Content;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.parameters.RequestBody;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.tamada.rest.api.AccessLevel;
+import io.tamada.rest.api.AccessRole;
 import io.tamada.rest.api.Caller;
 import io.tamada.rest.api.RequiresAccess;
+import io.tamada.rest.api.RequiresRole;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +38,7 @@ final class ConfigController {
 
     /// Changes settings of the dynamic configuration. A null value removes a setting.
     @Patch("/config")
+    @RequiresRole(AccessRole.ADMIN)
     @RequestBody(
             required = true,
             content = @Content(schema = @Schema(ref = "DynamicConfiguration")))
@@ -50,7 +54,11 @@ final class ConfigController {
     }
 
     /// Replaces the dynamic configuration.
+    ///
+    /// @param revision refuses the request with status 409 unless the key `config` still has this
+    ///     revision in etcd.
     @Put("/config")
+    @RequiresRole(AccessRole.ADMIN)
     @RequestBody(
             required = true,
             content = @Content(schema = @Schema(ref = "DynamicConfiguration")))
@@ -60,9 +68,13 @@ final class ConfigController {
             content = @Content(schema = @Schema(ref = "DynamicConfiguration")))
     @ApiResponse(responseCode = "422", description = "A setting is invalid.")
     HttpResponse<byte[]> replaceConfig(
-            Caller caller, HttpRequest<?> request, @Body @Nullable String body) {
+            Caller caller,
+            HttpRequest<?> request,
+            @Body @Nullable String body,
+            @QueryValue("revision") @Nullable Long revision) {
         return withSettings(
-                CommandBody.required(request, body), config -> configs.put(config, caller));
+                CommandBody.required(request, body),
+                config -> configs.put(config, revision, caller));
     }
 
     /// An empty object would remove every setting. It usually comes from an empty shell variable.

@@ -1,6 +1,7 @@
 package io.tamada.rest.control;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.platform.settings.ClusterSettings;
 import io.tamada.platform.settings.SettingDefinition;
@@ -32,6 +33,7 @@ public final class ConfigPatch {
                     .collect(Collectors.toUnmodifiableSet());
 
     private static final int MAX_LIST_LENGTH = 2000;
+    private static final int MAX_CHANGED_KEYS = 30;
     private static final String STANDBY_CLUSTER = "standby_cluster";
     private static final String POSTGRESQL = "postgresql";
     private static final String PARAMETERS = "parameters";
@@ -77,6 +79,23 @@ public final class ConfigPatch {
                         && now.isValueNode()
                         && wanted.isValueNode()
                         && now.asText().equals(wanted.asText()));
+    }
+
+    /// Returns the keys of all settings that differ, separated by spaces.
+    static String changedKeys(@Nullable JsonNode before, JsonNode after) {
+        JsonNode old = before == null ? MissingNode.getInstance() : before;
+        return Stream.concat(old.propertyStream(), after.propertyStream())
+                .map(Map.Entry::getKey)
+                .distinct()
+                .filter(key -> !old.path(key).equals(after.path(key)))
+                .flatMap(
+                        key ->
+                                Stream.of(
+                                                changedKeys(old.path(key), after.path(key))
+                                                        .split(" ", -1))
+                                        .map(inner -> inner.isEmpty() ? key : key + "." + inner))
+                .limit(MAX_CHANGED_KEYS)
+                .collect(Collectors.joining(" "));
     }
 
     /// Returns the keys of the protected settings that differ between two configurations.

@@ -80,7 +80,8 @@ final class ConfigRequests {
         };
     }
 
-    CommandResponse put(ObjectNode config, Caller caller) {
+    /// @param revision the revision that the configuration must still have; null for any.
+    CommandResponse put(ObjectNode config, @Nullable Long revision, Caller caller) {
         Author author = caller.author();
         String before =
                 store.read(DCS_TIMEOUT) instanceof ClusterReadResult.Seen(_, StoredConfig stored)
@@ -89,19 +90,28 @@ final class ConfigRequests {
                         : null;
         CommandResponse refused = whyRefused(before, config, caller);
         if (refused == null) {
-            refused = unusable(null, config);
+            refused = unusable(revision == null ? null : before, config);
         }
         if (refused != null) {
             return refused;
         }
         String json = JsonBody.write(config);
-        return switch (store.putConfig(json, author, DCS_TIMEOUT)) {
+        WriteResult result =
+                revision == null
+                        ? store.putConfig(json, author, DCS_TIMEOUT)
+                        : store.replaceConfig(json, revision, author, DCS_TIMEOUT);
+        return switch (result) {
             case WriteResult.Done() -> {
                 LOG.info("the configuration was replaced through the REST API by {}", author.by());
+                caller.audit()
+                        .replaceDetails(
+                                ConfigPatch.changedKeys(
+                                        before == null ? null : JsonBody.parse(before), config));
                 awaitSeen(config);
                 yield CommandResponse.json(200, json);
             }
-            case WriteResult.Refused(String reason) -> CommandResponse.ofMessage(502, reason);
+            case WriteResult.Refused(String reason) ->
+                    CommandResponse.ofMessage(revision == null ? 502 : 409, reason);
             case WriteResult.Unknown(String reason) -> CommandResponse.ofMessage(502, reason);
         };
     }
@@ -129,7 +139,7 @@ final class ConfigRequests {
             @Nullable String before, ObjectNode after, Caller caller) {
         SortedSet<String> commands =
                 ConfigPatch.changedCommands(before == null ? null : JsonBody.parse(before), after);
-        if (commands.isEmpty() || caller.authenticated()) {
+        if (commands.isEmpty() || caller.account().hasCredentials()) {
             return null;
         }
         // A misspelled key under `postgresql` looks like a user-defined method for creating

@@ -5,6 +5,7 @@ import io.tamada.core.loop.Snapshot;
 import io.tamada.core.loop.SnapshotHolder;
 import io.tamada.core.member.Member;
 import io.tamada.platform.http.WebRequests;
+import io.tamada.rest.api.AccessRole;
 import io.tamada.rest.api.Caller;
 import java.time.Duration;
 import java.util.Map;
@@ -35,6 +36,12 @@ public record DashboardRequests(
         if (timeout == null) {
             return CommandResponse.ofMessage(
                     400, "path: expected one of " + new TreeSet<>(FORWARDED.keySet()));
+        }
+        if (path.equals("/ui/inspect")) {
+            caller.audit().omit();
+        } else if (path.equals("/reinitialize")) {
+            // A member that runs an earlier release may admit this member by its address.
+            caller.account().require(AccessRole.ADMIN, "Reinitializing a member");
         }
         Snapshot now = snapshots.latest();
         Member member =

@@ -11,8 +11,10 @@ import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.parameters.RequestBody;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.tamada.rest.api.AccessLevel;
+import io.tamada.rest.api.AccessRole;
 import io.tamada.rest.api.Caller;
 import io.tamada.rest.api.RequiresAccess;
+import io.tamada.rest.api.RequiresRole;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +44,7 @@ final class LeaderController {
 
     /// Performs or schedules a switchover.
     @Post("/switchover")
+    @RequiresRole(AccessRole.OPERATOR)
     @RequestBody(
             required = true,
             content =
@@ -71,6 +74,7 @@ final class LeaderController {
 
     /// Cancels the scheduled switchover.
     @Delete("/switchover")
+    @RequiresRole(AccessRole.OPERATOR)
     @ApiResponse(responseCode = "200", description = "The scheduled switchover is canceled.")
     @ApiResponse(responseCode = "404", description = "No switchover is scheduled.")
     HttpResponse<byte[]> cancelSwitchover(Caller caller) {
@@ -80,6 +84,7 @@ final class LeaderController {
 
     /// Performs a manual failover.
     @Post("/failover")
+    @RequiresRole(AccessRole.ADMIN)
     @RequestBody(
             required = true,
             content =

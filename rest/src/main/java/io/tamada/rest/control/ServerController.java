@@ -10,8 +10,11 @@ import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.parameters.RequestBody;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.tamada.rest.api.AccessLevel;
+import io.tamada.rest.api.AccessRole;
 import io.tamada.rest.api.Caller;
 import io.tamada.rest.api.RequiresAccess;
+import io.tamada.rest.api.RequiresRole;
+import io.tamada.rest.api.Unaudited;
 import org.jspecify.annotations.Nullable;
 
 /// Restarts, reloads and reinitializes this member's PostgreSQL server.
@@ -38,6 +41,7 @@ final class ServerController {
 
     /// Restarts this member's PostgreSQL server, or schedules a restart.
     @Post("/restart")
+    @RequiresRole(AccessRole.OPERATOR)
     @RequestBody(
             content = @Content(schema = @Schema(implementation = CommandSchemas.RestartBody.class)))
     @ApiResponse(responseCode = "200", description = "The server has restarted.")
@@ -51,6 +55,7 @@ final class ServerController {
 
     /// Cancels a scheduled or waiting restart.
     @Delete("/restart")
+    @RequiresRole(AccessRole.OPERATOR)
     @ApiResponse(responseCode = "200", description = "The restart is canceled.")
     @ApiResponse(responseCode = "404", description = "No restart is scheduled.")
     HttpResponse<byte[]> cancelRestart(Caller caller) {
@@ -60,6 +65,7 @@ final class ServerController {
 
     /// Re-clones this standby, which replaces its data directory.
     @Post("/reinitialize")
+    @RequiresRole(AccessRole.ADMIN)
     @RequestBody(
             content =
                     @Content(
@@ -78,6 +84,7 @@ final class ServerController {
 
     /// Reloads the agent's configuration file.
     @Post("/reload")
+    @RequiresRole(AccessRole.OPERATOR)
     @ApiResponse(responseCode = "202", description = "The reload is scheduled.")
     HttpResponse<byte[]> reload(Caller caller) {
         ports.onCommand().accept(caller.author());
@@ -87,6 +94,8 @@ final class ServerController {
 
     /// Checks whether PostgreSQL would start again with its current configuration.
     @Post(TrialStartCheck.PATH)
+    @RequiresRole(AccessRole.OPERATOR)
+    @Unaudited
     @ApiResponse(
             responseCode = "200",
             description = "The result of the check.",

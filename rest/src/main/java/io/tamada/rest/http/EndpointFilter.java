@@ -9,16 +9,20 @@ import io.micronaut.web.router.RouteAttributes;
 import io.micronaut.web.router.RouteInfo;
 import io.netty.handler.codec.DateFormatter;
 import io.tamada.rest.api.AccessLevel;
+import io.tamada.rest.api.AccessPort;
+import io.tamada.rest.api.Account;
+import io.tamada.rest.api.AuditNote;
 import io.tamada.rest.api.Caller;
 import io.tamada.rest.api.Problem;
-import io.tamada.rest.api.RequiresAccess;
 import io.tamada.rest.control.AccessControl;
 import io.tamada.rest.control.ControlPorts;
 import jakarta.annotation.PreDestroy;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Date;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -29,8 +33,10 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /// Surrounds every controller method. It moves the request off the event loop and enforces the
-/// access rule, and then the limits of [ParsingMemory]. [RequestFilter] has already received the
-/// whole body, so argument binding and the controller run on the same thread as this filter.
+/// access rule, and then the limits of [ParsingMemory]. It also records the request in the audit
+// log.
+/// [RequestFilter] has already received the whole body, so argument binding and the controller run
+/// on the same thread as this filter.
 @ServerFilter(ServerFilter.MATCH_ALL_PATTERN)
 final class EndpointFilter {
 
@@ -47,6 +53,7 @@ final class EndpointFilter {
     private static final Problem BUSY =
             Problem.of(503, "busy", "This endpoint is handling too many requests. Retry later.");
 
+    private final AccessPort accounts;
     private final AccessCheck access;
     private final ParsingMemory memory = new ParsingMemory();
     private final Map<RouteInfo<?>, Executor> executors = new ConcurrentHashMap<>();
@@ -62,9 +69,11 @@ final class EndpointFilter {
                     new SynchronousQueue<>(),
                     Thread.ofPlatform().name("rest-", 1).daemon().factory());
 
-    EndpointFilter(ControlPorts ports, FailsafeApi failsafe) {
+    EndpointFilter(ControlPorts ports, FailsafeApi failsafe, Optional<AccessPort> provided) {
+        this.accounts = provided.orElse(AccessPort.NONE);
         this.access =
-                new AccessCheck(new AccessControl(ports.settings(), ports.snapshots()), failsafe);
+                new AccessCheck(
+                        new AccessControl(ports.settings(), ports.snapshots(), accounts), failsafe);
     }
 
     @RequestFilter
@@ -93,20 +102,38 @@ final class EndpointFilter {
             RoutedRequest routed,
             RouteInfo<?> route,
             FilterContinuation<HttpResponse<?>> controller) {
-        AccessLevel level =
-                route.getAnnotationMetadata()
-                        .enumValue(RequiresAccess.class, AccessLevel.class)
-                        .orElse(null);
-        return switch (access.check(routed, level)) {
-            case AccessCheck.Denied(HttpResponse<?> response) -> response;
+        EndpointRule rule = EndpointRule.of(route.getAnnotationMetadata());
+        return switch (access.check(routed, rule)) {
+            case AccessCheck.Denied(HttpResponse<?> response, Account account) -> {
+                if (account != null) {
+                    new RequestAudit(accounts, routed, rule, account)
+                            .end(response.code(), new AuditNote());
+                }
+                yield response;
+            }
             case AccessCheck.Granted(Caller caller) -> {
                 request.setAttribute(CALLER, caller);
-                yield memory.<HttpResponse<?>>run(
-                        RoutedRequest.takeBody(routed.channel()),
-                        routed.charset(),
-                        level == AccessLevel.TOKEN,
-                        controller::proceed,
-                        problem -> Errors.of(routed.target().path(), problem).toResponse());
+                var audit = new RequestAudit(accounts, routed, rule, caller.account());
+                ByteBuffer body = RoutedRequest.takeBody(routed.channel());
+                int status = Errors.INTERNAL.status();
+                try {
+                    HttpResponse<?> response =
+                            memory.<HttpResponse<?>>run(
+                                    body.duplicate(),
+                                    routed.charset(),
+                                    rule.level() == AccessLevel.TOKEN,
+                                    () -> {
+                                        audit.begin(body);
+                                        return controller.proceed();
+                                    },
+                                    problem ->
+                                            Errors.of(routed.target().path(), problem)
+                                                    .toResponse());
+                    status = response.code();
+                    yield response;
+                } finally {
+                    audit.end(status, caller.audit());
+                }
             }
         };
     }

@@ -10,6 +10,7 @@ import io.swagger.v3.oas.annotations.parameters.RequestBody;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.tamada.rest.api.AccessLevel;
 import io.tamada.rest.api.RequiresAccess;
+import io.tamada.rest.api.Unaudited;
 import io.tamada.rest.document.FailsafeDocument;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,7 @@ final class FailsafeController {
 
     /// Acknowledges a leader that has lost its connection to etcd.
     @Post("/failsafe")
+    @Unaudited
     @RequestBody(
             required = true,
             content = @Content(schema = @Schema(implementation = FailsafeDocument.class)))

@@ -16,7 +16,7 @@ import java.io.IOException;
 
 /// Serves the OpenAPI document. It is read for each request, so an idle agent does not hold it.
 @Controller
-@RequiresAccess(AccessLevel.PUBLIC)
+@RequiresAccess(AccessLevel.OPEN)
 @OpenAPIExtraSchema({Problem.class, ErrorDocument.class})
 final class OpenApiController {
 

@@ -11,6 +11,7 @@ import io.micronaut.http.uri.UriMatchTemplate;
 import io.micronaut.inject.BeanDefinitionReference;
 import io.tamada.rest.api.AccessLevel;
 import io.tamada.rest.api.RequiresAccess;
+import io.tamada.rest.http.EndpointRule;
 import java.util.List;
 import java.util.Locale;
 
@@ -18,6 +19,7 @@ import java.util.Locale;
 final class SecurityRequirements {
 
     private static final String PASSWORD = "password";
+    private static final String TOKEN = "accessToken";
     private static final String CERTIFICATE = "clientCertificate";
     private static final String OPERATOR_HEADER = "operatorHeader";
 
@@ -44,15 +46,17 @@ final class SecurityRequirements {
         String path =
                 prefix.nest(method.stringValue(HttpMethodMapping.class).orElse("/")).toPathString();
         if (paths.path(path).path(verb) instanceof ObjectNode operation) {
-            method.enumValue(RequiresAccess.class, AccessLevel.class)
-                    .ifPresent(
-                            level -> {
-                                ArrayNode security = operation.putArray("security");
-                                for (List<String> schemes : alternatives(level)) {
-                                    ObjectNode requirement = security.addObject();
-                                    schemes.forEach(requirement::putArray);
-                                }
-                            });
+            EndpointRule rule = EndpointRule.of(method);
+            if (rule.level() == null
+                    || !rule.isValid(verb.equals("get"), path.startsWith("/v1/"))) {
+                return;
+            }
+            ArrayNode security = operation.putArray("security");
+            for (List<String> schemes : alternatives(rule.level())) {
+                ObjectNode requirement = security.addObject();
+                schemes.forEach(requirement::putArray);
+            }
+            operation.put("x-role", rule.role() == null ? "none" : rule.role().label());
         }
     }
 
@@ -60,12 +64,14 @@ final class SecurityRequirements {
     /// from some addresses.
     private static List<List<String>> alternatives(AccessLevel level) {
         return switch (level) {
-            case PUBLIC, TOKEN -> List.of();
-            case AUTHENTICATED -> List.of(List.of(PASSWORD), List.of(CERTIFICATE));
-            case OPERATOR -> List.of(List.of(PASSWORD), List.of(CERTIFICATE), List.of());
+            case OPEN, PUBLIC, TOKEN -> List.of();
+            case AUTHENTICATED -> List.of(List.of(PASSWORD), List.of(CERTIFICATE), List.of(TOKEN));
+            case OPERATOR ->
+                    List.of(List.of(PASSWORD), List.of(CERTIFICATE), List.of(TOKEN), List.of());
             case DASHBOARD ->
                     List.of(
                             List.of(OPERATOR_HEADER, PASSWORD),
+                            List.of(OPERATOR_HEADER, TOKEN),
                             List.of(OPERATOR_HEADER, CERTIFICATE),
                             List.of(OPERATOR_HEADER));
             case MEMBER -> List.of(List.of(PASSWORD), List.of());

@@ -18,7 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /// Serves the files of the dashboard, whose sources are in `dashboard/`.
 @Controller
-@RequiresAccess(AccessLevel.PUBLIC)
+@RequiresAccess(AccessLevel.OPEN)
 final class DashboardFileController {
 
     /// The browser loads nothing from other origins and runs no inline script.

@@ -20,7 +20,7 @@ import java.util.Map;
 /// authenticates its client by the cluster secret.
 @Controller
 @Requires(beans = HandshakeApi.class)
-@RequiresAccess(AccessLevel.PUBLIC)
+@RequiresAccess(AccessLevel.OPEN)
 final class HandshakeController {
 
     private final HandshakeApi handshakes;

@@ -31,6 +31,7 @@ final class MemberStatusController {
 
     /// Shows the status of this member.
     @Get("/patroni")
+    @RequiresAccess(AccessLevel.OPEN)
     @ApiResponse(
             responseCode = "200",
             description = "The status of this member.",

@@ -8,8 +8,11 @@ import io.tamada.features.api.RunningFeatures;
 import io.tamada.features.clusters.changeover.ChangeoverSurvey;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.rest.api.AccessLevel;
+import io.tamada.rest.api.AccessRole;
 import io.tamada.rest.api.ProblemException;
 import io.tamada.rest.api.RequiresAccess;
+import io.tamada.rest.api.RequiresRole;
+import io.tamada.rest.api.Unaudited;
 import java.io.IOException;
 
 /// Assesses an upgrade by changeover. The operation `upgrade-changeover` carries it out.
@@ -26,6 +29,8 @@ final class ChangeoverController {
     /// Checks whether a cluster can be upgraded by changeover, and changes nothing. The member's
     /// machine must have a node of that cluster.
     @Post("/changeover-assessment")
+    @RequiresRole(AccessRole.ADMIN)
+    @Unaudited
     Changeover.ChangeoverAssessment assessChangeover(@Body Changeover.ChangeoverRequest request) {
         String problem = request.problem();
         if (problem != null) {

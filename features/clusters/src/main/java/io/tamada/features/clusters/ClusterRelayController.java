@@ -9,8 +9,11 @@ import io.tamada.features.api.RunningFeatures;
 import io.tamada.features.clusters.host.ClusterRelay;
 import io.tamada.features.clusters.lifecycle.ClusterRequest;
 import io.tamada.rest.api.AccessLevel;
+import io.tamada.rest.api.AccessRole;
+import io.tamada.rest.api.Caller;
 import io.tamada.rest.api.ProblemException;
 import io.tamada.rest.api.RequiresAccess;
+import io.tamada.rest.api.RequiresRole;
 import java.util.regex.Pattern;
 
 /// Passes the requests of other machines on to this machine's nodes of the dedicated clusters.
@@ -31,7 +34,8 @@ final class ClusterRelayController {
     /// Passes a request about databases on to this machine's node of a dedicated cluster. The
     /// members use this request.
     @Post("/clusters/{name}/requests")
-    JsonNode relayRequest(String name, @Body HostedClusters.RelayedRequest request) {
+    @RequiresRole(AccessRole.ADMIN)
+    JsonNode relayRequest(Caller caller, String name, @Body HostedClusters.RelayedRequest request) {
         String problem = ClusterRequest.nameProblem(name);
         if (problem != null) {
             throw ProblemException.invalidRequest(problem);
@@ -44,6 +48,10 @@ final class ClusterRelayController {
         } else if (request.actor().chars().anyMatch(Character::isISOControl)) {
             throw ProblemException.invalidRequest(
                     "actor: found a control character, expected a name");
+        }
+        // The dedicated cluster records the reads of passwords in its own audit log.
+        if (request.method().equals("GET")) {
+            caller.audit().omit();
         }
         return new ClusterRelay(features.get(ClustersFeature.class).host().machine())
                 .sendForMember(name, request);

@@ -16,8 +16,10 @@ import io.tamada.features.clusters.inventory.PortBlock;
 import io.tamada.features.clusters.lifecycle.ClusterRequest;
 import io.tamada.platform.os.FileFailure;
 import io.tamada.rest.api.AccessLevel;
+import io.tamada.rest.api.AccessRole;
 import io.tamada.rest.api.ProblemException;
 import io.tamada.rest.api.RequiresAccess;
+import io.tamada.rest.api.RequiresRole;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +41,7 @@ final class DedicatedClusterController {
 
     /// Lists the host cluster and its dedicated clusters.
     @Get("/clusters")
+    @RequiresRole(AccessRole.VIEWER)
     ClusterInfo.ClusterListing listClusters() {
         try {
             return new ClusterInspector(host()).list();
@@ -52,6 +55,7 @@ final class DedicatedClusterController {
     /// @param details `false` omits the databases and the backups.
     /// @param local `true` keeps the member from asking other machines.
     @Get("/clusters/{name}")
+    @RequiresRole(AccessRole.VIEWER)
     ClusterInfo showCluster(
             String name,
             @QueryValue("details") @Nullable String details,
@@ -88,6 +92,7 @@ final class DedicatedClusterController {
     /// @param name the name of a new cluster for which the machine is examined.
     /// @param port the lowest port that the new cluster may get.
     @Get("/cluster-host")
+    @RequiresRole(AccessRole.ADMIN)
     HostReport getHostReport(
             @QueryValue("name") @Nullable String name, @QueryValue("port") @Nullable String port) {
         String problem = name == null ? null : ClusterRequest.nameProblem(name);

@@ -34,9 +34,12 @@ import io.tamada.features.databases.report.DropRequest;
 import io.tamada.features.databases.report.RotationRequest;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.rest.api.AccessLevel;
+import io.tamada.rest.api.AccessRole;
 import io.tamada.rest.api.Caller;
 import io.tamada.rest.api.ProblemException;
 import io.tamada.rest.api.RequiresAccess;
+import io.tamada.rest.api.RequiresRole;
+import io.tamada.rest.api.RevealsPassword;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -73,6 +76,7 @@ final class DatabaseController {
     /// @param cluster the name of a dedicated cluster, or `*` for this cluster and all its
     ///     dedicated clusters. The default is this cluster.
     @Get("/databases")
+    @RequiresRole(AccessRole.VIEWER)
     DatabaseList listDatabases(
             Caller caller, HttpRequest<?> http, @QueryValue("cluster") @Nullable String cluster) {
         var call = new DatabaseCall(caller, http, cluster, null);
@@ -92,6 +96,7 @@ final class DatabaseController {
     /// @param dedicated `true` records that the cluster was created for the database. The operation
     ///     `create-dedicated-database` sends this parameter.
     @Post("/databases")
+    @RequiresRole(AccessRole.ADMIN)
     ConnectionDocument createDatabase(
             Caller caller,
             HttpRequest<?> http,
@@ -118,6 +123,7 @@ final class DatabaseController {
     ///
     /// @param cluster the cluster of the database. A host cluster finds it by default.
     @Get("/databases/{name}")
+    @RequiresRole(AccessRole.VIEWER)
     DatabaseDetails showDatabase(
             Caller caller,
             HttpRequest<?> http,
@@ -137,6 +143,8 @@ final class DatabaseController {
     /// @param cluster the cluster of the database. A host cluster finds it by default.
     /// @param caFile the path of the CA certificate on the application's machine.
     @Get("/databases/{name}/variables")
+    @RequiresRole(AccessRole.ADMIN)
+    @RevealsPassword
     ConnectionDocument getDatabaseVariables(
             Caller caller,
             HttpRequest<?> http,
@@ -172,6 +180,8 @@ final class DatabaseController {
     ///     includes those from all its dedicated clusters.
     /// @param caFile the path of the CA certificate on the application's machine.
     @Get("/applications/{application}/variables")
+    @RequiresRole(AccessRole.ADMIN)
+    @RevealsPassword
     ConnectionDocument getApplicationVariables(
             Caller caller,
             HttpRequest<?> http,
@@ -212,6 +222,7 @@ final class DatabaseController {
     /// @param caFile the path of the CA certificate on the application's machine.
     /// @param follower the follower that gets the attachment. The members send this parameter.
     @Post("/databases/{name}/attachments")
+    @RequiresRole(AccessRole.ADMIN)
     ConnectionDocument attachDatabase(
             Caller caller,
             HttpRequest<?> http,
@@ -261,6 +272,7 @@ final class DatabaseController {
     ///     follower, only the attachments to that follower are removed.
     /// @param follower the follower whose attachments are removed. The members send this parameter.
     @Delete("/databases/{name}/attachments/{application}")
+    @RequiresRole(AccessRole.ADMIN)
     DatabaseDetails detachDatabase(
             Caller caller,
             HttpRequest<?> http,
@@ -292,6 +304,7 @@ final class DatabaseController {
     ///
     /// @param cluster the cluster of the database. A host cluster finds it by default.
     @Post("/databases/{name}/rotate")
+    @RequiresRole(AccessRole.ADMIN)
     DatabaseDetails rotateDatabase(
             Caller caller,
             HttpRequest<?> http,
@@ -322,6 +335,7 @@ final class DatabaseController {
     ///
     /// @param cluster the cluster of the database. A host cluster finds it by default.
     @Post("/databases/{name}/drop")
+    @RequiresRole(AccessRole.ADMIN)
     DropStatus dropDatabase(
             Caller caller,
             HttpRequest<?> http,
@@ -371,6 +385,7 @@ final class DatabaseController {
     ///
     /// @param cluster the cluster of the database. A host cluster finds it by default.
     @Post("/databases/{name}/undrop")
+    @RequiresRole(AccessRole.ADMIN)
     DatabaseDetails undropDatabase(
             Caller caller,
             HttpRequest<?> http,
@@ -391,6 +406,7 @@ final class DatabaseController {
     /// Lets the host destroy the cluster of a dedicated database whose drop is due. The operation
     /// `drop-dedicated-database` uses this request.
     @Post("/databases/{name}/removal")
+    @RequiresRole(AccessRole.ADMIN)
     DatabaseDetails permitClusterRemoval(
             Caller caller, HttpRequest<?> http, String name, @Body RemovalPermit request) {
         String operation =
@@ -408,6 +424,7 @@ final class DatabaseController {
     /// Records that the databases have moved to another cluster. The operations of a changeover use
     /// this request.
     @Post("/databases/-/transfer")
+    @RequiresRole(AccessRole.ADMIN)
     DatabaseList transferDatabases(
             Caller caller, HttpRequest<?> http, @Body CatalogTransfer.TransferRequest request) {
         SessionWork<DatabaseList> work =

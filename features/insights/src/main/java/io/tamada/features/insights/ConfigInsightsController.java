@@ -17,9 +17,12 @@ import io.tamada.platform.settings.ClusterSettings;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlSession;
 import io.tamada.rest.api.AccessLevel;
+import io.tamada.rest.api.AccessRole;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.ProblemException;
 import io.tamada.rest.api.RequiresAccess;
+import io.tamada.rest.api.RequiresRole;
+import io.tamada.rest.api.Unaudited;
 import io.tamada.rest.control.ConfigPatch;
 import io.tamada.rest.control.ConfigValidation;
 import io.tamada.rest.control.ControlPorts;
@@ -57,6 +60,8 @@ final class ConfigInsightsController {
 
     /// Validates a change of the dynamic configuration without storing it.
     @Post("/preview")
+    @RequiresRole(AccessRole.ADMIN)
+    @Unaudited
     @RequiresAccess(AccessLevel.AUTHENTICATED)
     ConfigPreview previewConfigChange(@Body ConfigPreviewRequest request) {
         JsonNode body = ApiJson.MAPPER.valueToTree(request.patch());
@@ -99,6 +104,7 @@ final class ConfigInsightsController {
 
     /// Lists the latest changes of the dynamic configuration and their authors.
     @Get("/history")
+    @RequiresRole(AccessRole.VIEWER)
     @RequiresAccess(AccessLevel.AUTHENTICATED)
     ConfigChangeList getConfigHistory() {
         EtcdConnection etcd = context().etcd();

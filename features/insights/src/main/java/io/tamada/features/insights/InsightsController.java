@@ -13,9 +13,11 @@ import io.tamada.postgres.server.ServerInspection;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlSession;
 import io.tamada.rest.api.AccessLevel;
+import io.tamada.rest.api.AccessRole;
 import io.tamada.rest.api.Caller;
 import io.tamada.rest.api.ProblemException;
 import io.tamada.rest.api.RequiresAccess;
+import io.tamada.rest.api.RequiresRole;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,6 +72,7 @@ final class InsightsController {
     /// @param member the name of a member. The default is the leader.
     /// @param limit the number of sessions, from 1 to 100. The default is 50.
     @Get("/queries/running")
+    @RequiresRole(AccessRole.OPERATOR)
     @RequiresAccess(AccessLevel.AUTHENTICATED)
     RunningQueries listRunningQueries(
             Caller caller,
@@ -93,6 +96,7 @@ final class InsightsController {
     /// @param order `total_time`, which is the default, `mean_time`, `calls` or `rows`.
     /// @param limit the number of statements, from 1 to 100. The default is 20.
     @Get("/queries/heaviest")
+    @RequiresRole(AccessRole.OPERATOR)
     @RequiresAccess(AccessLevel.AUTHENTICATED)
     HeaviestQueries listHeaviestQueries(
             Caller caller,
@@ -122,6 +126,7 @@ final class InsightsController {
     /// @param contains text of up to 200 characters that an entry must contain, in either case.
     /// @param limit the number of entries, from 1 to 1000. The default is 200.
     @Get("/logs")
+    @RequiresRole(AccessRole.OPERATOR)
     @RequiresAccess(AccessLevel.AUTHENTICATED)
     LogExcerpt searchLog(
             Caller caller,

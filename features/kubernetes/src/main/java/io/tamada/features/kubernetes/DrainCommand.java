@@ -8,10 +8,12 @@ import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.HelpGroup;
 import io.tamada.command.MemberApi;
+import io.tamada.command.NodeOnly;
 import java.time.Duration;
 import picocli.CommandLine.Command;
 
 /// Is the `preStop` hook of a pod.
+@NodeOnly
 @Command(
         name = "drain",
         description = {

@@ -6,8 +6,10 @@ import io.micronaut.http.annotation.Post;
 import io.tamada.core.membership.EtcdMembership;
 import io.tamada.features.api.RunningFeatures;
 import io.tamada.rest.api.AccessLevel;
+import io.tamada.rest.api.AccessRole;
 import io.tamada.rest.api.ProblemException;
 import io.tamada.rest.api.RequiresAccess;
+import io.tamada.rest.api.RequiresRole;
 import java.util.List;
 
 /// Serves the probe and the hooks of the Helm chart.
@@ -31,6 +33,7 @@ final class PodController {
 
     /// Responds with status 503 and the reason unless this pod is ready.
     @Get("/readiness")
+    @RequiresAccess(AccessLevel.OPEN)
     PodStatus getPodReadiness() {
         PodStatus status = getPod();
         if (!status.ready()) {
@@ -41,6 +44,7 @@ final class PodController {
 
     /// Responds with status 409 if scaling to this number of pods would remove an etcd member.
     @Get("/scaling/{replicas}")
+    @RequiresAccess(AccessLevel.OPEN)
     PodMessage checkPodScaling(int replicas) {
         EtcdMembership etcd = tasks().cluster().membership();
         if (etcd == null) {
@@ -59,6 +63,7 @@ final class PodController {
 
     /// Prepares this pod for its termination. A leader switches over to a pod that stays.
     @Post("/drain")
+    @RequiresRole(AccessRole.ADMIN)
     @RequiresAccess(AccessLevel.AUTHENTICATED)
     PodMessage drainPod() throws InterruptedException {
         return new PodMessage(PodDrain.run(tasks().cluster(), tasks().readiness()));

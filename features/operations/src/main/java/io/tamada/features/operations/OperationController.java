@@ -10,13 +10,16 @@ import io.micronaut.http.annotation.Status;
 import io.tamada.features.api.RunningFeatures;
 import io.tamada.features.operations.command.OperationDocument;
 import io.tamada.features.operations.command.OperationDocument.OperationList;
+import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.store.OperationStoreException;
 import io.tamada.features.operations.store.StoredOperation;
 import io.tamada.rest.api.AccessLevel;
+import io.tamada.rest.api.AccessRole;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.Caller;
 import io.tamada.rest.api.ProblemException;
 import io.tamada.rest.api.RequiresAccess;
+import io.tamada.rest.api.RequiresRole;
 import org.jspecify.annotations.Nullable;
 
 /// Lists, starts and cancels durable operations.
@@ -54,20 +57,32 @@ final class OperationController {
 
     /// Starts an operation, and responds without waiting for it.
     @Post
+    @RequiresRole(AccessRole.OPERATOR)
     @Status(HttpStatus.ACCEPTED)
     OperationDocument startOperation(Caller caller, @Body StartOperationRequest request) {
         JsonNode parameters =
                 request.parameters() == null || request.parameters().isNull()
                         ? ApiJson.MAPPER.createObjectNode()
                         : request.parameters();
-        return withStore(
-                feature -> feature.startOperation(request.kind(), parameters, caller.actor()));
+        features.get(OperationsFeature.class)
+                .authorize(caller.account(), request.kind(), parameters);
+        OperationDocument started =
+                withStore(
+                        feature ->
+                                feature.startOperation(request.kind(), parameters, caller.actor()));
+        caller.audit().add("operation=" + started.id());
+        return started;
     }
 
     /// Cancels an operation, and responds without waiting until its steps are undone.
     @Post("/{id}/cancel")
+    @RequiresRole(AccessRole.OPERATOR)
     @Status(HttpStatus.ACCEPTED)
     OperationDocument cancelOperation(Caller caller, String id) {
+        DurableOperation operation =
+                withStore(feature -> existing(feature.store().find(id))).operation();
+        features.get(OperationsFeature.class)
+                .authorize(caller.account(), operation.kind(), operation.parameters());
         StoredOperation stored =
                 withStore(feature -> existing(feature.store().cancel(id, caller.actor())));
         if (!stored.operation().isCancellationAccepted()) {

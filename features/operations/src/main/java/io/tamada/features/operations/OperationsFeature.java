@@ -19,6 +19,12 @@ import io.tamada.features.operations.runner.OperationDispatcher;
 import io.tamada.features.operations.store.OperationStore;
 import io.tamada.features.operations.store.OperationStoreException;
 import io.tamada.features.operations.store.StoredOperation;
+import io.tamada.platform.audit.AuditCategory;
+import io.tamada.platform.audit.AuditDetails;
+import io.tamada.platform.audit.AuditEntry;
+import io.tamada.rest.api.AccessAuthority;
+import io.tamada.rest.api.AccessRole;
+import io.tamada.rest.api.Account;
 import io.tamada.rest.api.ProblemException;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -70,10 +76,37 @@ public final class OperationsFeature implements Feature {
                         context.clock(),
                         context.threads(),
                         OperationDispatcher.LEASE_TTL,
-                        state -> Objects.requireNonNull(finished.get(state)).incrementAndGet());
+                        this::recordResult);
         connected = new Connected(store, dispatcher);
         context.onKeyChange(keys.activeOperations, dispatcher::wake);
         dispatcher.wake();
+    }
+
+    private void recordResult(DurableOperation operation) {
+        Objects.requireNonNull(finished.get(operation.state())).incrementAndGet();
+        AccessAuthority audit = context.features().find(AccessAuthority.class);
+        if (audit != null) {
+            var details = new AuditDetails().add("operation", operation.id());
+            details.addFields(operation.parameters());
+            audit.record(
+                    AuditEntry.begin(AuditCategory.CHANGE, "operation " + operation.kind())
+                            .actor("agent")
+                            .verifiedBy("agent")
+                            .claimedName(operation.actor())
+                            .source("local")
+                            .details(details.text())
+                            .result(operation.state().label())
+                            .build());
+        }
+    }
+
+    /// Refuses the account unless it may start and cancel such an operation. Only an admin learns
+    /// that a kind does not exist.
+    void authorize(Account account, String kindName, JsonNode parameters) {
+        OperationKind kind = kinds().get(kindName);
+        account.require(
+                kind == null ? AccessRole.ADMIN : kind.role(parameters),
+                kind == null ? "This operation" : "This operation of the kind " + kind.name());
     }
 
     /// Looks at the operations again when a feature that was still starting has added its kinds.

@@ -12,7 +12,10 @@ import io.swagger.v3.oas.annotations.parameters.RequestBody;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.tamada.features.api.RunningFeatures;
 import io.tamada.rest.api.AccessLevel;
+import io.tamada.rest.api.AccessRole;
+import io.tamada.rest.api.Caller;
 import io.tamada.rest.api.RequiresAccess;
+import io.tamada.rest.api.RequiresRole;
 import io.tamada.rest.control.CommandBody;
 import io.tamada.rest.control.CommandResponse;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +39,7 @@ final class PoolerController {
 
     /// Runs a step of a planned pause of the poolers. Its bodies are internal to Tamada.
     @Post("/pooler")
+    @RequiresRole(AccessRole.OPERATOR)
     @RequestBody(
             required = true,
             content = @Content(schema = @Schema(implementation = PauseStepBody.class)))
@@ -43,11 +47,15 @@ final class PoolerController {
             responseCode = "200",
             description = "The result of the step.",
             content = @Content(schema = @Schema(type = "object")))
-    HttpResponse<byte[]> runPauseStep(HttpRequest<?> request, @Body @Nullable String body) {
-        return CommandBody.required(request, body).withScalars(this::step).toResponse();
+    HttpResponse<byte[]> runPauseStep(
+            Caller caller, HttpRequest<?> request, @Body @Nullable String body) {
+        return CommandBody.required(request, body).withScalars(it -> step(caller, it)).toResponse();
     }
 
-    private CommandResponse step(ObjectNode body) {
+    private CommandResponse step(Caller caller, ObjectNode body) {
+        if (!body.path("step").asText().matches("pause|resume")) {
+            caller.audit().omit();
+        }
         ObjectNode done = features.get(PoolerFeature.class).requests().step(body);
         return done == null
                 ? CommandResponse.ofMessage(

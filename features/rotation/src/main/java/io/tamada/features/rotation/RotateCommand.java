@@ -10,6 +10,7 @@ import io.tamada.command.DocumentFormatOption;
 import io.tamada.command.ExitCodes;
 import io.tamada.command.HelpGroup;
 import io.tamada.command.MemberApi;
+import io.tamada.command.NodeOnly;
 import io.tamada.command.TextTable;
 import io.tamada.config.DcsSettings;
 import io.tamada.config.RotatedAccount;
@@ -20,6 +21,7 @@ import io.tamada.features.operations.command.NoWaitOption;
 import io.tamada.features.operations.command.OperationClient;
 import io.tamada.features.operations.model.PlanResult;
 import io.tamada.node.NodeSecret;
+import io.tamada.rest.api.RevealsPassword;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
@@ -152,6 +154,8 @@ final class RotateCommand extends DcsCommand {
         print(output.write(members, table.text()));
     }
 
+    @RevealsPassword
+    @NodeOnly
     @Command(
             name = "show",
             description =

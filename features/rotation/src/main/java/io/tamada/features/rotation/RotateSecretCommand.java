@@ -7,6 +7,7 @@ import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.DocumentFormatOption;
 import io.tamada.command.ExitCodes;
 import io.tamada.command.MemberApi;
+import io.tamada.command.NodeOnly;
 import io.tamada.command.TextTable;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.DcsSettings;
@@ -28,6 +29,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// The command `tamada rotate secret`.
+@NodeOnly
 @Command(
         name = "secret",
         description = {

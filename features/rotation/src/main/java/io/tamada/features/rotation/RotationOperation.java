@@ -26,6 +26,7 @@ import io.tamada.platform.dependency.Dependencies;
 import io.tamada.platform.http.PeerRequest;
 import io.tamada.platform.http.WebRequests;
 import io.tamada.postgres.settings.InstanceSettings;
+import io.tamada.rest.api.AccessRole;
 import io.tamada.rest.api.ApiJson;
 import java.time.Duration;
 import java.time.Instant;
@@ -118,6 +119,11 @@ final class RotationOperation implements OperationKind {
     @Override
     public String name() {
         return KIND;
+    }
+
+    @Override
+    public AccessRole role(JsonNode parameters) {
+        return AccessRole.ADMIN;
     }
 
     @Override

@@ -21,6 +21,7 @@ import io.tamada.node.EtcdTrust;
 import io.tamada.node.NodeSecret;
 import io.tamada.platform.dependency.ClusterResource;
 import io.tamada.platform.dependency.Dependencies;
+import io.tamada.rest.api.AccessRole;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
@@ -71,6 +72,11 @@ final class SecretRotation implements OperationKind {
     @Override
     public String name() {
         return SecretRotationPlan.KIND;
+    }
+
+    @Override
+    public AccessRole role(JsonNode parameters) {
+        return AccessRole.ADMIN;
     }
 
     @Override

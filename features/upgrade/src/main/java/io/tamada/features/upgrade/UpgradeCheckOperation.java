@@ -9,6 +9,7 @@ import io.tamada.features.operations.model.OperationParameters;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.PlanResult;
 import io.tamada.features.operations.model.StepAction;
+import io.tamada.rest.api.AccessRole;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -52,6 +53,11 @@ final class UpgradeCheckOperation implements OperationKind {
     @Override
     public String name() {
         return KIND;
+    }
+
+    @Override
+    public AccessRole role(JsonNode parameters) {
+        return AccessRole.ADMIN;
     }
 
     @Override

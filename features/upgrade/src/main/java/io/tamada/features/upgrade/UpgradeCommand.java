@@ -20,6 +20,7 @@ import io.tamada.features.operations.command.NoWaitOption;
 import io.tamada.features.operations.command.OperationClient;
 import io.tamada.features.operations.model.PlanResult;
 import io.tamada.rest.api.ApiJson;
+import io.tamada.rest.api.Unaudited;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -32,6 +33,7 @@ import picocli.CommandLine.Option;
 
 /// The command `tamada upgrade` and its subcommands.
 @HelpGroup(CommandGroup.MAINTAIN)
+@Unaudited
 @Command(
         name = "upgrade",
         description = {

@@ -8,6 +8,7 @@ import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.DocumentFormatOption;
 import io.tamada.command.ExitCodes;
 import io.tamada.command.HelpGroup;
+import io.tamada.command.NodeOnly;
 import io.tamada.command.OperatorIdentity;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.dcs.grpc.EtcdConnection;
@@ -23,6 +24,7 @@ import io.tamada.features.backup.settings.BackupSettings;
 import io.tamada.features.backup.setup.SetupRules;
 import io.tamada.features.operations.command.NoWaitOption;
 import io.tamada.postgres.config.ManagedArchiveCommand;
+import io.tamada.rest.api.Unaudited;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -34,6 +36,7 @@ import picocli.CommandLine.Parameters;
 
 /// The command `tamada backup`, and its short subcommands.
 @HelpGroup(CommandGroup.BACKUP)
+@Unaudited
 @Command(
         name = "backup",
         description = {
@@ -76,6 +79,7 @@ public final class BackupCommand extends DcsCommand {
                         .toList());
     }
 
+    @Unaudited
     @Command(
             name = "status",
             description =
@@ -148,6 +152,7 @@ public final class BackupCommand extends DcsCommand {
         }
     }
 
+    @Unaudited
     @Command(
             name = "list",
             description = "List the backups, oldest first.",
@@ -164,6 +169,7 @@ public final class BackupCommand extends DcsCommand {
         }
     }
 
+    @Unaudited
     @Command(
             name = "show",
             description = "Show the details of one backup.",
@@ -224,6 +230,7 @@ public final class BackupCommand extends DcsCommand {
         }
     }
 
+    @NodeOnly
     @Command(
             name = "disable",
             description =

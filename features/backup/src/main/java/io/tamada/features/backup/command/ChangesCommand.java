@@ -5,6 +5,7 @@ import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.DocumentFormatOption;
 import io.tamada.command.ExitCodes;
+import io.tamada.command.NodeOnly;
 import io.tamada.command.TextTable;
 import io.tamada.config.SafeText;
 import io.tamada.features.backup.catalog.Catalog;
@@ -25,6 +26,7 @@ import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.os.FileFailure;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlSession;
+import io.tamada.rest.api.Unaudited;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,6 +43,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// The command `tamada backup changes`.
+@Unaudited
+@NodeOnly
 @Command(
         name = "changes",
         description = {

@@ -2,6 +2,7 @@ package io.tamada.features.backup.command;
 
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
+import io.tamada.command.NodeOnly;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.NodePoolerSettings;
 import io.tamada.config.Secret;
@@ -14,6 +15,7 @@ import io.tamada.features.backup.repository.RepositorySecrets;
 import io.tamada.features.backup.settings.BackupSettings;
 import io.tamada.features.backup.sheet.RecoverySheet;
 import io.tamada.node.NodeSecret;
+import io.tamada.rest.api.RevealsPassword;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +26,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /// The command `tamada backup recovery-sheet`.
+@RevealsPassword
+@NodeOnly
 @Command(
         name = "recovery-sheet",
         description = "Print what to keep outside the cluster, and the command that rebuilds it.",

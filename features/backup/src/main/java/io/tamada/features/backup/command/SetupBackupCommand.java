@@ -6,6 +6,7 @@ import io.tamada.command.ApiResult;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.ExitCodes;
+import io.tamada.command.NodeOnly;
 import io.tamada.command.OperatorIdentity;
 import io.tamada.command.WatchOptions;
 import io.tamada.config.AgentSettings;
@@ -40,6 +41,7 @@ import picocli.CommandLine.Option;
 
 /// The command `tamada backup setup`. It stores the secrets and, if necessary, turns on
 /// `archive_mode`. The durable operation `backup-setup` does the rest.
+@NodeOnly
 @Command(
         name = "setup",
         description = {

@@ -19,6 +19,7 @@ import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.PlanResult;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
+import io.tamada.rest.api.AccessRole;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -84,6 +85,11 @@ public final class DeleteOperation extends BackupStep implements OperationKind {
     @Override
     public String name() {
         return KIND;
+    }
+
+    @Override
+    public AccessRole role(JsonNode parameters) {
+        return AccessRole.ADMIN;
     }
 
     @Override

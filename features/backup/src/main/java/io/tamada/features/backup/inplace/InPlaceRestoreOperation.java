@@ -15,6 +15,7 @@ import io.tamada.features.operations.model.PlanResult;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepAction.ExecutionResult;
 import io.tamada.features.operations.model.StepCheck;
+import io.tamada.rest.api.AccessRole;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -141,6 +142,11 @@ public final class InPlaceRestoreOperation implements OperationKind {
     @Override
     public String name() {
         return KIND;
+    }
+
+    @Override
+    public AccessRole role(JsonNode parameters) {
+        return AccessRole.ADMIN;
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.tamada.features.operations.model.OperationParameters;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.PlanResult;
 import io.tamada.features.operations.model.StepAction;
+import io.tamada.rest.api.AccessRole;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -99,6 +100,12 @@ public final class ProofOperation implements OperationKind {
     @Override
     public String name() {
         return KIND;
+    }
+
+    @Override
+    public AccessRole role(JsonNode parameters) {
+        // A parameter of PostgreSQL can make the restored server run a command.
+        return parameters.path("settings").isEmpty() ? AccessRole.OPERATOR : AccessRole.ADMIN;
     }
 
     @Override

@@ -17,6 +17,7 @@ import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.PlanResult;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
+import io.tamada.rest.api.AccessRole;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -88,6 +89,11 @@ public final class BackupSetupOperation implements OperationKind {
     @Override
     public String name() {
         return KIND;
+    }
+
+    @Override
+    public AccessRole role(JsonNode parameters) {
+        return AccessRole.ADMIN;
     }
 
     @Override

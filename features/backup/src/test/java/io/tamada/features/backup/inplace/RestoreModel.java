@@ -33,6 +33,7 @@ import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationKind;
 import io.tamada.features.operations.model.PlanResult;
 import io.tamada.features.operations.model.StepAction;
+import io.tamada.rest.api.AccessRole;
 import io.tamada.rest.api.ApiJson;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -227,6 +228,11 @@ final class RestoreModel implements EtcdKv, OperationModel {
         }
 
         @Override
+        public AccessRole role(JsonNode parameters) {
+            return AccessRole.ADMIN;
+        }
+
+        @Override
         public PlanResult plan(JsonNode parameters, ClusterView cluster) {
             var request = ApiJson.MAPPER.convertValue(parameters, InPlaceRestoreRequest.class);
             var plan = (PlanResult.Planned) InPlaceRestoreOperation.plan(request, cluster);
@@ -283,6 +289,11 @@ final class RestoreModel implements EtcdKv, OperationModel {
         @Override
         public String name() {
             return name;
+        }
+
+        @Override
+        public AccessRole role(JsonNode parameters) {
+            return AccessRole.ADMIN;
         }
 
         @Override

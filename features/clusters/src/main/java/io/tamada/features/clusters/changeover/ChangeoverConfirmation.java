@@ -22,6 +22,7 @@ import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlSession;
+import io.tamada.rest.api.AccessRole;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.document.ClusterMember;
 import java.io.IOException;
@@ -58,6 +59,11 @@ public final class ChangeoverConfirmation implements OperationKind {
     @Override
     public String name() {
         return Changeover.CONFIRM;
+    }
+
+    @Override
+    public AccessRole role(JsonNode parameters) {
+        return AccessRole.ADMIN;
     }
 
     @Override

@@ -22,6 +22,7 @@ import io.tamada.features.operations.model.PlanResult;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
 import io.tamada.postgres.sql.SqlFailure;
+import io.tamada.rest.api.AccessRole;
 import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
 import java.time.Duration;
@@ -72,6 +73,11 @@ public final class ChangeoverOperation implements OperationKind {
     @Override
     public String name() {
         return Changeover.RUN;
+    }
+
+    @Override
+    public AccessRole role(JsonNode parameters) {
+        return AccessRole.ADMIN;
     }
 
     @Override

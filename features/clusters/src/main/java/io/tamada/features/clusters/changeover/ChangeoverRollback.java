@@ -16,6 +16,7 @@ import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.PlanResult;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.postgres.sql.SqlFailure;
+import io.tamada.rest.api.AccessRole;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -47,6 +48,11 @@ public final class ChangeoverRollback implements OperationKind {
     @Override
     public String name() {
         return Changeover.ROLL_BACK;
+    }
+
+    @Override
+    public AccessRole role(JsonNode parameters) {
+        return AccessRole.ADMIN;
     }
 
     @Override

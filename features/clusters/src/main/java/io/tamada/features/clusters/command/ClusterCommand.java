@@ -11,6 +11,7 @@ import io.tamada.command.DocumentFormatOption;
 import io.tamada.command.ExitCodes;
 import io.tamada.command.HelpGroup;
 import io.tamada.command.MemberApi;
+import io.tamada.command.RemoteCluster;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.DcsSettings;
 import io.tamada.core.cluster.ClusterView;
@@ -27,6 +28,7 @@ import io.tamada.features.operations.command.OperationClient;
 import io.tamada.features.operations.model.PlanResult;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.Problem;
+import io.tamada.rest.api.Unaudited;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -38,6 +40,7 @@ import picocli.CommandLine.Parameters;
 
 /// The command `tamada cluster` and its subcommands.
 @HelpGroup(CommandGroup.SET_UP)
+@Unaudited
 @Command(
         name = "cluster",
         description = {
@@ -68,6 +71,9 @@ public final class ClusterCommand extends DcsCommand {
     /// Asks the agent of this machine.
     private static <T> T get(DcsOptions options, String path, Class<T> type)
             throws CommandException {
+        if (options.isRemote()) {
+            return RemoteCluster.send(options.settings(), "GET", path, null, type);
+        }
         Member local = MemberApi.of(options.requireAgent());
         return switch (new ApiClient(new MemberApi(options.settings(), REQUEST_TIMEOUT))
                 .get(local, path, type)) {
@@ -89,7 +95,7 @@ public final class ClusterCommand extends DcsCommand {
     static ClusterInfo info(DcsOptions options, String name) throws CommandException {
         String problem = ClusterRequest.nameProblem(name);
         // The name of the host cluster follows other rules.
-        if (problem != null && !name.equals(options.requireAgent().scope())) {
+        if (problem != null && !name.equals(options.settings().scope())) {
             throw new CommandException(ExitCodes.BAD_CONFIGURATION, problem);
         }
         return get(options, ClusterInfo.PATH + "/" + name, ClusterInfo.class);
@@ -235,6 +241,7 @@ public final class ClusterCommand extends DcsCommand {
         }
     }
 
+    @Unaudited
     @Command(
             name = "list",
             description = "List this cluster and its dedicated clusters.",
@@ -249,6 +256,7 @@ public final class ClusterCommand extends DcsCommand {
         }
     }
 
+    @Unaudited
     @Command(
             name = "info",
             description =

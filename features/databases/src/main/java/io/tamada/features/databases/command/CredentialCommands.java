@@ -8,6 +8,7 @@ import io.tamada.features.databases.model.AttachmentRequest;
 import io.tamada.features.databases.model.QueryString;
 import io.tamada.features.databases.report.DatabaseDetails;
 import io.tamada.features.databases.report.RotationRequest;
+import io.tamada.rest.api.RevealsPassword;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -115,6 +116,7 @@ final class CredentialCommands {
         }
     }
 
+    @RevealsPassword
     @Command(
             name = "env",
             description = "Print the variables of an application, including its passwords.",

@@ -13,6 +13,8 @@ import io.tamada.features.databases.model.QueryString;
 import io.tamada.features.databases.report.DatabaseDetails;
 import io.tamada.features.databases.report.DatabaseSummary;
 import io.tamada.features.databases.report.DatabaseSummary.DatabaseList;
+import io.tamada.rest.api.RevealsPassword;
+import io.tamada.rest.api.Unaudited;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +26,7 @@ import picocli.CommandLine.Parameters;
 
 /// The command `tamada db`, and the subcommands that create and show databases.
 @HelpGroup(CommandGroup.DATABASES)
+@Unaudited
 @Command(
         name = "db",
         description = {
@@ -129,6 +132,7 @@ public final class DbCommand extends DcsCommand {
         }
     }
 
+    @Unaudited
     @Command(
             name = "list",
             description = "List the databases with their size, connections and applications.",
@@ -146,6 +150,7 @@ public final class DbCommand extends DcsCommand {
         }
     }
 
+    @Unaudited
     @Command(
             name = "show",
             description = "Show a database, its logins, and the clients that use each login.",
@@ -166,6 +171,7 @@ public final class DbCommand extends DcsCommand {
         }
     }
 
+    @RevealsPassword
     @Command(
             name = "url",
             description = "Print the URL of a database, including its password.",

@@ -3,10 +3,12 @@ package io.tamada.features.databases.command;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.ExitCodes;
+import io.tamada.command.RemoteCluster;
 import io.tamada.features.databases.connection.ConnectionDocument;
 import io.tamada.platform.process.CleanEnvironment;
 import io.tamada.platform.process.ForegroundCommand;
 import io.tamada.platform.runtime.Signals;
+import io.tamada.rest.api.RevealsPassword;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,9 +74,12 @@ final class ProgramCommands {
         }
         Map<String, String> all = new TreeMap<>(caller);
         all.putAll(managed);
+        // The operator's token would give the application control of the cluster.
+        all.remove(RemoteCluster.TOKEN);
         return all;
     }
 
+    @RevealsPassword
     @Command(
             name = "run",
             description = {
@@ -110,6 +115,7 @@ final class ProgramCommands {
         }
     }
 
+    @RevealsPassword
     @Command(
             name = "psql",
             description = "Run psql in a database, with the login that an application would use.",

@@ -21,6 +21,7 @@ import io.tamada.features.observability.journal.Journal;
 import io.tamada.features.observability.journal.JournalFile;
 import io.tamada.platform.os.FileFailure;
 import io.tamada.postgres.settings.InstanceSettings;
+import io.tamada.rest.api.Unaudited;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -35,6 +36,7 @@ import picocli.CommandLine.Parameters;
 
 /// Implements `tamada events`, which shows what the members have decided, done and observed.
 @HelpGroup(CommandGroup.DIAGNOSE)
+@Unaudited
 @Command(
         name = "events",
         description = {

@@ -14,6 +14,7 @@ import io.tamada.config.DcsSettings;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.features.observability.events.ClusterEvent;
+import io.tamada.rest.api.Unaudited;
 import io.tamada.rest.control.JsonBody;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -24,6 +25,7 @@ import picocli.CommandLine.Command;
 
 /// Implements `tamada watch`, which shows the dashboard's overview in a terminal.
 @HelpGroup(CommandGroup.INSPECT)
+@Unaudited
 @Command(
         name = "watch",
         description = {

@@ -16,6 +16,7 @@ import io.tamada.core.cluster.LeaderTerm;
 import io.tamada.core.failover.LeaderChange;
 import io.tamada.core.member.Member;
 import io.tamada.features.observability.journal.Journal;
+import io.tamada.rest.api.Unaudited;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -28,6 +29,7 @@ import picocli.CommandLine.Parameters;
 /// Implements `tamada why`, which explains why a member is the leader, why the leader last changed,
 /// and why no member can be promoted.
 @HelpGroup(CommandGroup.DIAGNOSE)
+@Unaudited
 @Command(
         name = "why",
         description = {

@@ -94,7 +94,8 @@ final class EventController {
         if (streams.availablePermits() == 0) {
             throw ProblemException.unavailable("too many event streams are open");
         }
-        EventStream stream = new EventStream(features, cursor, scheduler, streams);
+        EventStream stream =
+                new EventStream(features, cursor, scheduler, streams, caller.isStillAdmitted());
         return response.header("cache-control", "no-store").body(stream.toBody());
     }
 

@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import org.reactivestreams.Subscriber;
@@ -32,16 +33,21 @@ final class EventStream implements Publisher<ReadBuffer>, Subscription {
     private final EventCursor cursor;
     private final TaskScheduler scheduler;
     private final Semaphore openStreams;
+    private final BooleanSupplier isAdmitted;
     private final AtomicLong demand = new AtomicLong();
     private @Nullable Future<?> polling;
     private int quietPolls;
 
     /// @param openStreams provides the permit that this stream holds while it is subscribed.
+    /// @param isAdmitted the stream ends when this returns false, as after the revocation of a
+    // token.
     EventStream(
             RunningFeatures features,
             EventCursor cursor,
             TaskScheduler scheduler,
-            Semaphore openStreams) {
+            Semaphore openStreams,
+            BooleanSupplier isAdmitted) {
+        this.isAdmitted = isAdmitted;
         this.features = features;
         this.cursor = cursor;
         this.scheduler = scheduler;
@@ -90,6 +96,11 @@ final class EventStream implements Publisher<ReadBuffer>, Subscription {
     }
 
     private void poll(Subscriber<? super ReadBuffer> client) {
+        if (!isAdmitted.getAsBoolean()) {
+            cancel();
+            client.onComplete();
+            return;
+        }
         if (demand.get() == 0) {
             return;
         }

@@ -1,14 +1,15 @@
 package io.tamada.features.operations.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tamada.command.DcsOptions;
+import io.tamada.command.ApiResult;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.ExitCodes;
 import io.tamada.command.OperatorIdentity;
+import io.tamada.command.RemoteCluster;
+import io.tamada.command.StoreConnection;
 import io.tamada.config.DcsSettings;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.dcs.ClusterKeys;
-import io.tamada.dcs.grpc.EtcdConnection;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationState;
 import io.tamada.features.operations.model.PlanResult;
@@ -18,6 +19,7 @@ import io.tamada.features.operations.runner.OperationDispatcher;
 import io.tamada.features.operations.store.OperationStore;
 import io.tamada.features.operations.store.OperationStoreException;
 import io.tamada.features.operations.store.StoredOperation;
+import io.tamada.rest.api.Problem;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -31,8 +33,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Starts and follows durable operations for a command.
 ///
-/// The client talks to etcd and to no agent. It therefore survives the death of any agent, and
-/// works in a cluster whose REST API has no authentication.
+/// On a node, the client talks to etcd and to no agent. It therefore survives the death of any
+/// agent, and works in a cluster whose REST API has no authentication. With a token, it starts and
+/// cancels operations through the REST API, which checks the role and makes its own plan.
 public final class OperationClient implements AutoCloseable {
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
@@ -50,7 +53,8 @@ public final class OperationClient implements AutoCloseable {
         T send(OperationStore store) throws OperationStoreException;
     }
 
-    private final EtcdConnection etcd;
+    private final DcsSettings settings;
+    private final StoreConnection etcd;
     private final OperationStore store;
     private final Consumer<String> out;
     private @Nullable String startedId;
@@ -59,7 +63,8 @@ public final class OperationClient implements AutoCloseable {
     /// @param out receives the progress, in whole lines.
     public OperationClient(DcsSettings settings, String scope, Consumer<String> out)
             throws CommandException {
-        this.etcd = DcsOptions.open(settings);
+        this.settings = settings;
+        this.etcd = StoreConnection.open(settings);
         this.store =
                 new OperationStore(
                         etcd.kv(),
@@ -160,10 +165,7 @@ public final class OperationClient implements AutoCloseable {
                     .isActive()) {
                 out.accept(
                         "Cancelling operation %s, because it is failing.\n".formatted(other.id()));
-                var _ =
-                        request(
-                                operations ->
-                                        operations.cancel(other.id(), OperatorIdentity.name()));
+                var _ = cancel(other.id());
                 var _ = poll(other.id(), null, stored -> !stored.isActive());
             }
         }
@@ -181,6 +183,9 @@ public final class OperationClient implements AutoCloseable {
 
     private String begin(String kind, JsonNode parameters, PlanResult.Planned plan)
             throws CommandException {
+        if (settings.isRemote()) {
+            return beginThroughApi(kind, parameters);
+        }
         String id = OperationStore.newId();
         DurableOperation operation =
                 DurableOperation.planned(
@@ -202,6 +207,41 @@ public final class OperationClient implements AutoCloseable {
                     throw new CommandException(ExitCodes.BAD_CONFIGURATION, message);
         }
         return id;
+    }
+
+    private String beginThroughApi(String kind, JsonNode parameters) throws CommandException {
+        var request = Map.of("kind", kind, "parameters", parameters);
+        for (int retry = 0; ; retry++) {
+            ApiResult<OperationDocument> result =
+                    RemoteCluster.attempt(
+                            settings,
+                            "POST",
+                            OperationDocument.PATH,
+                            request,
+                            OperationDocument.class);
+            boolean isConflict =
+                    result instanceof ApiResult.Rejected<?>(Problem problem)
+                            && problem.code().equals("operation_conflict");
+            if (!isConflict || awaitedKinds.isEmpty() || retry == START_RETRIES) {
+                return RemoteCluster.valueOf(result).id();
+            }
+            awaitOthers(awaitedKinds);
+        }
+    }
+
+    /// Requests the cancellation, and returns the operation, which shows whether it was accepted.
+    StoredOperation cancel(String id) throws CommandException {
+        if (!settings.isRemote()) {
+            return existing(
+                    id, repeat(operations -> operations.cancel(id, OperatorIdentity.name())));
+        }
+        String path =
+                "%s/%s/cancel"
+                        .formatted(
+                                OperationDocument.PATH,
+                                existing(id, request(operations -> operations.find(id))).id());
+        var _ = RemoteCluster.send(settings, "POST", path, Map.of(), OperationDocument.class);
+        return existing(id, request(operations -> operations.find(id)));
     }
 
     private OperationStore.StartResult start(DurableOperation operation, PlanResult.Planned plan)

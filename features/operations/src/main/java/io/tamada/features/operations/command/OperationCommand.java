@@ -13,6 +13,7 @@ import io.tamada.config.DcsSettings;
 import io.tamada.features.operations.model.OperationState;
 import io.tamada.features.operations.store.OperationStore;
 import io.tamada.features.operations.store.StoredOperation;
+import io.tamada.rest.api.Unaudited;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +27,7 @@ import picocli.CommandLine.Parameters;
 
 /// `tamada operation` and its subcommands.
 @HelpGroup(CommandGroup.MAINTAIN)
+@Unaudited
 @Command(
         name = "operation",
         description = {
@@ -73,6 +75,7 @@ public final class OperationCommand extends DcsCommand {
         boolean help;
     }
 
+    @Unaudited
     @Command(
             name = "list",
             description = "List the active operations and the most recent finished ones.",
@@ -127,6 +130,7 @@ public final class OperationCommand extends DcsCommand {
         }
     }
 
+    @Unaudited
     @Command(
             name = "show",
             description = "Show an operation and its steps.",
@@ -143,6 +147,7 @@ public final class OperationCommand extends DcsCommand {
         }
     }
 
+    @Unaudited
     @Command(
             name = "wait",
             description = {
@@ -202,9 +207,7 @@ public final class OperationCommand extends DcsCommand {
                 abandon(client, id);
                 return;
             }
-            StoredOperation stored =
-                    OperationClient.existing(
-                            id, client.repeat(store -> store.cancel(id, OperatorIdentity.name())));
+            StoredOperation stored = client.cancel(id);
             if (!stored.operation().isCancellationAccepted()) {
                 throw new CommandException(1, stored.operation().cancellationRefusal());
             }

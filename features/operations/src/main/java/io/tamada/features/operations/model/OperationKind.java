@@ -2,6 +2,7 @@ package io.tamada.features.operations.model;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.ClusterView;
+import io.tamada.rest.api.AccessRole;
 import java.util.Map;
 
 /// A kind of durable operation, such as a rolling restart. A feature contributes kinds by
@@ -10,6 +11,10 @@ public interface OperationKind {
 
     /// The name in etcd, in the REST API and in commands, such as `rolling-restart`.
     String name();
+
+    /// The lowest role that may start or cancel an operation with these parameters through the REST
+    /// API. The parameters have not been validated yet.
+    AccessRole role(JsonNode parameters);
 
     /// Validates a request and lists its steps. This method changes nothing.
     PlanResult plan(JsonNode parameters, ClusterView cluster);

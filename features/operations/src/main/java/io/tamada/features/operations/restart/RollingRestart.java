@@ -13,6 +13,7 @@ import io.tamada.features.operations.model.StepAction.ExecutionResult;
 import io.tamada.features.operations.model.StepCheck;
 import io.tamada.features.operations.model.StepState;
 import io.tamada.features.operations.restart.ClusterAccess.MemberResponse;
+import io.tamada.rest.api.AccessRole;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.control.JsonBody;
 import io.tamada.rest.control.TrialStartCheck;
@@ -55,6 +56,11 @@ public final class RollingRestart implements OperationKind {
     @Override
     public String name() {
         return RollingRestartPlanner.KIND;
+    }
+
+    @Override
+    public AccessRole role(JsonNode parameters) {
+        return AccessRole.OPERATOR;
     }
 
     @Override

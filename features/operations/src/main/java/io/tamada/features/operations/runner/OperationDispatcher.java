@@ -5,7 +5,6 @@ import io.tamada.core.time.Monotonic;
 import io.tamada.features.api.FeatureThreads;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationKind;
-import io.tamada.features.operations.model.OperationState;
 import io.tamada.features.operations.store.OperationStore;
 import io.tamada.features.operations.store.OperationStoreException;
 import io.tamada.features.operations.store.RunnerClaim;
@@ -51,7 +50,7 @@ public final class OperationDispatcher {
     private final TimeSource clock;
     private final FeatureThreads threads;
     private final Duration leaseTtl;
-    private final Consumer<OperationState> onFinished;
+    private final Consumer<DurableOperation> onFinished;
     private final Waker waker = new Waker();
     private final Map<String, RunnerThread> runners = new ConcurrentHashMap<>();
 
@@ -61,7 +60,7 @@ public final class OperationDispatcher {
     private boolean woken;
 
     /// @param kinds returns null for a kind that this agent does not know.
-    /// @param onFinished receives the final state of each operation that this agent finishes.
+    /// @param onFinished receives each operation that this agent finishes.
     public OperationDispatcher(
             OperationStore store,
             Function<String, @Nullable OperationKind> kinds,
@@ -69,7 +68,7 @@ public final class OperationDispatcher {
             TimeSource clock,
             FeatureThreads threads,
             Duration leaseTtl,
-            Consumer<OperationState> onFinished) {
+            Consumer<DurableOperation> onFinished) {
         this.store = store;
         this.kinds = kinds;
         this.self = self;
@@ -213,7 +212,7 @@ public final class OperationDispatcher {
         }
         DurableOperation last = runner.lastWritten();
         if (last != null && last.state().isFinished()) {
-            onFinished.accept(last.state());
+            onFinished.accept(last);
             return;
         }
         try {

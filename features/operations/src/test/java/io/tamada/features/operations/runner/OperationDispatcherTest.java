@@ -70,7 +70,7 @@ class OperationDispatcherTest {
                 () -> new Monotonic(System.nanoTime()),
                 starter,
                 Duration.ofSeconds(5),
-                finished::add);
+                operation -> finished.add(operation.state()));
     }
 
     @AfterEach

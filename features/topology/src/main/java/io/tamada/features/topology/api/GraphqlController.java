@@ -10,9 +10,11 @@ import io.tamada.dcs.codec.ClusterConfigCodec;
 import io.tamada.features.api.RunningFeatures;
 import io.tamada.features.topology.plan.TopologySettings;
 import io.tamada.rest.api.AccessLevel;
+import io.tamada.rest.api.AccessRole;
 import io.tamada.rest.api.Caller;
 import io.tamada.rest.api.ProblemException;
 import io.tamada.rest.api.RequiresAccess;
+import io.tamada.rest.api.RequiresRole;
 import org.jspecify.annotations.Nullable;
 
 /// Serves the topology over GraphQL. The library is loaded by the first request that is enabled.
@@ -38,7 +40,11 @@ final class GraphqlController {
 
     /// Runs a GraphQL query or mutation on the topology, if GraphQL is enabled.
     @Post
+    @RequiresRole(AccessRole.ADMIN)
     GraphqlResponse runGraphql(Caller caller, @Body GraphqlRequest request) {
+        if (!request.query().contains("mutation")) {
+            caller.audit().omit();
+        }
         TopologyService service = TopologyService.of(features);
         Snapshot snapshot = service.gateway().context().snapshot();
         if (snapshot == null

@@ -8,8 +8,10 @@ import io.micronaut.http.annotation.Post;
 import io.micronaut.http.annotation.Status;
 import io.tamada.features.api.RunningFeatures;
 import io.tamada.rest.api.AccessLevel;
+import io.tamada.rest.api.AccessRole;
 import io.tamada.rest.api.Caller;
 import io.tamada.rest.api.RequiresAccess;
+import io.tamada.rest.api.RequiresRole;
 
 /// Serves the topology under the paths of a hosting platform. The project is not checked, and the
 /// service is the name of the cluster.
@@ -44,6 +46,7 @@ final class ServiceAliasController {
 
     /// Is an alias of `POST /v1/topology/pooling`.
     @Post("/pooling")
+    @RequiresRole(AccessRole.ADMIN)
     @Status(HttpStatus.ACCEPTED)
     TopologyService.StartedChange changeServicePooling(
             Caller caller, String projectId, String serviceId, @Body StageBodies.PoolingBody body) {
@@ -52,6 +55,7 @@ final class ServiceAliasController {
 
     /// Is an alias of `POST /v1/topology/replicas`.
     @Post("/replicas")
+    @RequiresRole(AccessRole.ADMIN)
     @Status(HttpStatus.ACCEPTED)
     TopologyService.StartedChange changeServiceReplicas(
             Caller caller,
@@ -63,6 +67,7 @@ final class ServiceAliasController {
 
     /// Is an alias of `POST /v1/topology/ha`.
     @Post("/ha")
+    @RequiresRole(AccessRole.ADMIN)
     @Status(HttpStatus.ACCEPTED)
     TopologyService.StartedChange changeServiceHighAvailability(
             Caller caller,
@@ -74,6 +79,7 @@ final class ServiceAliasController {
 
     /// Is an alias of `POST /v1/topology/switchover`.
     @Post("/switchover")
+    @RequiresRole(AccessRole.OPERATOR)
     StageBodies.SwitchoverDocument switchOverService(
             Caller caller,
             String projectId,

@@ -11,8 +11,12 @@ import io.tamada.features.topology.change.JoinTokens;
 import io.tamada.features.topology.plan.TopologyPlan;
 import io.tamada.features.topology.plan.TopologyRequest;
 import io.tamada.rest.api.AccessLevel;
+import io.tamada.rest.api.AccessRole;
 import io.tamada.rest.api.Caller;
 import io.tamada.rest.api.RequiresAccess;
+import io.tamada.rest.api.RequiresRole;
+import io.tamada.rest.api.RevealsPassword;
+import io.tamada.rest.api.Unaudited;
 
 /// Shows and changes the topology.
 @Controller(TopologyDocument.PATH)
@@ -52,12 +56,15 @@ final class TopologyController {
 
     /// Describes a change of the topology without making it.
     @Post("/plan")
+    @RequiresRole(AccessRole.VIEWER)
+    @Unaudited
     TopologyPlan planTopologyChange(@Body TopologyRequest request) {
         return service().plan(request);
     }
 
     /// Starts any change of the topology.
     @Post
+    @RequiresRole(AccessRole.ADMIN)
     @Status(HttpStatus.ACCEPTED)
     TopologyService.StartedChange changeTopology(Caller caller, @Body TopologyRequest request) {
         return service().start(request, caller.actor());
@@ -65,6 +72,7 @@ final class TopologyController {
 
     /// Starts adding or removing connection pooling.
     @Post("/pooling")
+    @RequiresRole(AccessRole.ADMIN)
     @Status(HttpStatus.ACCEPTED)
     TopologyService.StartedChange changePooling(Caller caller, @Body StageBodies.PoolingBody body) {
         return service().start(body.request(), caller.actor());
@@ -72,6 +80,7 @@ final class TopologyController {
 
     /// Starts adding read replicas, or removing all of them.
     @Post("/replicas")
+    @RequiresRole(AccessRole.ADMIN)
     @Status(HttpStatus.ACCEPTED)
     TopologyService.StartedChange changeReplicas(
             Caller caller, @Body StageBodies.ReplicasBody body) {
@@ -80,6 +89,7 @@ final class TopologyController {
 
     /// Starts enabling or disabling high availability.
     @Post("/ha")
+    @RequiresRole(AccessRole.ADMIN)
     @Status(HttpStatus.ACCEPTED)
     TopologyService.StartedChange changeHighAvailability(
             Caller caller, @Body StageBodies.HighAvailabilityBody body) {
@@ -88,6 +98,7 @@ final class TopologyController {
 
     /// Performs a switchover, and responds when it has finished.
     @Post("/switchover")
+    @RequiresRole(AccessRole.OPERATOR)
     StageBodies.SwitchoverDocument switchOverToNode(
             Caller caller, @Body StageBodies.TargetNodeBody body) {
         return service().switchOver(body.targetNode(), caller.actor());
@@ -95,6 +106,8 @@ final class TopologyController {
 
     /// Returns the command that starts the node for which an expansion is waiting.
     @Post("/join-command")
+    @RequiresRole(AccessRole.ADMIN)
+    @RevealsPassword
     JoinTokens.JoinInvitation getJoinCommand() {
         return service().invitation();
     }

@@ -17,9 +17,11 @@ import io.tamada.node.NodeServices;
 import io.tamada.node.OperatorRequest;
 import io.tamada.platform.os.FileFailure;
 import io.tamada.rest.api.AccessLevel;
+import io.tamada.rest.api.AccessRole;
 import io.tamada.rest.api.Caller;
 import io.tamada.rest.api.ProblemException;
 import io.tamada.rest.api.RequiresAccess;
+import io.tamada.rest.api.RequiresRole;
 import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,6 +48,7 @@ final class TopologyNodeController {
 
     /// Asks this node to leave the cluster, as `tamada leave` does. It is internal to Tamada.
     @Post(LeaveStep.PATH)
+    @RequiresRole(AccessRole.ADMIN)
     @Status(HttpStatus.ACCEPTED)
     NodeReport leaveCluster(Caller caller) {
         TopologyFeature feature = features.get(TopologyFeature.class);

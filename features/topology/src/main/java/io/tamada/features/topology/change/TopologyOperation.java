@@ -16,6 +16,7 @@ import io.tamada.features.topology.plan.SettingsEdit;
 import io.tamada.features.topology.plan.TopologyChange;
 import io.tamada.features.topology.plan.TopologyRequest;
 import io.tamada.features.topology.plan.TopologySettings;
+import io.tamada.rest.api.AccessRole;
 import io.tamada.rest.api.ApiJson;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -76,6 +77,11 @@ public final class TopologyOperation implements OperationKind {
     @Override
     public String name() {
         return KIND;
+    }
+
+    @Override
+    public AccessRole role(JsonNode parameters) {
+        return AccessRole.ADMIN;
     }
 
     @Override

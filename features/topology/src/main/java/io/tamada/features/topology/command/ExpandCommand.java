@@ -12,6 +12,8 @@ import io.tamada.features.topology.api.TopologyService;
 import io.tamada.features.topology.plan.TopologyRequest;
 import io.tamada.features.topology.plan.TopologyRequestBuilder;
 import io.tamada.platform.settings.SettingType;
+import io.tamada.rest.api.RevealsPassword;
+import io.tamada.rest.api.Unaudited;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -21,6 +23,7 @@ import picocli.CommandLine.Parameters;
 
 /// `tamada expand` and its subcommands.
 @HelpGroup(CommandGroup.NODES)
+@Unaudited
 @Command(
         name = "expand",
         description = {
@@ -241,6 +244,7 @@ public final class ExpandCommand extends DcsCommand {
         }
     }
 
+    @RevealsPassword
     @Command(
             name = "join-command",
             description = {

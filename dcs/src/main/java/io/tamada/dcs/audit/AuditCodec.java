@@ -1,0 +1,62 @@
+package io.tamada.dcs.audit;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tamada.platform.audit.AuditEntry;
+import java.time.DateTimeException;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/// Converts an entry of the audit log to one line of JSON, and back.
+public final class AuditCodec {
+
+    /// This leaves room for the fields of later releases.
+    private static final int MAX_LENGTH = 8192;
+
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private AuditCodec() {}
+
+    public static String encode(AuditEntry entry) {
+        return JSON.createObjectNode()
+                .put("id", entry.id())
+                .put("time", entry.time().toString())
+                .put("category", entry.category())
+                .put("actor", entry.actor())
+                .put("verified_by", entry.verifiedBy())
+                .put("claimed_name", entry.claimedName())
+                .put("source", entry.source())
+                .put("member", entry.member())
+                .put("action", entry.action())
+                .put("details", entry.details())
+                .put("result", entry.result())
+                .put("count", entry.count())
+                .toString();
+    }
+
+    /// Returns null if the text is not an entry.
+    public static @Nullable AuditEntry decode(String text) {
+        if (text.length() > MAX_LENGTH) {
+            return null;
+        }
+        try {
+            JsonNode json = JSON.readTree(text);
+            return new AuditEntry(
+                    json.path("id").asText(),
+                    Instant.parse(json.path("time").asText()),
+                    json.path("category").asText(),
+                    json.path("actor").asText(),
+                    json.path("verified_by").asText(),
+                    json.path("claimed_name").asText(),
+                    json.path("source").asText(),
+                    json.path("member").asText(),
+                    json.path("action").asText(),
+                    json.path("details").asText(),
+                    json.path("result").asText(),
+                    json.path("count").asLong(1));
+        } catch (JsonProcessingException | DateTimeException _) {
+            return null;
+        }
+    }
+}

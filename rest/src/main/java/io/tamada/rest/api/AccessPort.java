@@ -1,0 +1,31 @@
+package io.tamada.rest.api;
+
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Gives the REST API its [AccessAuthority], which starts later than the API, and can fail.
+///
+/// @param authority returns null unless the authority is running.
+/// @param hasLoginMarker whether the file [AccessAuthority#LOGIN_MARKER] exists.
+public record AccessPort(
+        Supplier<@Nullable AccessAuthority> authority, BooleanSupplier hasLoginMarker) {
+
+    /// For a server that accepts no tokens.
+    public static final AccessPort NONE = new AccessPort(() -> null, () -> false);
+
+    public boolean requiresLoginForReads() {
+        AccessAuthority running = authority.get();
+        return running == null ? hasLoginMarker.getAsBoolean() : running.requiresLoginForReads();
+    }
+
+    /// See [AccessAuthority#verify].
+    public Account verify(String token) {
+        AccessAuthority running = authority.get();
+        if (running == null) {
+            throw ProblemException.unavailable(
+                    "This member cannot verify tokens yet. Try again, or use another member.");
+        }
+        return running.verify(token);
+    }
+}
