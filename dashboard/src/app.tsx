@@ -19,13 +19,26 @@ type Session = Pick<Console, "login" | "setLogin">;
 
 function App() {
   const [login, setLogin] = useState<Login>();
-  return (<ReadLogin.Provider value={login}><Gate login={login} setLogin={setLogin} /></ReadLogin.Provider>);
+  return (
+    <ReadLogin.Provider value={login}>
+      <Gate login={login} setLogin={setLogin} />
+    </ReadLogin.Provider>
+  );
 }
 
 function Gate(session: Session) {
   const { value: cluster, error, status } = useDocument<Overview>("/ui/overview", OVERVIEW_POLL);
   if (status === 401)
-    return (<main class="page"><h1>Tamada</h1><div class="card login"><h2>Log in to continue</h2><p>This cluster shows its state only after a login.</p><CredentialsForm needsPassword onLogin={session.setLogin} /></div></main>);
+    return (
+      <main class="page">
+        <h1>Tamada</h1>
+        <div class="card login">
+          <h2>Log in to continue</h2>
+          <p>This cluster shows its state only after a login.</p>
+          <CredentialsForm needsPassword onLogin={session.setLogin} />
+        </div>
+      </main>
+    );
   const problem = status
     ? `This agent cannot report the cluster's state: ${error}.`
     : error && "The agent that serves this page is not responding. Open the dashboard on another member.";

@@ -9,16 +9,42 @@ import { choose, confirm, DESKTOP, launchChromium, look, openTab, press, see, wa
 const [url, directory] = process.argv.slice(2);
 assert.ok(url && directory, "give the URL of the REST API and the directory of the tokens");
 
-const FOR_OPERATORS = ["Queries", "Make leader…", "Reload…", "Restart…", "Restart all members…", "Back up now", "Test a restore"];
-const FOR_ADMINS = ["Connect", "Show connection strings", "Pause for maintenance…", "Reinitialize…", "Delete…", "Create a database", "Drop…", "Rotate the logins…", "editable settings", "an expansion"];
+const FOR_OPERATORS = [
+  "Queries",
+  "Make leader…",
+  "Reload…",
+  "Restart…",
+  "Restart all members…",
+  "Back up now",
+  "Test a restore",
+];
+const FOR_ADMINS = [
+  "Connect",
+  "Show connection strings",
+  "Pause for maintenance…",
+  "Reinitialize…",
+  "Delete…",
+  "Create a database",
+  "Drop…",
+  "Rotate the logins…",
+  "editable settings",
+  "an expansion",
+];
 
 /** Returns the names of all controls that the tabs offer, including those in menus. */
 async function offered(page: Page): Promise<Set<string>> {
   const names = new Set(await page.getByRole("navigation", { name: "Tabs" }).getByRole("link").allInnerTexts());
-  for (const [tab, loaded] of [["Overview", "db2"], ["Databases", "shop"], ["Backups", /\d{8}-\d{6}F/], ["Scale", "Recommended for"], ["Settings", "loop_wait"]] as const) {
+  for (const [tab, loaded] of [
+    ["Overview", "db2"],
+    ["Databases", "shop"],
+    ["Backups", /\d{8}-\d{6}F/],
+    ["Scale", "Recommended for"],
+    ["Settings", "loop_wait"],
+  ] as const) {
     await openTab(page, tab);
     await see(page, loaded);
-    for (const name of await page.locator("main button").allInnerTexts()) names.add(tab === "Scale" && name.endsWith("…") ? "an expansion" : name);
+    for (const name of await page.locator("main button").allInnerTexts())
+      names.add(tab === "Scale" && name.endsWith("…") ? "an expansion" : name);
     for (const menu of await page.locator("main [aria-haspopup=menu]").all()) {
       await menu.click();
       for (const name of await page.getByRole("menuitem").allInnerTexts()) names.add(name);
@@ -43,7 +69,10 @@ async function logInAs(name: string, role: string, expected: string[]) {
   await press(page, "Continue");
   await see(page, `${name} (${role})`);
   const names = await offered(page);
-  assert.deepEqual([...FOR_OPERATORS, ...FOR_ADMINS].filter((control) => names.has(control)), expected);
+  assert.deepEqual(
+    [...FOR_OPERATORS, ...FOR_ADMINS].filter((control) => names.has(control)),
+    expected,
+  );
   await openTab(page, "Overview");
   await look(page, `role-${role}`);
 }

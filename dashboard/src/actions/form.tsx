@@ -1,11 +1,12 @@
 // Shows an action in a dialog, sends it, and shows the result.
-import { roleOfRequest, useMay } from "../shell/roles";
+
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { type Answer, send } from "../api/requests";
 import type { Overview } from "../api/types";
 import { useConsole } from "../shell/context";
 import { LoginForm } from "../shell/login";
+import { roleOfRequest, useMay } from "../shell/roles";
 import { Command } from "../ui/copy";
 import { Mark, Notice } from "../ui/parts";
 import { type Action, type Condition, shellLine } from "./action";
@@ -24,8 +25,8 @@ export function ActionForm({ action: given, onSuccess, children }: Props) {
   const [typed, setTyped] = useState("");
   const action = typeof given === "function" ? given(cluster) : given;
   const role = roleOfRequest(action.request, operations);
-const may = useMay(role);
-const conditions: Condition[] = [
+  const may = useMay(role);
+  const conditions: Condition[] = [
     ...action.conditions,
     [Boolean(login) && may, "You are logged in.", login ? `This requires the role ${role}.` : "You are not logged in."],
   ];

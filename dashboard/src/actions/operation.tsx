@@ -1,8 +1,9 @@
 // Shows the progress of durable operations.
-import { roleOfOperation, useMay } from "../shell/roles";
+
 import { useDocument } from "../api/documents";
 import type { Operation } from "../api/types";
 import { useConsole } from "../shell/context";
+import { roleOfOperation, useMay } from "../shell/roles";
 import { duration, sentence } from "../ui/format";
 import { Card, Details, Mark, Notice, Pending, Time, type Tone } from "../ui/parts";
 import { cancel } from "./cluster";
@@ -113,7 +114,7 @@ export function OperationCard({ operation }: { operation: Operation }) {
   const { open } = useConsole();
   const title = titleOf(operation);
   const may = useMay(roleOfOperation(operation));
-const button = operation.cancellable && may && (
+  const button = operation.cancellable && may && (
     <button type="button" class="danger" onClick={() => open(`Cancel: ${title}`, <CancelForm operation={operation} />)}>
       {operation.kind === "change-topology" ? "Cancel and roll back…" : "Cancel…"}
     </button>

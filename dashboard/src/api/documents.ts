@@ -63,7 +63,7 @@ export function useDocument<T>(path: string | undefined, options: Options<T> = {
   const { login, everyMs, version, timeoutMs = TIMEOUT_MS, whileHidden, nextQuery } = options;
   const body = options.body && JSON.stringify(options.body);
   const key = `${path} ${body}`;
-const readLogin = useContext(ReadLogin);
+  const readLogin = useContext(ReadLogin);
   const [state, setState] = useState<Loaded<T> & { key?: string; login?: Login }>({});
   const paused = useHidden() && Boolean(everyMs) && !whileHidden;
   useEffect(() => {

@@ -37,7 +37,10 @@ export function startOperation(kind: string, parameters: Config): Request {
 export function headersOf(login: Login | undefined): Headers {
   const headers = new Headers({ "Content-Type": "application/json", "X-Requested-With": "XMLHttpRequest" });
   if (!login) return headers;
-  headers.set("Tamada-Operator", `${encodeURIComponent(login.name || login.user) || "an anonymous user"} on the dashboard`);
+  headers.set(
+    "Tamada-Operator",
+    `${encodeURIComponent(login.name || login.user) || "an anonymous user"} on the dashboard`,
+  );
   if (login.user) {
     const bytes = new TextEncoder().encode(`${login.user}:${login.password}`);
     headers.set("Authorization", `Basic ${btoa(String.fromCharCode(...bytes))}`);

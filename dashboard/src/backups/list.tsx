@@ -1,9 +1,10 @@
 // Lists the backups.
-import { Allowed } from "../shell/roles";
+
 import { useState } from "preact/hooks";
 import { ActionForm } from "../actions/form";
 import type { Backup } from "../api/types";
 import { useConsole } from "../shell/context";
+import { Allowed } from "../shell/roles";
 import { bytes, duration } from "../ui/format";
 import { Menu, MenuItem } from "../ui/menu";
 import { Card, Mark, Time } from "../ui/parts";
@@ -18,11 +19,13 @@ function BackupMenu({ label }: { label: string }) {
   const { open } = useConsole();
   const form = <ActionForm action={(cluster) => deleteBackup(cluster, label)} />;
   return (
-    <Allowed to="admin"><Menu label={`Actions: ${label}`}>
-      <MenuItem destructive onSelect={() => open(`Delete the backup ${label}`, form)}>
-        Delete…
-      </MenuItem>
-    </Menu></Allowed>
+    <Allowed to="admin">
+      <Menu label={`Actions: ${label}`}>
+        <MenuItem destructive onSelect={() => open(`Delete the backup ${label}`, form)}>
+          Delete…
+        </MenuItem>
+      </Menu>
+    </Allowed>
   );
 }
 

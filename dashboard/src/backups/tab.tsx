@@ -1,11 +1,12 @@
 // Shows the Backups tab: the backups, the state of WAL archiving and the last proof.
-import { Allowed } from "../shell/roles";
+
 import { useCallback } from "preact/hooks";
 import { ActionForm } from "../actions/form";
 import { ActiveOperations, isActive } from "../actions/operation";
 import { type Loaded, useDocument } from "../api/documents";
 import type { BackupOverview } from "../api/types";
 import { useConsole } from "../shell/context";
+import { Allowed } from "../shell/roles";
 import { Command } from "../ui/copy";
 import { bytes, duration } from "../ui/format";
 import { Banner, Card, Mark, Page, Pending, Time } from "../ui/parts";
@@ -48,11 +49,14 @@ export function BackupsTab() {
   const [health, sentence] = error ? (["critical", error] as const) : summarize({ overview, now });
   const end = overview.window.at(-1)?.to;
   const actions = (
-    <Allowed to="operator"><button type="button" onClick={() => open("Test a restore", <ActionForm action={verifyBackup} />)}>
+    <Allowed to="operator">
+      <button type="button" onClick={() => open("Test a restore", <ActionForm action={verifyBackup} />)}>
         Test a restore
       </button>
       <button type="button" class="primary" onClick={() => open("Back up now", <BackupForm />)}>
-        Back up now</button></Allowed>
+        Back up now
+      </button>
+    </Allowed>
   );
   return (
     <Page title="Backups" actions={actions} stale={Boolean(error)}>

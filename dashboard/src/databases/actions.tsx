@@ -1,10 +1,11 @@
 // Defines the actions on databases and their logins.
-import { Allowed } from "../shell/roles";
+
 import { useState } from "preact/hooks";
 import type { Action, Condition } from "../actions/action";
 import { ActionForm } from "../actions/form";
 import type { Database, Overview } from "../api/types";
 import { useConsole } from "../shell/context";
+import { Allowed } from "../shell/roles";
 import { Menu, MenuItem } from "../ui/menu";
 
 export const databasePath = (name: string) => `/v1/databases/${encodeURIComponent(name)}`;
@@ -143,21 +144,23 @@ export function DatabaseMenu({ database, rotating, text }: { database: Database;
     </MenuItem>
   );
   return (
-    <Allowed to="admin"><Menu label={`Actions: ${name}`} button={text}>
-      {state === "unmanaged" && item("Adopt", (cluster) => create(cluster, name, [], true))}
-      {state === "ready" && (
-        <>
-          <MenuItem onSelect={() => open(`Attach an application: ${name}`, <AttachForm name={name} />)}>
-            Attach an application…
-          </MenuItem>
-          {item("Rotate the logins", (cluster) => rotate(cluster, name, false))}
-          {rotating && item("Revoke the previous logins", (cluster) => rotate(cluster, name, true), true)}
-          {applications.map((one) => item(`Detach ${one}`, (cluster) => detach(cluster, name, one), true))}
-        </>
-      )}
-      {drop_at
-        ? item("Cancel the drop", (cluster) => undrop(cluster, name))
-        : state !== "unmanaged" && item("Drop", (cluster) => drop(cluster, database), true)}
-    </Menu></Allowed>
+    <Allowed to="admin">
+      <Menu label={`Actions: ${name}`} button={text}>
+        {state === "unmanaged" && item("Adopt", (cluster) => create(cluster, name, [], true))}
+        {state === "ready" && (
+          <>
+            <MenuItem onSelect={() => open(`Attach an application: ${name}`, <AttachForm name={name} />)}>
+              Attach an application…
+            </MenuItem>
+            {item("Rotate the logins", (cluster) => rotate(cluster, name, false))}
+            {rotating && item("Revoke the previous logins", (cluster) => rotate(cluster, name, true), true)}
+            {applications.map((one) => item(`Detach ${one}`, (cluster) => detach(cluster, name, one), true))}
+          </>
+        )}
+        {drop_at
+          ? item("Cancel the drop", (cluster) => undrop(cluster, name))
+          : state !== "unmanaged" && item("Drop", (cluster) => drop(cluster, database), true)}
+      </Menu>
+    </Allowed>
   );
 }

@@ -1,9 +1,10 @@
 // Shows the Databases tab. The names of the databases are private, so it requires a login.
-import { Allowed } from "../shell/roles";
+
 import { useDocument } from "../api/documents";
 import type { Database, DatabaseDetails } from "../api/types";
 import { useConsole } from "../shell/context";
 import { Private } from "../shell/login";
+import { Allowed } from "../shell/roles";
 import { link, type Route } from "../shell/route";
 import { bytes, plural } from "../ui/format";
 import { Card, Mark, Notice, Page, Pending, Time } from "../ui/parts";
@@ -37,15 +38,17 @@ function RowActions({ database }: { database: Database }) {
   const { name, state } = database;
   return (
     <div class="buttons end">
-      <Allowed to="admin">{state === "ready" && (
-        <button
-          type="button"
-          aria-label={`Connect to ${name}`}
-          onClick={() => open(`Connect: ${name}`, <Connect database={database} />)}
-        >
-          Connect
-        </button>
-      )}</Allowed>
+      <Allowed to="admin">
+        {state === "ready" && (
+          <button
+            type="button"
+            aria-label={`Connect to ${name}`}
+            onClick={() => open(`Connect: ${name}`, <Connect database={database} />)}
+          >
+            Connect
+          </button>
+        )}
+      </Allowed>
       <DatabaseMenu database={database} />
     </div>
   );
@@ -117,9 +120,11 @@ function OneDatabase({ name }: { name: string }) {
           <Remark {...value.database} />
           {value.drop?.problem && <Notice health="warning">{value.drop.problem}</Notice>}
           {value.database.state === "ready" && (
-            <Allowed to="admin"><Card title="Connect">
-              <Connect database={value.database} />
-            </Card></Allowed>
+            <Allowed to="admin">
+              <Card title="Connect">
+                <Connect database={value.database} />
+              </Card>
+            </Allowed>
           )}
           <Card title="Logins">
             <Table
@@ -144,9 +149,11 @@ function AllDatabases() {
       <button type="button" onClick={refresh}>
         Refresh
       </button>
-      <Allowed to="admin"><button type="button" class="primary" onClick={() => open("Create a database", <CreateForm />)}>
-        Create a database
-      </button></Allowed>
+      <Allowed to="admin">
+        <button type="button" class="primary" onClick={() => open("Create a database", <CreateForm />)}>
+          Create a database
+        </button>
+      </Allowed>
     </>
   );
   return (

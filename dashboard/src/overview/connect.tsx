@@ -1,5 +1,5 @@
 // Shows where clients connect. The connection strings with passwords require a login.
-import { Allowed } from "../shell/roles";
+
 import { useState } from "preact/hooks";
 import type { Overview, Topology } from "../api/types";
 import { Connect } from "../databases/connect";
@@ -7,6 +7,7 @@ import { useDatabases } from "../databases/tab";
 import { Endpoints } from "../scale/stages";
 import { useConsole } from "../shell/context";
 import { Private } from "../shell/login";
+import { Allowed } from "../shell/roles";
 import { link } from "../shell/route";
 import { Command } from "../ui/copy";
 import { address } from "../ui/format";
@@ -79,11 +80,13 @@ export function ConnectCard({ topology }: { topology?: Topology }) {
         The connection strings of a database include its login and TLS options, for psql, JDBC, psycopg and
         node-postgres.
       </p>
-      <Allowed to="admin"><div class="buttons">
-        <button type="button" onClick={() => open("Connect", <ConnectionStrings />)}>
-          Show connection strings
-        </button>
-      </div></Allowed>
+      <Allowed to="admin">
+        <div class="buttons">
+          <button type="button" onClick={() => open("Connect", <ConnectionStrings />)}>
+            Show connection strings
+          </button>
+        </div>
+      </Allowed>
     </Card>
   );
 }

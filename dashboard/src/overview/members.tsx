@@ -1,9 +1,10 @@
 // Shows the members in the database layer of the diagram, each with a menu of actions.
-import { Allowed } from "../shell/roles";
+
 import { MEMBER_ACTIONS, whyNot } from "../actions/cluster";
 import { ActionForm } from "../actions/form";
 import type { Member } from "../api/types";
 import { useConsole } from "../shell/context";
+import { Allowed } from "../shell/roles";
 import { link } from "../shell/route";
 import { bytes, sentence } from "../ui/format";
 import { Menu, MenuItem, MenuLink } from "../ui/menu";
@@ -36,14 +37,16 @@ function MemberMenu({ name, leads }: { name: string; leads: boolean }) {
     </MenuItem>
   );
   return (
-    <Allowed to="operator"><Menu label={`Actions: ${name}`}>
-      <MenuLink href={link("queries", "", { member: name })}>Show queries</MenuLink>
-      <MenuLink href={link("queries", "logs", { member: name })}>Show logs</MenuLink>
-      {!leads && item("Make leader")}
-      {item("Reload")}
-      {item("Restart")}
-      <Allowed to="admin">{!leads && item("Reinitialize")}</Allowed>
-    </Menu></Allowed>
+    <Allowed to="operator">
+      <Menu label={`Actions: ${name}`}>
+        <MenuLink href={link("queries", "", { member: name })}>Show queries</MenuLink>
+        <MenuLink href={link("queries", "logs", { member: name })}>Show logs</MenuLink>
+        {!leads && item("Make leader")}
+        {item("Reload")}
+        {item("Restart")}
+        <Allowed to="admin">{!leads && item("Reinitialize")}</Allowed>
+      </Menu>
+    </Allowed>
   );
 }
 

@@ -1,10 +1,11 @@
 // Shows the Overview tab, and its view of all events.
-import { Allowed } from "../shell/roles";
+
 import { resume, rollingRestart } from "../actions/cluster";
 import { ActionForm } from "../actions/form";
 import { ActiveOperations, OperationHistory } from "../actions/operation";
 import { useTopology } from "../scale/stages";
 import { useConsole } from "../shell/context";
+import { Allowed } from "../shell/roles";
 import { link, type Route } from "../shell/route";
 import { Menu, MenuItem } from "../ui/menu";
 import { Card, Page } from "../ui/parts";
@@ -21,21 +22,29 @@ function ClusterActions() {
   const { cluster, open } = useConsole();
   return (
     <>
-      <Allowed to="operator"><Menu label="Manage the cluster" button="Manage">
-        <Allowed to="admin">{cluster.pause ? (
-          <MenuItem onSelect={() => open("Resume", <ActionForm action={resume} />)}>
-            Resume automatic failover…
+      <Allowed to="operator">
+        <Menu label="Manage the cluster" button="Manage">
+          <Allowed to="admin">
+            {cluster.pause ? (
+              <MenuItem onSelect={() => open("Resume", <ActionForm action={resume} />)}>
+                Resume automatic failover…
+              </MenuItem>
+            ) : (
+              <MenuItem onSelect={() => open("Pause", <PauseForm />)}>Pause for maintenance…</MenuItem>
+            )}
+          </Allowed>
+          <MenuItem
+            onSelect={() => open("Rolling restart", <ActionForm action={(now) => rollingRestart(now, false)} />)}
+          >
+            Restart all members…
           </MenuItem>
-        ) : (
-          <MenuItem onSelect={() => open("Pause", <PauseForm />)}>Pause for maintenance…</MenuItem>
-        )}</Allowed>
-        <MenuItem onSelect={() => open("Rolling restart", <ActionForm action={(now) => rollingRestart(now, false)} />)}>
-          Restart all members…
-        </MenuItem>
-      </Menu></Allowed>
-      <Allowed to="admin"><button type="button" class="primary" onClick={() => open("Connect", <ConnectionStrings />)}>
-        Connect
-      </button></Allowed>
+        </Menu>
+      </Allowed>
+      <Allowed to="admin">
+        <button type="button" class="primary" onClick={() => open("Connect", <ConnectionStrings />)}>
+          Connect
+        </button>
+      </Allowed>
     </>
   );
 }

@@ -1,10 +1,11 @@
 // Shows the Scale tab: the current stage, the possible changes with their cost, and the progress of a change.
-import { Allowed } from "../shell/roles";
+
 import { isActive, OperationCard, OperationHistory } from "../actions/operation";
 import { useDocument } from "../api/documents";
 import type { JoinCommand, Operation, Topology, TopologyPlan, TopologyPlans } from "../api/types";
 import { useConsole } from "../shell/context";
 import { Private } from "../shell/login";
+import { Allowed } from "../shell/roles";
 import { Command } from "../ui/copy";
 import { plural } from "../ui/format";
 import { Menu, MenuItem } from "../ui/menu";
@@ -25,15 +26,17 @@ function Offer({ plan, isNext }: { plan: TopologyPlan; isNext: boolean }) {
         <Bullets items={plan.adds} />
       </div>
       <Resources plan={plan} />
-      <Allowed to="admin"><div class="buttons">
-        <button
-          type="button"
-          class={isNext ? "primary" : ""}
-          onClick={() => open(plan.title, <PlanForm offered={plan} />)}
-        >
-          {plan.title}…
-        </button>
-      </div></Allowed>
+      <Allowed to="admin">
+        <div class="buttons">
+          <button
+            type="button"
+            class={isNext ? "primary" : ""}
+            onClick={() => open(plan.title, <PlanForm offered={plan} />)}
+          >
+            {plan.title}…
+          </button>
+        </div>
+      </Allowed>
     </Card>
   );
 }
@@ -63,9 +66,11 @@ function AwaitedNode({ name }: { name: string }) {
     <Notice health="warning">
       <div class="row">
         The change is waiting for the node {name}. Install Tamada on a new machine, and run the join command there.
-        <Allowed to="admin"><button type="button" class="primary" onClick={() => open(`Join ${name}`, command)}>
-          Show the join command
-        </button></Allowed>
+        <Allowed to="admin">
+          <button type="button" class="primary" onClick={() => open(`Join ${name}`, command)}>
+            Show the join command
+          </button>
+        </Allowed>
       </div>
     </Notice>
   );
@@ -89,9 +94,11 @@ function LastChange({ operation, checkpoint }: { operation: Operation; checkpoin
           )}
         </div>
         {checkpoint && (
-          <Allowed to="admin"><button type="button" class="danger" onClick={() => open("Roll back", <RollbackForm />)}>
-            Roll back…
-          </button></Allowed>
+          <Allowed to="admin">
+            <button type="button" class="danger" onClick={() => open("Roll back", <RollbackForm />)}>
+              Roll back…
+            </button>
+          </Allowed>
         )}
       </div>
     </Notice>
@@ -139,18 +146,20 @@ export function ScaleTab() {
   const expansions = plans.filter((plan) => !isReduction(plan));
   const reductions = plans.filter(isReduction);
   const scaleDown = reductions.length > 0 && (
-    <Allowed to="admin"><Menu label="Scale down" button="Scale down">
-      {reductions.map((plan) => (
-        <MenuItem key={plan.title} destructive onSelect={() => open(plan.title, <PlanForm offered={plan} />)}>
-          <span>
-            {plan.title}…
-            <small>
-              {plan.to_stage < plan.from_stage ? "To" : "Stays at"} stage {plan.to_stage}
-            </small>
-          </span>
-        </MenuItem>
-      ))}
-    </Menu></Allowed>
+    <Allowed to="admin">
+      <Menu label="Scale down" button="Scale down">
+        {reductions.map((plan) => (
+          <MenuItem key={plan.title} destructive onSelect={() => open(plan.title, <PlanForm offered={plan} />)}>
+            <span>
+              {plan.title}…
+              <small>
+                {plan.to_stage < plan.from_stage ? "To" : "Stays at"} stage {plan.to_stage}
+              </small>
+            </span>
+          </MenuItem>
+        ))}
+      </Menu>
+    </Allowed>
   );
   return (
     <Page title="Scale" actions={scaleDown} stale={Boolean(error)}>

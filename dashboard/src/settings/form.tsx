@@ -1,8 +1,9 @@
 // Builds the form of the dynamic configuration from the settings schema.
-import { useMay } from "../shell/roles";
+
 import { useState } from "preact/hooks";
 import { useDocument } from "../api/documents";
 import type { Config, SettingSchema } from "../api/types";
+import { useMay } from "../shell/roles";
 import { link, type Route } from "../shell/route";
 import { sentence } from "../ui/format";
 import { Card, Pending } from "../ui/parts";
@@ -72,7 +73,7 @@ export function SettingsForm({ route, config }: { route: Route; config: Config }
   const [edits, setEdits] = useState<Record<string, string>>({});
   const [added, setAdded] = useState<string[]>([]);
   const mayEdit = useMay("admin");
-if (!schema) return <Pending error={error} />;
+  if (!schema) return <Pending error={error} />;
 
   const stored = valueAt(config, PARAMETERS);
   const fields = fieldsOf(schema.settings, [
@@ -109,18 +110,22 @@ if (!schema) return <Pending error={error} />;
         </div>
         <Card title={search ? "Search results" : titleOf(group)}>
           {search && shown.length === 0 && <p class="empty">No setting matches.</p>}
-          {mayEdit && !search && group === PARAMETER_GROUP && <AddParameter onAdd={(name) => setAdded([name, ...added])} />}
-          <fieldset class="plain" disabled={!mayEdit}><ul class="list">
-            {shown.map((field) => (
-              <SettingField
-                key={field.key}
-                field={field}
-                text={textIn(field)}
-                isEdited={edited.includes(field)}
-                onEdit={(text) => setEdits((old) => ({ ...old, [field.key]: text }))}
-              />
-            ))}
-          </ul></fieldset>
+          {mayEdit && !search && group === PARAMETER_GROUP && (
+            <AddParameter onAdd={(name) => setAdded([name, ...added])} />
+          )}
+          <fieldset class="plain" disabled={!mayEdit}>
+            <ul class="list">
+              {shown.map((field) => (
+                <SettingField
+                  key={field.key}
+                  field={field}
+                  text={textIn(field)}
+                  isEdited={edited.includes(field)}
+                  onEdit={(text) => setEdits((old) => ({ ...old, [field.key]: text }))}
+                />
+              ))}
+            </ul>
+          </fieldset>
         </Card>
       </div>
       <ReviewBar

@@ -1,7 +1,8 @@
 // Edits the whole dynamic configuration as JSON, including the settings that the form does not have.
-import { useMay } from "../shell/roles";
+
 import { useState } from "preact/hooks";
 import type { Config } from "../api/types";
+import { useMay } from "../shell/roles";
 import { difference, isObject, parseJson } from "./patch";
 import { ReviewBar } from "./review";
 

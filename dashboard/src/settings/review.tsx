@@ -1,12 +1,12 @@
 // Shows what a change of the configuration would do, and applies it.
 
-import { useMay } from "../shell/roles";
 import type { Condition } from "../actions/action";
 import { configure } from "../actions/cluster";
 import { ActionForm } from "../actions/form";
 import { useDocument } from "../api/documents";
 import type { Config, ConfigPreview } from "../api/types";
 import { useConsole } from "../shell/context";
+import { useMay } from "../shell/roles";
 import { Notice } from "../ui/parts";
 import { flatten } from "./patch";
 
@@ -90,7 +90,7 @@ interface BarProps {
 export function ReviewBar({ config, patch, problem, onDiscard }: BarProps) {
   const { open } = useConsole();
   const mayEdit = useMay("admin");
-const count = flatten(patch).length;
+  const count = flatten(patch).length;
   if (!mayEdit || (count === 0 && !problem)) return null;
   const review = () => open("Review the changes", <Review config={config} patch={patch} onApplied={onDiscard} />);
   return (

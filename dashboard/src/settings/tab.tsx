@@ -1,5 +1,5 @@
 // Shows the Settings tab: the dynamic configuration as a form or as JSON, and its history.
-import { Allowed, useMay } from "../shell/roles";
+
 import { rollingRestart } from "../actions/cluster";
 import { ActionForm } from "../actions/form";
 import { ActiveOperations } from "../actions/operation";
@@ -7,6 +7,7 @@ import { useDocument } from "../api/documents";
 import type { Config, ConfigChangeList } from "../api/types";
 import { useConsole } from "../shell/context";
 import { Private } from "../shell/login";
+import { Allowed, useMay } from "../shell/roles";
 import { link, type Route } from "../shell/route";
 import { Card, Notice, Page, Pending, Time, Views } from "../ui/parts";
 import { SettingsForm } from "./form";
@@ -49,9 +50,11 @@ function PendingRestarts() {
     <Notice health="warning">
       <div class="row">
         A changed parameter takes effect only after a restart of {names.join(", ")}.
-        <Allowed to="operator"><button type="button" onClick={restart}>
-          Restart one at a time…
-        </button></Allowed>
+        <Allowed to="operator">
+          <button type="button" onClick={restart}>
+            Restart one at a time…
+          </button>
+        </Allowed>
       </div>
     </Notice>
   );
@@ -59,8 +62,8 @@ function PendingRestarts() {
 
 export function SettingsTab({ route }: { route: Route }) {
   const { version } = useConsole();
-const mayEdit = useMay("admin");
-const { value: config, error } = useDocument<Config>("/config", { everyMs: POLL_MS, version });
+  const mayEdit = useMay("admin");
+  const { value: config, error } = useDocument<Config>("/config", { everyMs: POLL_MS, version });
   return (
     <Page title="Settings" actions={<Views route={route} views={VIEWS} href={(view) => link("settings", view)} />}>
       <PendingRestarts />
@@ -73,7 +76,7 @@ const { value: config, error } = useDocument<Config>("/config", { everyMs: POLL_
         <>
           {(error || !config) && <Pending error={error} />}
           {!mayEdit && <p class="quiet">Only the role admin can change the settings.</p>}
-{config &&
+          {config &&
             (route.view === "json" ? <JsonEditor config={config} /> : <SettingsForm route={route} config={config} />)}
         </>
       )}

@@ -1,5 +1,5 @@
 // Lays out the header, the navigation and the selected tab.
-import { useMay } from "./roles";
+
 import type { FunctionComponent } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import { isActive, titleOf } from "../actions/operation";
@@ -16,6 +16,7 @@ import { Icon, type IconName } from "../ui/icons";
 import { Mark, Notice } from "../ui/parts";
 import { useConsole } from "./context";
 import { LoginForm } from "./login";
+import { useMay } from "./roles";
 import { link, type Route, useRoute } from "./route";
 import { ClusterSwitcher } from "./switcher";
 import { ThemeMenu } from "./theme";
@@ -45,7 +46,7 @@ export function Layout() {
   const main = useRef<HTMLElement>(null);
   const isHealthy = !error && (cluster.health === "good" || isHealthySingleServer(cluster));
   const running = operations.find(isActive);
-const readsQueries = useMay("operator");
+  const readsQueries = useMay("operator");
 
   const title = `${isHealthy ? "" : "⚠ "}${cluster.scope} · ${sentence(tab, "")} · Tamada`;
   useEffect(() => {
@@ -74,7 +75,7 @@ const readsQueries = useMay("operator");
             </a>
           )}
           {login?.role && <span class="quiet account">{`${login.name} (${login.role})`}</span>}
-<ThemeMenu />
+          <ThemeMenu />
           <button type="button" onClick={() => (login ? setLogin() : open("Log in", <LoginForm onLogin={close} />))}>
             {login ? "Log out" : "Log in"}
           </button>

@@ -16,7 +16,13 @@ export function LoginForm({ onLogin }: { onLogin?: () => void }) {
   return <CredentialsForm needsPassword={cluster.needs_password} onLogin={accept} />;
 }
 
-export function CredentialsForm({ needsPassword, onLogin }: { needsPassword: boolean; onLogin: (login: Login) => void }) {
+export function CredentialsForm({
+  needsPassword,
+  onLogin,
+}: {
+  needsPassword: boolean;
+  onLogin: (login: Login) => void;
+}) {
   const [refusal, setRefusal] = useState("");
   async function submit(event: Event) {
     event.preventDefault();
@@ -30,12 +36,16 @@ export function CredentialsForm({ needsPassword, onLogin }: { needsPassword: boo
   }
   return (
     <form class="stack" onSubmit={submit}>
-      <label>Access token<input name="token" type="password" autocomplete="off" placeholder="From tamada access create" /></label>
+      <label>
+        Access token
+        <input name="token" type="password" autocomplete="off" placeholder="From tamada access create" />
+      </label>
       {needsPassword ? (
         <>
           <p class="quiet">
-            Without a token, enter the shared login from <code>restapi.authentication</code>. After <code>tamada setup</code>,
-            the user is <code>tamada</code>, and <code>tamada rotate show api</code> prints the password.
+            Without a token, enter the shared login from <code>restapi.authentication</code>. After{" "}
+            <code>tamada setup</code>, the user is <code>tamada</code>, and <code>tamada rotate show api</code> prints
+            the password.
           </p>
           <div class="fields">
             <label>
@@ -64,10 +74,21 @@ export function CredentialsForm({ needsPassword, onLogin }: { needsPassword: boo
 }
 
 /** Shows the children only after a login with at least this role. */
-export function Private({ reason, to = "viewer", children }: { reason: string; to?: Role; children: ComponentChildren }) {
+export function Private({
+  reason,
+  to = "viewer",
+  children,
+}: {
+  reason: string;
+  to?: Role;
+  children: ComponentChildren;
+}) {
   const { login } = useConsole();
   const may = useMay(to);
-  if (!may) return <Notice health="warning">{`${reason} This requires the role ${to}, and you have the role ${login?.role}.`}</Notice>;
+  if (!may)
+    return (
+      <Notice health="warning">{`${reason} This requires the role ${to}, and you have the role ${login?.role}.`}</Notice>
+    );
   if (login) return <>{children}</>;
   return (
     <div class="card login">
