@@ -309,7 +309,9 @@ public final class DcsOptions {
         try (StoreConnection etcd = StoreConnection.open(settings)) {
             List<Cluster> clusters = new ArrayList<>();
             for (String scope : scopes) {
-                var control = new PatroniControlStore(etcd.kv(), settings.namespace(), scope);
+                var control =
+                        new PatroniControlStore(
+                                etcd.kv(), settings.namespace(), scope(scope, settings));
                 switch (control.read(TIMEOUT)) {
                     case ControlStore.ClusterReadResult.Seen seen ->
                             clusters.add(new Cluster(scope, seen));

@@ -12,11 +12,11 @@ public final class AuditDetails {
 
     private static final Set<String> HARMLESS =
             Set.of(
-                    ("app application as base_backup candidate cluster count database delay enabled"
+                    ("account app application as at base_backup candidate change cluster count database delay enabled"
                                     + " expires force full grace id keep kind label leader member members"
                                     + " mode name operation path pause plan prefix primary replicas role"
                                     + " schedule scheduled scheduled_at schema step table target target_node"
-                                    + " time version")
+                                    + " time to version")
                             .split(" ", -1));
 
     private static final int MAX_ARGUMENTS = 30;
@@ -57,8 +57,10 @@ public final class AuditDetails {
                                     .limit(MAX_ARGUMENTS)
                                     .map(JsonNode::asText)
                                     .toList()));
+        } else if (value.isNull() || value.isBoolean()) {
+            addText(name + "=" + value);
         } else {
-            add(name, value.isNull() ? "" : value.asText());
+            add(name, value.asText());
         }
     }
 

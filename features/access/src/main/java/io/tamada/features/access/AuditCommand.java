@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -153,12 +154,16 @@ public final class AuditCommand extends DcsCommand {
         return time == null ? Instant.now() : OffsetDateTime.parse(time).toInstant();
     }
 
-    /// `ann` also selects the local user `ann@db1`.
     private boolean isSelected(AuditEntry entry) {
+        // The result of an operation is recorded by its agent, for whoever has started it.
+        String name = entry.verifiedBy().equals("agent") ? entry.claimedName() : entry.actor();
         return (categories.isEmpty() || categories.contains(entry.part()))
-                && (actor == null
-                        || (entry.actor() + "@")
-                                .regionMatches(true, 0, actor + "@", 0, actor.length() + 1));
+                && (actor == null || isNamed(name, actor));
+    }
+
+    /// `ann` also selects the local user `ann@db1`, and `ann (10.0.0.7)`.
+    private static boolean isNamed(String name, String wanted) {
+        return name.matches("(?i)" + Pattern.quote(wanted) + "([@ ].*)?");
     }
 
     private static String table(List<AuditEntry> entries) {
@@ -180,9 +185,7 @@ public final class AuditCommand extends DcsCommand {
                 localTime(it.time()),
                 it.actor()
                         + (namesProof ? " (%s)".formatted(it.verifiedBy()) : "")
-                        + (it.claimedName().isEmpty()
-                                ? ""
-                                : "\nclaims to be for " + it.claimedName()),
+                        + (it.claimedName().isEmpty() ? "" : "\nclaimed: " + it.claimedName()),
                 it.source(),
                 it.member(),
                 (it.action() + "\n" + wrapped(it.details())).strip(),
