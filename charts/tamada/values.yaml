@@ -81,6 +81,7 @@ monitoring:
   enabled: false
   alerts: true
   labels: {}
+  tokenSecret: ""
 
 networkPolicy:
   enabled: false

@@ -10,10 +10,13 @@ spec:
     matchLabels:
       {{- include "tamada.selector" . | nindent 6 }}
   podMetricsEndpoints:
-    # The metrics need no credentials, and only the pods have the CA certificate.
+    # Only the pods have the CA certificate.
     - port: api
       scheme: https
       tlsConfig: {insecureSkipVerify: true}
+      {{- with .Values.monitoring.tokenSecret }}
+      authorization: {credentials: {name: {{ quote . }}, key: token}}
+      {{- end }}
       relabelings: [{action: replace, targetLabel: job, replacement: {{ quote $job }}}]
     - port: haproxy
       relabelings: [{action: replace, targetLabel: job, replacement: {{ quote $job }}}]

@@ -64,6 +64,7 @@ public final class MemberApi {
 
     private final WebClient client;
     private final @Nullable String authorization;
+    private final boolean usesToken;
     private final Duration timeout;
     private final Duration resultTimeout;
     private final @Nullable String operator;
@@ -77,6 +78,7 @@ public final class MemberApi {
         this.timeout = timeout;
         this.resultTimeout = RESULT;
         this.operator = null;
+        this.usesToken = settings.isRemote();
         client = WebClient.DEFAULT.withTls(tls(settings.tls())).withConnectTimeout(CONNECT);
         var login = settings.authentication();
         authorization =
@@ -92,6 +94,7 @@ public final class MemberApi {
             MemberApi other, Duration timeout, Duration resultTimeout, @Nullable String operator) {
         this.operator = operator;
         this.client = other.client;
+        this.usesToken = other.usesToken;
         this.authorization = other.authorization;
         this.timeout = timeout;
         this.resultTimeout = resultTimeout;
@@ -205,7 +208,19 @@ public final class MemberApi {
                         .withHeader("Authorization", authorization);
         try {
             WebResponse response = client.send(request, timeout);
-            return new MemberApiResponse(response.status(), response.body());
+            // A member that knows tokens explains why it refuses one.
+            boolean predatesTokens =
+                    usesToken
+                            && response.status() == 401
+                            && response.body().contains("not authenticated");
+            return new MemberApiResponse(
+                    response.status(),
+                    predatesTokens
+                            ? response.body()
+                                    .replace(
+                                            "not authenticated",
+                                            "a member accepts no tokens until its agent is updated")
+                            : response.body());
         } catch (IOException failure) {
             boolean sent = !WebFailures.wasNotSent(failure);
             boolean late = sent && WebFailures.isTimeout(failure) && !method.equals("GET");

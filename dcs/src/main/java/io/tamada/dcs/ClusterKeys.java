@@ -8,7 +8,6 @@ import io.tamada.dcs.codec.TakeoverCodec;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.dcs.kv.KeyRange;
 import java.time.Duration;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Where the keys of one cluster stand: `/NAMESPACE/SCOPE/…`, repeated slashes as one, as in
@@ -115,12 +114,18 @@ public final class ClusterKeys {
         auditLog = Bytes.utf8(sibling + ".tamada-audit/");
     }
 
-    /// Whether the key describes the state of this cluster, and holds no secret.
+    /// Whether the value of the key contains settings.
+    public boolean holdsSettings(Bytes key) {
+        return key.equals(config) || key.equals(configHistory);
+    }
+
+    /// Whether the key describes the state of this cluster.
     ///
     /// @param isPrefix whether this must hold for all keys that begin with `key`.
     public boolean isStatus(Bytes key, boolean isPrefix) {
-        return Stream.of(prefix(), operationRecords, backupRecords).anyMatch(key::startsWith)
-                || (!isPrefix && (key.equals(events) || key.equals(dedicatedClusters)));
+        return key.startsWith(prefix())
+                || key.startsWith(operationRecords)
+                || (!isPrefix && key.equals(events));
     }
 
     public Bytes prefix() {

@@ -5,6 +5,7 @@ import io.tamada.core.cluster.FailoverRequest;
 import io.tamada.core.cluster.LeaderTerm;
 import io.tamada.core.port.ClusterStore.WriteResult;
 import io.tamada.core.port.ControlStore;
+import io.tamada.dcs.audit.AuditStore;
 import io.tamada.dcs.codec.ClusterViewCodec;
 import io.tamada.dcs.codec.ConfigHistory;
 import io.tamada.dcs.codec.LeaderTermsCodec;
@@ -19,6 +20,7 @@ import io.tamada.dcs.kv.KvResult;
 import io.tamada.dcs.kv.Txn;
 import io.tamada.dcs.kv.Txn.Compare;
 import io.tamada.dcs.kv.Txn.Op;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -131,6 +133,12 @@ public final class PatroniControlStore implements ControlStore {
         var _ = write(List.of(), new Op.Delete(keys.events), timeout);
         var _ = write(List.of(), new Op.Delete(keys.secrets), timeout);
         var _ = write(List.of(), new Op.Delete(keys.dedicatedClusters), timeout);
+        try {
+            // A full audit log does not fit into one response, so it is deleted page by page.
+            new AuditStore(kv, keys, timeout).expire(Instant.MAX);
+        } catch (IOException _) {
+            // What is left is deleted below, if this user may access it.
+        }
         WriteResult result = delete(all, timeout);
         for (Bytes prefix :
                 List.of(

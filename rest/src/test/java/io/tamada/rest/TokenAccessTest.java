@@ -50,6 +50,11 @@ class TokenAccessTest {
         }
 
         @Override
+        public String withoutSecrets(String config) {
+            return "{\"masked\":true}";
+        }
+
+        @Override
         public void record(AuditEntry entry) {
             if (entry.hasEnded()) {
                 ENDED.add(entry);
@@ -127,6 +132,29 @@ class TokenAccessTest {
         assertThat(ENDED)
                 .extracting(AuditEntry::category, AuditEntry::details)
                 .containsExactly(tuple("refused", "member=node-b path=/reinitialize"));
+    }
+
+    @Test
+    void anOperatorCannotTurnASwitchoverIntoAFailover() throws IOException {
+        String scheduled =
+                "{\"leader\":\"nobody\",\"candidate\":\"node-b\",\"scheduled_at\":\"2999-01-01T00:00:00+00:00\"}";
+        assertThat(send("operator", "POST", "/switchover", scheduled).status()).isEqualTo(412);
+        assertThat(
+                        send(
+                                        "operator",
+                                        "POST",
+                                        "/switchover",
+                                        "{\"leader\":\"node-a\",\"allow_slot_loss\":true}")
+                                .status())
+                .isEqualTo(403);
+        assertThat(send("admin", "POST", "/switchover", scheduled).status()).isEqualTo(202);
+    }
+
+    @Test
+    void theConfigurationIsMaskedBelowAdmin() throws IOException {
+        readsNeedLogin = true;
+        assertThat(send("operator", "GET", "/config", "").body()).contains("masked");
+        assertThat(send("admin", "GET", "/config", "").body()).isEqualTo(WORLD.config().json());
     }
 
     @Test

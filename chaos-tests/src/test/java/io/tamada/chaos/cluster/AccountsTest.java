@@ -117,6 +117,13 @@ class AccountsTest {
         assertExit("ada", "db create shop", 0, "DATABASE_URL");
         assertThat(status("otto", 2, "/v1/databases/shop/variables", "")).isEqualTo("403");
         assertThat(status("ada", 2, "/v1/databases/shop/variables", "")).isEqualTo("200");
+        assertThat(
+                        status(
+                                "ada",
+                                1,
+                                "/v1/clusters/main/requests",
+                                "-d '{\"method\":\"GET\",\"path\":\"/v1/databases\",\"actor\":\"bob\"}'"))
+                .isEqualTo("403");
         String password = nodes.tamada(2, "rotate show api");
 
         assertExit("ada", "access revoke otto", 0, "Revoked");
@@ -145,6 +152,7 @@ class AccountsTest {
                         it ->
                                 it.matches(
                                         "change \\| otto \\| POST /v1/operations \\| operation=\\w+ .*kind=rolling-restart.* accepted"))
+                .anyMatch(it -> it.startsWith("password | ada | POST /v1/databases | name=shop"))
                 .anyMatch(
                         it ->
                                 it.matches(

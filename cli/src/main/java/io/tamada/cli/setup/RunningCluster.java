@@ -85,7 +85,11 @@ record RunningCluster(HostPort api, JsonNode document, @Nullable ClusterConfig c
             throws CommandException {
         var login =
                 new RestServerSettings.BasicAuth(
-                        ClusterAccount.RESTAPI.defaultUser(false), password.reveal());
+                        System.getenv()
+                                .getOrDefault(
+                                        ClusterAccount.RESTAPI.userVariable(),
+                                        ClusterAccount.RESTAPI.defaultUser(false)),
+                        password.reveal());
         List<WebRequests.WebResult> answers =
                 new WebRequests(tls(ca), () -> "Basic " + login.encoded())
                         .get(

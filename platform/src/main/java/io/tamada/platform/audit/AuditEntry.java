@@ -61,7 +61,7 @@ public record AuditEntry(
     /// Returns a builder for an entry about something that begins now.
     public static AuditEntryBuilder begin(AuditCategory category, String action) {
         return AuditEntryBuilder.builder()
-                .id(HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong()))
+                .id(newId())
                 .time(Instant.now())
                 .category(category.label())
                 .actor("")
@@ -73,6 +73,10 @@ public record AuditEntry(
                 .details("")
                 .result(STARTED)
                 .count(1);
+    }
+
+    public static String newId() {
+        return HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
     }
 
     /// An entry of a category that only a later release knows counts as a change.

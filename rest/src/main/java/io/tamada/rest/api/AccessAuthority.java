@@ -19,6 +19,9 @@ public interface AccessAuthority {
 
     boolean requiresLoginForReads();
 
+    /// Returns the JSON of a configuration in the form that a role below admin may read.
+    String withoutSecrets(String config);
+
     /// Queues an entry, and returns at once. An entry whose result is `started` is stored only if
     /// no entry with its ID follows soon.
     void record(AuditEntry entry);

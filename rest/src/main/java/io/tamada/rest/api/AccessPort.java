@@ -19,13 +19,25 @@ public record AccessPort(
         return running == null ? hasLoginMarker.getAsBoolean() : running.requiresLoginForReads();
     }
 
+    /// Hides the passwords from a token below admin. A client without a login sees what it would
+    /// see in Patroni.
+    public String visibleConfig(Account account, String config) {
+        return account.hasCredentials() && account.role() != AccessRole.ADMIN
+                ? running().withoutSecrets(config)
+                : config;
+    }
+
     /// See [AccessAuthority#verify].
     public Account verify(String token) {
+        return running().verify(token);
+    }
+
+    private AccessAuthority running() {
         AccessAuthority running = authority.get();
         if (running == null) {
             throw ProblemException.unavailable(
                     "This member cannot verify tokens yet. Try again, or use another member.");
         }
-        return running.verify(token);
+        return running;
     }
 }

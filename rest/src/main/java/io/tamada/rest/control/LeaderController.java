@@ -111,6 +111,12 @@ final class LeaderController {
             LeaderRequests.LeaderAction action, Caller caller, CommandBody body) {
         return body.withFields(
                 LeaderRequests.FIELDS,
-                fields -> leaders.post(action, fields, Instant.now(), caller.operator() != null));
+                fields ->
+                        leaders.post(
+                                action,
+                                fields,
+                                Instant.now(),
+                                caller.operator() != null,
+                                caller.account()));
     }
 }

@@ -16,6 +16,8 @@ import io.tamada.core.port.ControlStore.ClusterReadResult;
 import io.tamada.core.port.PeerProbe;
 import io.tamada.core.switchover.SlotReadiness;
 import io.tamada.platform.runtime.IsoTimestamp;
+import io.tamada.rest.api.AccessRole;
+import io.tamada.rest.api.Account;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -103,7 +105,8 @@ final class LeaderRequests {
 
     /// @param explain whether reasons are appended to Patroni's sentences. Patroni's clients get
     ///     the sentence alone, because some of them compare the whole body.
-    CommandResponse post(LeaderAction asked, ObjectNode body, Instant now, boolean explain) {
+    CommandResponse post(
+            LeaderAction asked, ObjectNode body, Instant now, boolean explain, Account account) {
         String unclear = whyNotUnderstood(body);
         if (unclear != null) {
             return CommandResponse.ofMessage(400, unclear);
@@ -111,6 +114,9 @@ final class LeaderRequests {
         String invalid = whyOptionsInvalid(asked, body);
         if (invalid != null) {
             return CommandResponse.ofMessage(400, invalid);
+        }
+        if (JsonBody.booleanValue(body, RequestOptions.ALLOW_SLOT_LOSS)) {
+            account.require(AccessRole.ADMIN, "Discarding replication slots");
         }
         String leader = JsonBody.text(body, "leader");
         String candidate = JsonBody.text(body, "candidate");
@@ -159,7 +165,10 @@ final class LeaderRequests {
                                 : null);
         RequestedChange wanted =
                 new RequestedChange(action, leader, candidate, scheduled, options, explain);
-        if (scheduled == null) {
+        // Without a leader, a scheduled switchover promotes its candidate whatever its lag is. A
+        // role
+        // that may not fail over can therefore schedule only what would be possible now.
+        if (scheduled == null || account.role() != AccessRole.ADMIN) {
             CandidateCheck.CandidateRefusal refusal =
                     new CandidateCheck(ports.peers(), wanted.request(), view).refusal();
             if (refusal != null) {

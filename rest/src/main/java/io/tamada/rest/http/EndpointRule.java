@@ -48,7 +48,7 @@ public record EndpointRule(
 
     /// Returns null if a request that is not refused leaves no entry in the audit log.
     @Nullable AuditCategory category(boolean isRead) {
-        if (revealsPassword) {
+        if (revealsPassword && isRead) {
             return AuditCategory.PASSWORD;
         }
         return isRead || isUnaudited ? null : AuditCategory.CHANGE;

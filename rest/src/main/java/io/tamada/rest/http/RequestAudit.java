@@ -22,6 +22,7 @@ final class RequestAudit {
     private final RoutedRequest request;
     private final Account account;
     private final @Nullable AuditCategory category;
+    private final boolean alsoRevealsPassword;
     private final AuditDetails details = new AuditDetails();
     private @Nullable AuditEntry entry;
 
@@ -30,6 +31,7 @@ final class RequestAudit {
         this.request = request;
         this.account = account;
         this.category = rule.category(request.isRead());
+        this.alsoRevealsPassword = rule.revealsPassword() && category == AuditCategory.CHANGE;
     }
 
     /// Records that the controller is about to run. The entry remains if the agent fails meanwhile.
@@ -50,12 +52,18 @@ final class RequestAudit {
             AuditEntry begun = entry();
             AuditCategory refusal =
                     isKnown() ? AuditCategory.REFUSED : AuditCategory.UNAUTHENTICATED;
-            authority.record(
+            AuditEntry ended =
                     begun.with()
                             .category(isRefused ? refusal.label() : begun.category())
                             .details(note.details(begun.details()))
                             .result(result(status, isRefused))
-                            .build());
+                            .build();
+            authority.record(ended);
+            if (alsoRevealsPassword && status < 400) {
+                authority.record(
+                        ended.withId(AuditEntry.newId())
+                                .withCategory(AuditCategory.PASSWORD.label()));
+            }
         } else if (entry != null) {
             authority.withdraw(entry);
         }

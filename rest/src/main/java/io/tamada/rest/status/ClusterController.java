@@ -12,6 +12,8 @@ import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.membership.MembershipStatus;
 import io.tamada.rest.api.AccessLevel;
+import io.tamada.rest.api.AccessPort;
+import io.tamada.rest.api.Caller;
 import io.tamada.rest.api.ProblemException;
 import io.tamada.rest.api.RequiresAccess;
 import io.tamada.rest.document.ClusterDocument;
@@ -22,6 +24,7 @@ import io.tamada.rest.health.HealthVerdict;
 import io.tamada.rest.http.ReadApi;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiFunction;
 
 /// Reports the state of the cluster as this member last read it from etcd.
@@ -30,8 +33,10 @@ import java.util.function.BiFunction;
 final class ClusterController {
 
     private final ReadApi api;
+    private final AccessPort access;
 
-    ClusterController(ReadApi api) {
+    ClusterController(ReadApi api, Optional<AccessPort> access) {
+        this.access = access.orElse(AccessPort.NONE);
         this.api = api;
     }
 
@@ -70,12 +75,12 @@ final class ClusterController {
             responseCode = "200",
             description = "The configuration as it is stored in etcd.",
             content = @Content(schema = @Schema(ref = "DynamicConfiguration")))
-    String config() {
+    String config(Caller caller) {
         ClusterConfig config = withView(502, (_, view) -> view).config();
         if (config == null) {
             throw unavailable(502, "there is no configuration in etcd");
         }
-        return config.json();
+        return access.visibleConfig(caller.account(), config.json());
     }
 
     /// Lists the members that a leader must reach in failsafe mode.

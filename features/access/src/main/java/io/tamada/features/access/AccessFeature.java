@@ -133,6 +133,11 @@ final class AccessFeature implements Feature, AccessAuthority {
     }
 
     @Override
+    public String withoutSecrets(String config) {
+        return StoreController.withoutSecrets(config);
+    }
+
+    @Override
     public void record(AuditEntry entry) {
         writer.queue().add(entry.withMember(context.settings().name().value()));
         writing.wake();
@@ -153,6 +158,12 @@ final class AccessFeature implements Feature, AccessAuthority {
                             + problem,
                     "check that etcd is reachable, and that its user may write the keys below "
                             + keys.auditLog);
+        }
+        if (problem == null && writer.queue().hasWaitingChanges()) {
+            diagnosis.warn(
+                    "audit log",
+                    "entries are waiting on this member, because a client sends changes or reads passwords very often",
+                    "run tamada audit to see which client it is");
         }
         SettingValues now = values;
         String retention = now == null ? null : AccessProvider.RETENTION.problem(now);

@@ -1,11 +1,20 @@
 package io.tamada.features.access;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tamada.command.ApiClient;
+import io.tamada.command.ApiResult;
+import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.core.member.Member;
+import io.tamada.dcs.codec.ClusterConfigCodec;
+import io.tamada.features.api.Diagnosis;
+import io.tamada.features.api.DoctorContext;
 import io.tamada.features.api.Feature;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.api.FeatureProvider;
 import io.tamada.platform.settings.RetentionSetting;
 import io.tamada.platform.settings.SettingDefinition;
 import io.tamada.platform.settings.SettingType;
+import io.tamada.rest.api.Problem;
 import java.time.Duration;
 import java.util.List;
 
@@ -41,6 +50,27 @@ public final class AccessProvider implements FeatureProvider {
     @Override
     public List<SettingDefinition<?>> settings() {
         return List.of(LOGIN_FOR_READS, RETENTION.period(), RETENTION.confirmation());
+    }
+
+    /// Every agent that enforces the login reports this feature.
+    @Override
+    public void checkCluster(DoctorContext cluster, Diagnosis diagnosis) {
+        ClusterConfig config = cluster.view().config();
+        if (config == null || !ClusterConfigCodec.values(config).get(LOGIN_FOR_READS)) {
+            return;
+        }
+        for (Member member : cluster.view().members()) {
+            if (new ApiClient(cluster.members())
+                                    .get(member, "/v1/features/" + name(), JsonNode.class)
+                            instanceof ApiResult.Rejected<?>(Problem problem)
+                    && (problem.status() == 404 || problem.code().equals(ApiClient.UNSUPPORTED))) {
+                diagnosis.warn(
+                        "login for reads",
+                        member.name()
+                                + " runs an earlier release, which lets everybody read the cluster's state",
+                        "update its agent");
+            }
+        }
     }
 
     @Override

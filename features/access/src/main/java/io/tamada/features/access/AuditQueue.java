@@ -7,7 +7,6 @@ import io.tamada.platform.audit.AuditCategory;
 import io.tamada.platform.audit.AuditEntry;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,14 +16,16 @@ import java.util.stream.Stream;
 
 /// Holds a member's entries until etcd stores them. It limits both its own size and the rate of
 /// writes, because etcd keeps the history of every write until it is compacted. Equal entries that
-/// are waiting become one with a count. If too many different ones wait, each actor's further
-/// entries become one summary.
+/// are waiting become one with a count. If too many different ones wait, further entries become one
+/// summary. Each actor has its own limits, so that nobody can delay or suppress another's entries.
 final class AuditQueue {
 
     /// A request that ends within this time needs no entry for its start.
     static final Duration START_DELAY = Duration.ofSeconds(1);
 
-    static final String SUMMARY = "further requests";
+    private static final String SUMMARY = "further requests";
+    private static final int MIN_WAITING = 3;
+    private static final int MAX_WAITING = 2000;
 
     /// @param burst the number of entries that can be written at once.
     /// @param interval the time after which one more entry can be written.
@@ -34,17 +35,17 @@ final class AuditQueue {
         static WriteLimit of(AuditCategory category) {
             return category.isRefusal()
                     ? new WriteLimit(200, Duration.ofMinutes(1), 10)
-                    : new WriteLimit(1000, Duration.ofSeconds(10), 500);
+                    : new WriteLimit(500, Duration.ofSeconds(10), 100);
         }
     }
 
-    private static final class CategoryQueue {
+    private static final class ActorQueue {
         final WriteLimit limit;
         final List<AuditEntry> waiting = new ArrayList<>();
         double allowance;
         Monotonic refilledAt;
 
-        CategoryQueue(WriteLimit limit, Monotonic now) {
+        ActorQueue(WriteLimit limit, Monotonic now) {
             this.limit = limit;
             this.allowance = limit.burst();
             this.refilledAt = now;
@@ -86,8 +87,10 @@ final class AuditQueue {
 
     private record RunningRequest(AuditEntry entry, Monotonic since) {}
 
+    private record QueueOwner(AuditCategory category, String actor, String verifiedBy) {}
+
     private final TimeSource clock;
-    private final Map<AuditCategory, CategoryQueue> queues = new EnumMap<>(AuditCategory.class);
+    private final Map<QueueOwner, ActorQueue> queues = new LinkedHashMap<>();
     private final Map<String, RunningRequest> running = new LinkedHashMap<>();
 
     /// The IDs of the running requests whose start has been queued.
@@ -97,9 +100,18 @@ final class AuditQueue {
         this.clock = clock;
     }
 
-    private CategoryQueue queue(AuditCategory category) {
+    private ActorQueue queue(AuditEntry entry) {
         return queues.computeIfAbsent(
-                category, _ -> new CategoryQueue(WriteLimit.of(category), clock.now()));
+                new QueueOwner(entry.part(), entry.actor(), entry.verifiedBy()),
+                it -> new ActorQueue(WriteLimit.of(it.category()), clock.now()));
+    }
+
+    /// The total is limited too, because a cluster can have many tokens.
+    private boolean isFull(ActorQueue queue) {
+        return queue.isFull(clock.now())
+                || (queue.waiting.size() >= MIN_WAITING
+                        && queues.values().stream().mapToInt(it -> it.waiting.size()).sum()
+                                >= MAX_WAITING);
     }
 
     synchronized void add(AuditEntry entry) {
@@ -108,18 +120,17 @@ final class AuditQueue {
             return;
         }
         running.remove(entry.id());
-        CategoryQueue queue = queue(entry.part());
+        ActorQueue queue = queue(entry);
         if (announced.remove(entry.id())) {
             queue.waiting.add(entry);
         } else if (!queue.merge(entry)) {
-            AuditEntry kept = queue.isFull(clock.now()) ? summary(entry) : entry;
+            AuditEntry kept = isFull(queue) ? summary(entry) : entry;
             if (!queue.merge(kept)) {
                 queue.waiting.add(kept);
             }
         }
     }
 
-    /// The number of actors is limited by that of the tokens.
     private static AuditEntry summary(AuditEntry entry) {
         return entry.with()
                 .claimedName("")
@@ -133,7 +144,7 @@ final class AuditQueue {
     synchronized void withdraw(String id) {
         RunningRequest request = running.remove(id);
         if (announced.remove(id) && request != null) {
-            queue(request.entry().part()).waiting.add(request.entry().withResult("ended"));
+            queue(request.entry()).waiting.add(request.entry().withResult("ended"));
         }
     }
 
@@ -141,14 +152,15 @@ final class AuditQueue {
     synchronized List<AuditEntry> take() {
         Monotonic now = clock.now();
         for (RunningRequest request : List.copyOf(running.values())) {
-            CategoryQueue queue = queue(request.entry().part());
+            ActorQueue queue = queue(request.entry());
             if (request.since().until(now).compareTo(START_DELAY) >= 0
-                    && !queue.isFull(now)
+                    && !isFull(queue)
                     && announced.add(request.entry().id())) {
                 queue.waiting.add(request.entry());
             }
         }
-        for (CategoryQueue queue : queues.values()) {
+        queues.values().removeIf(it -> it.waiting.isEmpty() && it.allowed(now) == it.limit.burst());
+        for (ActorQueue queue : queues.values()) {
             int count =
                     Math.min(
                             Math.min(queue.waiting.size(), queue.allowed(now)),
@@ -166,7 +178,7 @@ final class AuditQueue {
     /// Puts back entries that were taken but not stored, or that an earlier agent has saved.
     synchronized void putBack(List<AuditEntry> entries) {
         for (AuditEntry entry : entries.reversed()) {
-            CategoryQueue queue = queue(entry.part());
+            ActorQueue queue = queue(entry);
             queue.waiting.addFirst(entry);
             queue.allowance = Math.min(queue.limit.burst(), queue.allowance + 1);
         }
@@ -174,8 +186,21 @@ final class AuditQueue {
 
     /// Whether [#take] will return more entries later.
     synchronized boolean hasWork() {
-        return running.size() > announced.size()
-                || queues.values().stream().anyMatch(it -> !it.waiting.isEmpty());
+        return running.size() > announced.size() || hasWaiting();
+    }
+
+    synchronized boolean hasWaiting() {
+        return queues.values().stream().anyMatch(it -> !it.waiting.isEmpty());
+    }
+
+    /// Whether an actor has used up its rate for changes or for reads of passwords.
+    synchronized boolean hasWaitingChanges() {
+        return queues.entrySet().stream()
+                .anyMatch(
+                        it ->
+                                !it.getKey().category().isRefusal()
+                                        && it.getValue().waiting.size()
+                                                > it.getValue().allowed(clock.now()));
     }
 
     /// Returns all entries that have not been taken.

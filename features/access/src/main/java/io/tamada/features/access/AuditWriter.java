@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Moves entries from a member's queue and from the files of commands to etcd. While that fails, it
-/// keeps a copy of the queue on disk.
+/// Moves entries from a member's queue and from the files of commands to etcd. While entries
+/// have to wait, it keeps a copy of the queue on disk.
 final class AuditWriter {
 
     private static final Logger LOG = LoggerFactory.getLogger(AuditWriter.class);
@@ -32,6 +32,7 @@ final class AuditWriter {
     private final TimeSource clock;
     private final AuditQueue queue;
     private @Nullable Monotonic failedAt;
+    private @Nullable Monotonic savedAt;
     private volatile List<AuditEntry> inTransit = List.of();
     private volatile List<AuditEntry> saved = List.of();
     private volatile @Nullable String problem;
@@ -92,8 +93,11 @@ final class AuditWriter {
         }
         problem = null;
         failedAt = null;
-        if (!saved.isEmpty()) {
+        if (!queue.hasWaiting()) {
             store(List.of());
+        } else if (savedAt == null || savedAt.until(clock.now()).compareTo(RETRY_INTERVAL) >= 0) {
+            savedAt = clock.now();
+            save();
         }
         return queue.hasWork() ? AuditQueue.START_DELAY : null;
     }

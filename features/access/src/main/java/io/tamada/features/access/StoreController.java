@@ -1,5 +1,7 @@
 package io.tamada.features.access;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.micronaut.http.annotation.Body;
 import io.micronaut.http.annotation.Controller;
 import io.micronaut.http.annotation.Post;
@@ -9,6 +11,7 @@ import io.tamada.command.RemoteStore.StoreRange;
 import io.tamada.command.RemoteStore.StoreReadRequest;
 import io.tamada.command.RemoteStore.StoreReadResponse;
 import io.tamada.dcs.ClusterKeys;
+import io.tamada.dcs.codec.Secrets;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.dcs.kv.EtcdKv;
 import io.tamada.dcs.kv.KeyRange;
@@ -17,6 +20,7 @@ import io.tamada.features.api.RunningFeatures;
 import io.tamada.rest.api.AccessLevel;
 import io.tamada.rest.api.AccessRole;
 import io.tamada.rest.api.Account;
+import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.Caller;
 import io.tamada.rest.api.ProblemException;
 import io.tamada.rest.api.RequiresAccess;
@@ -70,7 +74,15 @@ final class StoreController {
                                 got ->
                                         ((Txn.Response.Got) got)
                                                 .kvs().stream()
-                                                        .map(StoreController::encode)
+                                                        .map(
+                                                                it ->
+                                                                        encode(
+                                                                                it,
+                                                                                visible(
+                                                                                        caller
+                                                                                                .account(),
+                                                                                        keys,
+                                                                                        it)))
                                                         .toList())
                         .toList());
     }
@@ -96,12 +108,28 @@ final class StoreController {
         return new Txn.Op.Get(range.prefix() ? new KeyRange.Prefix(key) : new KeyRange.Key(key));
     }
 
-    private static StoreKey encode(EtcdKv.KeyValue it) {
+    /// A setting may contain a password, and the notes of an operation may contain a setting.
+    static String visible(Account account, ClusterKeys keys, EtcdKv.KeyValue stored) {
+        String text = stored.value().text();
+        if (account.role() == AccessRole.ADMIN) {
+            return text;
+        } else if (keys.holdsSettings(stored.key())) {
+            return withoutSecrets(text);
+        } else if (stored.key().startsWith(keys.operationRecords)
+                && ApiJson.parse(text) instanceof ObjectNode operation) {
+            operation.putObject("notes");
+            return operation.toString();
+        }
+        return text;
+    }
+
+    static String withoutSecrets(String settings) {
+        JsonNode json = ApiJson.parse(settings);
+        return json.isMissingNode() ? "" : Secrets.hidden(json).toString();
+    }
+
+    private static StoreKey encode(EtcdKv.KeyValue it, String value) {
         return new StoreKey(
-                it.key().text(),
-                it.value().text(),
-                it.createRevision(),
-                it.modRevision(),
-                it.leaseId());
+                it.key().text(), value, it.createRevision(), it.modRevision(), it.leaseId());
     }
 }

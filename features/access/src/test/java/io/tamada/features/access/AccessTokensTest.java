@@ -7,6 +7,7 @@ import io.tamada.command.RemoteStore.StoreRange;
 import io.tamada.core.time.Monotonic;
 import io.tamada.dcs.ClusterKeys;
 import io.tamada.dcs.kv.Bytes;
+import io.tamada.dcs.kv.EtcdKv;
 import io.tamada.dcs.kv.KeyRange;
 import io.tamada.features.access.AccessTokenStore.StoredToken;
 import io.tamada.features.operations.MemoryEtcd;
@@ -131,6 +132,25 @@ class AccessTokensTest {
     }
 
     @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "/service/main/config | {\"postgresql\": {\"parameters\": {\"archive_command\": \"SECRET_KEY=hush cp\"}}}",
+                "/service/main/tamada/config_history | {\"known\": \"postgres://u:hush@h\"}",
+                "/service/main.tamada-operations/1 | {\"notes\": {\"previous\": \"hush\"}}"
+            })
+    void onlyAnAdminSeesAPasswordInAKey(String key, String value) {
+        var stored = new EtcdKv.KeyValue(Bytes.utf8(key), Bytes.utf8(value), 1, 1, 0);
+        for (AccessRole role : AccessRole.values()) {
+            String visible =
+                    StoreController.visible(
+                            new Account("ann", role, Account.Verification.TOKEN), KEYS, stored);
+            assertThat(visible).startsWith("{");
+            assertThat(visible.contains("hush")).as(visible).isEqualTo(role == AccessRole.ADMIN);
+        }
+    }
+
+    @ParameterizedTest
     @CsvSource({
         "/service/main/, true, VIEWER",
         "/service/main.tamada-events, false, VIEWER",
@@ -138,6 +158,7 @@ class AccessTokensTest {
         "/service/main.tamada-audit/change/range, false, ADMIN",
         "/service/main.tamada-audit/change/0000000001, true, ADMIN",
         "/service/main.tamada-audit/, true,",
+        "/service/main.tamada-backup/, true,",
         "/service/main, true,",
         "/, true,",
         "'', true,",

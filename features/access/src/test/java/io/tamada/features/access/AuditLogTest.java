@@ -87,6 +87,23 @@ class AuditLogTest {
     }
 
     @Test
+    void anActorCannotDelayAnotherAndItsOwnEntriesOutlastACrash() throws IOException {
+        for (int i = 0; i < 1600; i++) {
+            record(entry(AuditCategory.CHANGE, "POST /pooler " + i), Duration.ZERO);
+        }
+        record(
+                entry(AuditCategory.CHANGE, "POST /v1/access/tokens").withActor("ada"),
+                Duration.ofSeconds(2));
+        assertThat(all()).hasSize(501).extracting(AuditEntry::actor).contains("ada");
+        assertThat(writer.queue().hasWaitingChanges()).isTrue();
+
+        writer = new AuditWriter(this::append, spool, () -> now);
+        writer.resume();
+        assertThat(writer.write()).isNull();
+        assertThat(all().stream().mapToLong(AuditEntry::count).sum()).isEqualTo(1601);
+    }
+
+    @Test
     void aFullCategoryLosesOnlyItsOwnOldestEntries() throws IOException {
         store.append(List.of(entry(AuditCategory.CHANGE, "kept")));
         int capacity = AuditCategory.REFUSED.capacity();

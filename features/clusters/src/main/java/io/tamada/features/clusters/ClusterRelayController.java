@@ -10,6 +10,7 @@ import io.tamada.features.clusters.host.ClusterRelay;
 import io.tamada.features.clusters.lifecycle.ClusterRequest;
 import io.tamada.rest.api.AccessLevel;
 import io.tamada.rest.api.AccessRole;
+import io.tamada.rest.api.Account;
 import io.tamada.rest.api.Caller;
 import io.tamada.rest.api.ProblemException;
 import io.tamada.rest.api.RequiresAccess;
@@ -36,6 +37,13 @@ final class ClusterRelayController {
     @Post("/clusters/{name}/requests")
     @RequiresRole(AccessRole.ADMIN)
     JsonNode relayRequest(Caller caller, String name, @Body HostedClusters.RelayedRequest request) {
+        // The request names its own actor, which would hide the token from the audit log.
+        if (caller.account().verification() == Account.Verification.TOKEN) {
+            throw new ProblemException(
+                    403,
+                    "members_only",
+                    "Only members send this request. Use the parameter cluster of /v1/databases.");
+        }
         String problem = ClusterRequest.nameProblem(name);
         if (problem != null) {
             throw ProblemException.invalidRequest(problem);
@@ -49,8 +57,7 @@ final class ClusterRelayController {
             throw ProblemException.invalidRequest(
                     "actor: found a control character, expected a name");
         }
-        // The dedicated cluster records the reads of passwords in its own audit log.
-        if (request.method().equals("GET")) {
+        if (request.method().equals("GET") && !request.path().contains("/variables")) {
             caller.audit().omit();
         }
         return new ClusterRelay(features.get(ClustersFeature.class).host().machine())

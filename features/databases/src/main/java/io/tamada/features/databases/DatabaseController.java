@@ -96,6 +96,7 @@ final class DatabaseController {
     /// @param dedicated `true` records that the cluster was created for the database. The operation
     ///     `create-dedicated-database` sends this parameter.
     @Post("/databases")
+    @RevealsPassword
     @RequiresRole(AccessRole.ADMIN)
     ConnectionDocument createDatabase(
             Caller caller,
@@ -222,6 +223,7 @@ final class DatabaseController {
     /// @param caFile the path of the CA certificate on the application's machine.
     /// @param follower the follower that gets the attachment. The members send this parameter.
     @Post("/databases/{name}/attachments")
+    @RevealsPassword
     @RequiresRole(AccessRole.ADMIN)
     ConnectionDocument attachDatabase(
             Caller caller,

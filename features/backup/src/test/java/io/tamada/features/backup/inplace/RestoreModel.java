@@ -292,11 +292,6 @@ final class RestoreModel implements EtcdKv, OperationModel {
         }
 
         @Override
-        public AccessRole role(JsonNode parameters) {
-            return AccessRole.ADMIN;
-        }
-
-        @Override
         public boolean wasPresent(String member) {
             return view().member(member) != null;
         }
