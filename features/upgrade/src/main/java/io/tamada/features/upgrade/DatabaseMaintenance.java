@@ -1,5 +1,6 @@
 package io.tamada.features.upgrade;
 
+import io.tamada.features.api.ExtensionScripts;
 import io.tamada.features.operations.model.StepCheck;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlRow;
@@ -78,10 +79,7 @@ record DatabaseMaintenance(UpgradeSite site) {
                             List<String> left = new ArrayList<>();
                             for (String name : session.column(OUTDATED)) {
                                 boolean isUpdated =
-                                        succeeds(
-                                                session,
-                                                "ALTER EXTENSION %s UPDATE"
-                                                        .formatted(SqlSession.identifier(name)));
+                                        succeeds(session, ExtensionScripts.update(name));
                                 (isUpdated ? updated : left).add(name);
                             }
                             return left;

@@ -1,5 +1,6 @@
 package io.tamada.features.api.logical;
 
+import io.tamada.features.api.ExtensionScripts;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlRow;
 import io.tamada.postgres.sql.SqlSession;
@@ -178,11 +179,11 @@ public record ExtensionCopy(DatabasePair pair) {
     public static void update(SqlSession target) throws SqlFailure {
         for (String extension :
                 target.column(
-                        "SELECT quote_ident(name) FROM pg_available_extensions WHERE installed_version <> default_version")) {
+                        "SELECT name FROM pg_available_extensions WHERE installed_version <> default_version")) {
             try {
                 target.execute(
-                        "BEGIN; SET LOCAL lock_timeout = '1s'; ALTER EXTENSION %s UPDATE; COMMIT"
-                                .formatted(extension));
+                        "BEGIN; SET LOCAL lock_timeout = '1s'; %s; COMMIT"
+                                .formatted(ExtensionScripts.update(extension)));
             } catch (SqlFailure failure) {
                 target.execute("ROLLBACK");
                 LOG.warn("The extension {} keeps its version: {}", extension, failure.getMessage());
