@@ -100,7 +100,7 @@ final class LeaderService {
             throw ProblemException.unavailable("The agent is shutting down.");
         }
         try {
-            return read(actor, work);
+            return read(actor, session -> session.change(work));
         } finally {
             changeLock.unlock();
         }

@@ -35,7 +35,8 @@ public interface SqlRunner extends AutoCloseable {
     }
 
     /// Takes over a session. Its statements are kept out of the server's log, because they contain
-    /// the verifiers of passwords, and its commits wait for the synchronous standbys.
+    /// the verifiers of passwords, and its commits wait for the synchronous standbys. In a
+    /// deadlock, the other session is the first to notice and to fail.
     static SqlRunner of(SqlSession session) throws SqlFailure {
         try {
             session.execute(
@@ -43,7 +44,8 @@ public interface SqlRunner extends AutoCloseable {
                     SET log_statement = none; SET log_min_duration_statement = -1;
                     SET log_min_duration_sample = -1; SET log_transaction_sample_rate = 0;
                     SET log_min_error_statement = panic; SET synchronous_commit = on;
-                    SET search_path = pg_catalog, pg_temp; SET lock_timeout = '30s'\
+                    SET search_path = pg_catalog, pg_temp; SET lock_timeout = '30s';
+                    SET deadlock_timeout = '20s'\
                     """);
         } catch (SqlFailure failure) {
             session.close();

@@ -8,6 +8,7 @@ import io.tamada.features.databases.catalog.SqlRunner;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlSession;
 import java.util.Collection;
+import java.util.List;
 import java.util.stream.Collectors;
 
 /// One request on the primary, with its connection to the catalog.
@@ -23,13 +24,35 @@ public record ChangeSession(
 
     public static <T> T run(PrimarySite site, String actor, SessionWork<T> work)
             throws SqlFailure, SecretStoreException {
-        try (SqlRunner sql = site.connect(DatabaseCatalog.DATABASE);
-                var _ = new BlockingSessions(site, sql)) {
+        try (SqlRunner sql = site.connect(DatabaseCatalog.DATABASE)) {
             var catalog = new DatabaseCatalog(sql);
             return work.run(
                     new ChangeSession(
                             site, catalog, new PasswordCipher(catalog, site.vault()), actor));
         }
+    }
+
+    /// Runs work that changes something, and ends the sessions that block it.
+    public <T> T change(SessionWork<T> work) throws SqlFailure, SecretStoreException {
+        try (var _ = new BlockingSessions(site, sql(), BlockingSessions.INTERVAL)) {
+            return work.run(this);
+        }
+    }
+
+    /// The work in an application's database.
+    interface InsideWork {
+        void run(SqlRunner inside) throws SqlFailure;
+    }
+
+    void changeInside(String database, InsideWork work) throws SqlFailure {
+        try (SqlRunner inside = access().connect(database);
+                var _ = new BlockingSessions(site, inside, BlockingSessions.INTERVAL_INSIDE)) {
+            work.run(inside);
+        }
+    }
+
+    DatabaseAccess access() {
+        return new DatabaseAccess(site, sql());
     }
 
     public SqlRunner sql() {
@@ -47,6 +70,14 @@ public record ChangeSession(
                         + condition;
         var _ = sql().rows(query);
         var _ = site.queryStandbys(query);
+    }
+
+    /// Returns the condition for the sessions of these roles. A session of a dropped role has no
+    /// user name, so the condition names their present OIDs.
+    String sessionsOf(List<String> roles) throws SqlFailure {
+        List<String> oids =
+                sql().column("SELECT oid::text FROM pg_roles WHERE rolname IN " + list(roles));
+        return oids.isEmpty() ? "false" : "usesysid::text IN " + list(oids);
     }
 
     /// Returns an SQL list of text values.

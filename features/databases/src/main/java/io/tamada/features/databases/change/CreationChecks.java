@@ -1,5 +1,6 @@
 package io.tamada.features.databases.change;
 
+import io.tamada.features.databases.catalog.DisabledOwner;
 import io.tamada.features.databases.model.ManagedDatabase;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlRow;
@@ -78,7 +79,7 @@ final class CreationChecks {
                     isAdoption);
         } else if (owner.startsWith("pg_")
                 || agentRoles.contains(owner)
-                || Set.of("public", "none").contains(owner)) {
+                || Set.of("public", "none", DisabledOwner.NAME).contains(owner)) {
             throw refusal(owner, "is reserved", isAdoption);
         }
         Set<String> related = Set.copyOf(session.sql().column(RELATED_ROLES, owner));

@@ -75,20 +75,13 @@ public final class CredentialChanges {
                         prefix,
                         it -> follower == null || follower.equals(it.cluster()));
         List<String> logins = leaving.stream().flatMap(it -> it.roles().stream()).toList();
-        // A session of a dropped role has no user name, so the sessions are found by its OID.
-        List<String> oids =
-                session.sql()
-                        .column(
-                                "SELECT oid::text FROM pg_roles WHERE rolname IN "
-                                        + ChangeSession.list(logins));
+        String sessions = session.sessionsOf(logins);
         var roles = new RoleChanges(session);
         logins.forEach(login -> roles.drop(database, login));
         List<Credential> remaining = new ArrayList<>(database.credentials());
         remaining.removeAll(leaving);
         session.catalog().save(database.withCredentials(remaining), roles.statements());
-        if (!oids.isEmpty()) {
-            session.terminateSessions("usesysid::text IN " + ChangeSession.list(oids));
-        }
+        session.terminateSessions(sessions);
         announce(application, "the database %s is detached".formatted(name));
     }
 

@@ -4,6 +4,7 @@ import static io.tamada.postgres.sql.SqlSession.identifier;
 
 import io.tamada.core.cluster.EventKind;
 import io.tamada.dcs.secret.SecretStoreException;
+import io.tamada.features.api.ExtensionScripts;
 import io.tamada.features.api.HostedClusters;
 import io.tamada.features.databases.catalog.SqlRunner;
 import io.tamada.features.databases.model.Credential;
@@ -146,6 +147,7 @@ public final class DatabaseCreator {
                 database = database.withReady(false).withAdopted(false);
                 session.catalog().save(database, List.of());
             }
+            session.access().rollBackPrepared("database = 'template1'");
             // Nobody may connect before the privileges of PUBLIC are revoked.
             sql.execute(
                     "CREATE DATABASE %s OWNER %s ALLOW_CONNECTIONS false"
@@ -153,7 +155,7 @@ public final class DatabaseCreator {
         }
         boolean hasPoolerRole =
                 sql.finds("SELECT FROM pg_roles WHERE rolname = ?", PoolerRole.NAME);
-        List<String> grants = new ArrayList<>();
+        List<String> grants = new ArrayList<>(List.of(DatabaseAccess.lock(database.name())));
         grants.add(
                 "GRANT CONNECT ON DATABASE %s TO %s"
                         .formatted(name, identifier(database.reader())));
@@ -166,15 +168,7 @@ public final class DatabaseCreator {
             grants.add("GRANT CONNECT ON DATABASE %s TO %s".formatted(name, PoolerRole.NAME));
         }
         sql.transaction(grants);
-        try (SqlRunner inside = session.site().connect(database.name())) {
-            if (!database.adopted()) {
-                inside.transaction(new TemplateLeftovers(session).removal(inside, database.name()));
-            }
-            inside.transaction(privilegesInside(inside, database));
-            if (hasPoolerRole) {
-                allowPoolerLookups(inside);
-            }
-        }
+        prepareInside(database, hasPoolerRole);
         database = database.withReady(true);
         session.catalog().save(database, List.of());
         session.event(
@@ -182,6 +176,21 @@ public final class DatabaseCreator {
                 "The database %s has been %s."
                         .formatted(database.name(), database.adopted() ? "adopted" : "created"));
         return database;
+    }
+
+    private void prepareInside(ManagedDatabase database, boolean hasPoolerRole) throws SqlFailure {
+        session.changeInside(
+                database.name(),
+                inside -> {
+                    if (!database.adopted()) {
+                        inside.transaction(
+                                new TemplateLeftovers(session).removal(inside, database));
+                    }
+                    inside.transaction(privilegesInside(inside, database));
+                    if (hasPoolerRole) {
+                        allowPoolerLookups(inside);
+                    }
+                });
     }
 
     private static List<String> privilegesInside(SqlRunner inside, ManagedDatabase database)
@@ -214,18 +223,10 @@ public final class DatabaseCreator {
     }
 
     private void installExtensions(String database, List<String> extensions) throws SqlFailure {
-        if (extensions.isEmpty()) {
-            return;
-        }
-        try (SqlRunner inside = session.site().connect(database)) {
-            // An extension that does not name its schema goes into the first one of this path.
-            List<String> statements = new ArrayList<>(List.of("SET LOCAL search_path = public"));
-            for (String extension : extensions) {
-                statements.add(
-                        "CREATE EXTENSION IF NOT EXISTS %s CASCADE"
-                                .formatted(identifier(extension)));
-            }
-            inside.transaction(statements);
+        if (!extensions.isEmpty()) {
+            List<String> statements =
+                    extensions.stream().map(ExtensionScripts::installation).toList();
+            session.changeInside(database, inside -> inside.transaction(statements));
         }
     }
 }

@@ -101,12 +101,20 @@ public final class DatabaseReconciliation {
                     .forEach(applied::add);
         }
         Instant now = session.site().now();
+        Set<String> enabled =
+                Set.copyOf(
+                        session.sql()
+                                .column("SELECT datname FROM pg_database WHERE datconnlimit <> 0"));
         return new PendingWork(
                 declared.stream()
                         .filter(it -> !applied.contains(it) || !present.contains(it.name()))
                         .toList(),
                 session.catalog().disabled().stream()
-                        .filter(it -> needsAttention(Objects.requireNonNull(it.drop()), now))
+                        .filter(
+                                it ->
+                                        enabled.contains(it.name())
+                                                || needsAttention(
+                                                        Objects.requireNonNull(it.drop()), now))
                         .map(ManagedDatabase::name)
                         .toList(),
                 session.catalog().exists() || !declared.isEmpty());

@@ -4,6 +4,8 @@ import static io.tamada.postgres.sql.SqlSession.identifier;
 import static io.tamada.postgres.sql.SqlSession.literal;
 
 import io.tamada.core.cluster.EventKind;
+import io.tamada.features.databases.catalog.DisabledOwner;
+import io.tamada.features.databases.catalog.SqlRunner;
 import io.tamada.features.databases.model.CatalogSite;
 import io.tamada.features.databases.model.ManagedDatabase;
 import io.tamada.features.databases.model.PendingDrop;
@@ -19,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// Disables a database, waits for a backup and for the delay, and then drops the database.
 ///
 /// A disabled database has the connection limit 0. Superusers can still dump it, which would be
-/// impossible with `ALLOW_CONNECTIONS false`.
+/// impossible with `ALLOW_CONNECTIONS false`. It belongs to the [DisabledOwner], so only a
+/// superuser can change that limit.
 public final class DatabaseRemover {
 
     /// PostgreSQL sets this connection limit while it drops a database.
@@ -73,6 +76,7 @@ public final class DatabaseRemover {
                                 .withNeedsBackup(wantsBackup && before.needsBackup())
                                 .withProblem(null);
         database = database.withDrop(drop);
+        DisabledOwner.install(session.sql());
         session.catalog().save(database, limitConnections(name, limit, 0));
         session.terminateSessions(
                 "datname = %s AND usename NOT IN (SELECT rolname FROM pg_roles WHERE rolsuper)"
@@ -147,6 +151,7 @@ public final class DatabaseRemover {
     public void postponeOverdue() throws SqlFailure {
         Instant now = session.site().now().truncatedTo(ChronoUnit.SECONDS);
         for (ManagedDatabase database : session.catalog().disabled()) {
+            DisabledOwner.install(session.sql());
             PendingDrop drop = Objects.requireNonNull(database.drop());
             if (drop.isDue(now) && Objects.equals(connectionLimit(database.name()), 0)) {
                 drop = drop.withAt(now.plus(PendingDrop.DEFAULT_DELAY));
@@ -163,7 +168,7 @@ public final class DatabaseRemover {
         PendingDrop drop = Objects.requireNonNull(database.drop());
         Integer limit = connectionLimit(database.name());
         if (limit != null && limit != 0 && limit != BEING_DROPPED) {
-            // Somebody has enabled the database with SQL, or has put another one in its place.
+            // A superuser has enabled the database with SQL, or has put another one in its place.
             enable(database.name());
             return null;
         }
@@ -212,10 +217,14 @@ public final class DatabaseRemover {
     }
 
     void dropNow(ManagedDatabase database) throws SqlFailure {
-        session.sql()
-                .execute(
-                        "DROP DATABASE IF EXISTS %s WITH (FORCE)"
-                                .formatted(identifier(database.name())));
+        String name = database.name();
+        SqlRunner sql = session.sql();
+        if (sql.finds("SELECT FROM pg_database WHERE datname = ? AND datistemplate", name)) {
+            sql.transaction(DatabaseAccess.alteration(name, "IS_TEMPLATE false"));
+        }
+        session.access().rollBackPrepared("database = " + literal(name));
+        sql.execute("DROP DATABASE IF EXISTS %s WITH (FORCE)".formatted(identifier(name)));
+        String sessions = session.sessionsOf(database.loginRoles());
         var roles = new RoleChanges(session);
         database.loginRoles().forEach(login -> roles.drop(database, login));
         roles.drop(database, database.reader());
@@ -223,6 +232,7 @@ public final class DatabaseRemover {
             roles.drop(database, database.owner());
         }
         session.catalog().remove(database, roles.statements());
+        session.terminateSessions(sessions);
         session.event(
                 EventKind.DATABASE_DROPPED,
                 "The database %s has been dropped.".formatted(database.name()));
@@ -247,7 +257,6 @@ public final class DatabaseRemover {
             String name, @Nullable Integer present, int limit) {
         return present == null || present == BEING_DROPPED
                 ? List.of()
-                : List.of(
-                        "ALTER DATABASE %s CONNECTION LIMIT %d".formatted(identifier(name), limit));
+                : DatabaseAccess.alteration(name, "CONNECTION LIMIT " + limit);
     }
 }

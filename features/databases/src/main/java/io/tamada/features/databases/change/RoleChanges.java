@@ -23,6 +23,10 @@ import org.jspecify.annotations.Nullable;
 /// Collects the statements that create and change roles, for one transaction.
 final class RoleChanges {
 
+    /// The comment of a role that could not be dropped. [TemplateLeftovers] searches for this text.
+    static final String LEFT_BEHIND =
+            "Tamada could not drop this role, because it owned objects or had privileges.";
+
     private static final int PASSWORD_BYTES = 20;
 
     /// Gives the first role the settings of the second, in all databases. `ALTER ROLE` would have
@@ -107,6 +111,7 @@ final class RoleChanges {
     Credential expirePrevious(Credential credential, Instant validUntil) {
         for (String role : credential.previousRoles()) {
             if (exists(role)) {
+                lock(role);
                 statements.add(
                         "ALTER ROLE %s VALID UNTIL %s"
                                 .formatted(identifier(role), literal(validUntil.toString())));
@@ -116,11 +121,12 @@ final class RoleChanges {
     }
 
     /// Drops a role. A role that owns objects or has privileges somewhere cannot be dropped. If
-    /// it is a login, it is disabled instead. An owner may have other uses, and stays as it is.
+    /// it is a login, it is disabled instead. An owner may have other uses, and keeps its rights.
     void drop(ManagedDatabase database, String role) {
         if (!exists(role)) {
             return;
         }
+        lock(role);
         if (database.loginRoles().contains(role)) {
             statements.add("ALTER ROLE %s NOLOGIN PASSWORD NULL".formatted(identifier(role)));
             for (String group : List.of(database.owner(), database.reader())) {
@@ -133,8 +139,21 @@ final class RoleChanges {
         statements.add(
                 "DO "
                         + literal(
-                                "BEGIN DROP ROLE %s; EXCEPTION WHEN dependent_objects_still_exist THEN NULL; END"
-                                        .formatted(identifier(role))));
+                                "BEGIN DROP ROLE %s; EXCEPTION WHEN dependent_objects_still_exist THEN %s; END"
+                                        .formatted(
+                                                identifier(role),
+                                                "COMMENT ON ROLE %s IS %s"
+                                                        .formatted(
+                                                                identifier(role),
+                                                                literal(LEFT_BEHIND)))));
+    }
+
+    /// A role can change its own password. If it committed that change while `ALTER ROLE` waits,
+    /// the statement would fail with "tuple concurrently updated". The locks come first, because
+    /// only the first change of a role in a transaction refreshes the server's catalog cache.
+    private void lock(String role) {
+        statements.addFirst(
+                "SELECT FROM pg_authid WHERE rolname = %s FOR UPDATE".formatted(literal(role)));
     }
 
     private String spare(LoginPair pair, String stem, String suffix) {
@@ -145,6 +164,7 @@ final class RoleChanges {
             ManagedDatabase database, String role, boolean writes, @Nullable String previous)
             throws SqlFailure, SecretStoreException {
         String name = identifier(role);
+        lock(role);
         if (existing.add(role)) {
             statements.add(
                     "CREATE ROLE %s IN ROLE %s"

@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// The objects that other applications have left in `template1`, to which every login can connect
-/// by default. `template0` is no alternative, because the administrator may have prepared
-/// `template1`.
+/// The objects that other applications, including former ones, have left in `template1`, to which
+/// every login can connect by default. `template0` is no alternative, because the administrator may
+/// have prepared `template1`.
 record TemplateLeftovers(ChangeSession session) {
 
     private static final String OWNERS =
@@ -41,10 +41,15 @@ record TemplateLeftovers(ChangeSession session) {
     }
 
     /// Returns the statements that remove these objects from a new database.
-    List<String> removal(SqlRunner inside, String name) throws SqlFailure {
-        Set<String> foreign = new TreeSet<>();
+    List<String> removal(SqlRunner inside, ManagedDatabase database) throws SqlFailure {
+        Set<String> foreign =
+                new TreeSet<>(
+                        inside.column(
+                                "SELECT rolname FROM pg_roles WHERE shobj_description(oid, 'pg_authid') = ? AND rolname <> ? AND NOT rolsuper",
+                                RoleChanges.LEFT_BEHIND,
+                                database.owner()));
         for (ManagedDatabase other : session.catalog().all()) {
-            if (!other.name().equals(name)) {
+            if (!other.name().equals(database.name())) {
                 Collections.addAll(foreign, other.owner(), other.reader());
                 foreign.addAll(other.loginRoles());
             }

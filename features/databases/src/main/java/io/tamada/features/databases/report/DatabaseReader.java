@@ -1,6 +1,7 @@
 package io.tamada.features.databases.report;
 
 import io.tamada.dcs.secret.SecretStoreException;
+import io.tamada.features.databases.catalog.DisabledOwner;
 import io.tamada.features.databases.change.ChangeSession;
 import io.tamada.features.databases.connection.ConnectionDocument;
 import io.tamada.features.databases.connection.ConnectionStrings;
@@ -20,20 +21,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /// Reads the state of the databases. It needs one connection, however many databases there are.
 public final class DatabaseReader {
 
     private static final String DATABASES =
             """
-            SELECT datname, pg_get_userbyid(datdba), coalesce(pg_database_size(d.oid), 0), coalesce(sessions, 0)
+            SELECT datname, pg_get_userbyid(datdba), coalesce(pg_database_size(d.oid), 0), coalesce(sessions, 0), datistemplate
               FROM pg_database d
               LEFT JOIN (SELECT datid, count(*) AS sessions FROM pg_stat_activity
                           WHERE backend_type = 'client backend' AND usename NOT IN ('tamada_pooler')
                             AND application_name <> 'tamada' GROUP BY datid) a ON a.datid = d.oid
-             WHERE NOT datistemplate AND datname <> 'postgres' AND
+             WHERE datname <> 'postgres' AND
             """;
 
     private final ChangeSession session;
@@ -190,7 +193,12 @@ public final class DatabaseReader {
         SortedMap<String, DatabaseSummary> summaries = new TreeMap<>();
         CatalogSite site = session.site().identity();
         boolean isReplaced = session.site().changeover().isReplaced();
+        Set<String> names = managed.stream().map(ManagedDatabase::name).collect(Collectors.toSet());
         for (SqlRow row : session.sql().rows(DATABASES + condition)) {
+            // An owner can declare its database a template.
+            if (row.isTrue(5) && !names.contains(row.text(1))) {
+                continue;
+            }
             summaries.put(
                     row.text(1),
                     new DatabaseSummary(
@@ -224,7 +232,9 @@ public final class DatabaseReader {
                     database.name(),
                     new DatabaseSummary(
                                     database.name(),
-                                    present == null ? database.owner() : present.owner(),
+                                    present == null || present.owner().equals(DisabledOwner.NAME)
+                                            ? database.owner()
+                                            : present.owner(),
                                     isReplaced ? "replaced" : state(database, present != null),
                                     present == null ? 0 : present.sizeBytes(),
                                     present == null ? 0 : present.connections(),

@@ -1,5 +1,6 @@
 package io.tamada.features.databases.report;
 
+import io.tamada.features.databases.catalog.DisabledOwner;
 import io.tamada.features.databases.catalog.SqlRunner;
 import io.tamada.features.databases.change.ChangeSession;
 import io.tamada.features.databases.model.ManagedDatabase;
@@ -18,11 +19,11 @@ public record SharedOwner(String database, String owner, String other) {
         return """
             SELECT d.datname, pg_get_userbyid(d.datdba), min(other.datname::text COLLATE "C")
             FROM pg_database AS d, pg_database AS other JOIN pg_roles AS r ON r.oid = other.datdba
-            WHERE d.datname IN %s AND other.oid <> d.oid AND NOT r.rolsuper
+            WHERE d.datname IN %s AND other.oid <> d.oid AND NOT r.rolsuper AND r.rolname <> '%s'
                 AND (pg_has_role(d.datdba, r.oid, 'MEMBER') OR pg_has_role(r.oid, d.datdba, 'MEMBER'))
             GROUP BY 1, 2 ORDER BY 1
             """
-                .formatted(ChangeSession.list(names));
+                .formatted(ChangeSession.list(names), DisabledOwner.NAME);
     }
 
     public static List<SharedOwner> findAmong(SqlRunner sql, List<ManagedDatabase> databases)

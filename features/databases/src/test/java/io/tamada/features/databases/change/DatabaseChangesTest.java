@@ -36,7 +36,7 @@ class DatabaseChangesTest {
 
     @TempDir Path root;
 
-    private static @Nullable PendingDrop drop(TestPrimary primary, String name, Duration delay) {
+    static @Nullable PendingDrop drop(TestPrimary primary, String name, Duration delay) {
         return primary.change(
                         session -> {
                             var remover = new DatabaseRemover(session);
@@ -46,11 +46,11 @@ class DatabaseChangesTest {
                 .orElse(null);
     }
 
-    private interface CredentialWork {
+    interface CredentialWork {
         void on(CredentialChanges changes) throws SqlFailure, SecretStoreException;
     }
 
-    private static void change(TestPrimary primary, CredentialWork work) {
+    static void change(TestPrimary primary, CredentialWork work) {
         var _ =
                 primary.change(
                         session -> {
@@ -59,7 +59,7 @@ class DatabaseChangesTest {
                         });
     }
 
-    private static boolean exists(TestPrimary primary, String name) throws SQLException {
+    static boolean exists(TestPrimary primary, String name) throws SQLException {
         return !primary.server
                 .query("SELECT 1 FROM pg_database WHERE datname = '" + name + "'")
                 .isEmpty();

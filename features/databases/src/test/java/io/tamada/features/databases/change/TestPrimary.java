@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// A real primary, with a clock, a secret store and backups that the test controls.
@@ -74,6 +75,8 @@ final class TestPrimary
                                         List.of(
                                                 "local all all trust",
                                                 "host all all 127.0.0.1/32 md5")));
+        server.control.configure(
+                TestInstance.config(new TreeMap<>(Map.of("max_prepared_transactions", "5"))));
         server.bootstrap();
         var node = new KnownAddresses.NodeAddresses("db1", new HostPort("127.0.0.1", port()), null);
         strings =
@@ -89,7 +92,7 @@ final class TestPrimary
     @Override
     public <T> T change(SessionWork<T> work) {
         try {
-            return ChangeSession.run(this, "test", work);
+            return ChangeSession.run(this, "test", session -> session.change(work));
         } catch (SqlFailure | SecretStoreException failure) {
             throw new AssertionError(failure);
         }
