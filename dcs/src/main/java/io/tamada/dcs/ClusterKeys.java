@@ -71,6 +71,9 @@ public final class ClusterKeys {
     /// The key that lists the dedicated clusters, which is outside the cluster's prefix too.
     public final Bytes dedicatedClusters;
 
+    /// The key that lists the applications of the forks, which is outside the cluster's prefix too.
+    public final Bytes forkApplications;
+
     /// The prefix of the locks and runners of durable operations. These small keys exist only while
     /// an operation is active. They are below the cluster's prefix, so its watch reports them.
     public final Bytes activeOperations;
@@ -101,6 +104,7 @@ public final class ClusterKeys {
         operationRecords = Bytes.utf8(sibling + ".tamada-operations/");
         backupRecords = Bytes.utf8(sibling + ".tamada-backup/");
         dedicatedClusters = Bytes.utf8(sibling + ".tamada-clusters");
+        forkApplications = Bytes.utf8(sibling + ".tamada-fork-applications");
         secrets = Bytes.utf8(sibling + ".tamada-secrets");
         declaredConfig = Bytes.utf8(sibling + ".tamada-declared");
         joinTokens = Bytes.utf8(sibling + ".tamada-join/");

@@ -131,6 +131,7 @@ public final class PatroniControlStore implements ControlStore {
         var _ = write(List.of(), new Op.Delete(keys.events), timeout);
         var _ = write(List.of(), new Op.Delete(keys.secrets), timeout);
         var _ = write(List.of(), new Op.Delete(keys.dedicatedClusters), timeout);
+        var _ = write(List.of(), new Op.Delete(keys.forkApplications), timeout);
         WriteResult result = delete(all, timeout);
         for (Bytes prefix : List.of(keys.operationRecords, keys.backupRecords)) {
             if (result instanceof WriteResult.Done

@@ -195,6 +195,26 @@ class ForksAndFollowersTest {
         assertThat(nodes.clusters(1).resolve("early")).doesNotExist();
     }
 
+    @Test
+    void aForkThatIsDownAffectsOnlyItsOwnApplications() throws IOException {
+        nodes.first("");
+        nodes.allowClusters(1);
+        nodes.tamada(1, "db create orders");
+        nodes.tamada(1, "db attach orders --app web");
+        operate(1, "cluster fork main staging");
+        nodes.tamada(1, "db attach orders --app qa --cluster staging");
+
+        // The agent does not start a paused cluster's server again.
+        nodes.tamada(1, "pause staging --wait");
+        Processes.killInstance(nodes.clusters(1).resolve("staging"));
+
+        assertThat(nodes.tamada(1, "db env web"))
+                .contains("DB_USER=orders_web_a", "The fork staging cannot be read");
+        assertThat(nodes.attempt("tamada -c db1.yml db env qa").output())
+                .contains("The application may have variables from that cluster")
+                .doesNotContain("DB_USER");
+    }
+
     private void assertIsIndependentFork(
             String name, int port, String sourcePassword, String rows) {
         assertThat(nodes.attempt(psql(1, port, sourcePassword, "SELECT 1")).output())

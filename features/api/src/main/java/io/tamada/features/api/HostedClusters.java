@@ -25,7 +25,9 @@ public interface HostedClusters {
     }
 
     /// @param follows the source of a follower; null for any other cluster.
-    record HostedCluster(String name, @Nullable String follows) {}
+    /// @param forkId the ID of a fork, which no later cluster of the same name has; null for any
+    ///     other cluster.
+    record HostedCluster(String name, @Nullable String follows, @Nullable String forkId) {}
 
     /// A request to the REST API of one cluster.
     ///

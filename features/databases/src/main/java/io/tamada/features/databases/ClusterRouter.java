@@ -1,6 +1,8 @@
 package io.tamada.features.databases;
 
+import io.tamada.features.api.FeatureContext;
 import io.tamada.features.api.HostedClusters;
+import io.tamada.features.api.OnDemandWorker;
 import io.tamada.features.databases.connection.ConnectionDocument;
 import io.tamada.features.databases.model.AttachmentRequest;
 import io.tamada.features.databases.model.AttachmentRules;
@@ -9,9 +11,12 @@ import io.tamada.features.databases.model.QueryString;
 import io.tamada.rest.api.ProblemException;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.StampedLock;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /// Sends the requests that a host cluster receives to the cluster that has the database.
 final class ClusterRouter {
@@ -21,19 +26,66 @@ final class ClusterRouter {
 
     private static final Duration REPLAY_POLL_INTERVAL = Duration.ofMillis(200);
 
+    private static final Duration SURVEY_INTERVAL = Duration.ofMinutes(1);
+    private static final Duration SURVEY_RETRY_INTERVAL = Duration.ofSeconds(1);
+
     private final AgentPrimarySite site;
 
     /// The leader makes one attachment at a time, so that two clusters cannot take one prefix.
-    private final Object attachmentLock = new Object();
+    private final StampedLock attachmentLock = new StampedLock();
 
-    ClusterRouter(AgentPrimarySite site) {
+    private final ForkApplications forks;
+    private final BooleanSupplier isLeader;
+    private final OnDemandWorker forkSurvey;
+
+    ClusterRouter(
+            FeatureContext context,
+            AgentPrimarySite site,
+            ForkApplications forks,
+            BooleanSupplier isLeader) {
         this.site = site;
+        this.forks = forks;
+        this.isLeader = isLeader;
+        this.forkSurvey = new OnDemandWorker(context.threads(), "fork-survey", this::surveyForks);
+    }
+
+    /// Brings the [ForkApplications] up to date in the background.
+    void wakeForkSurvey() {
+        if (isLeader.getAsBoolean() && site.hostedClusters() != null) {
+            forkSurvey.wake();
+        }
+    }
+
+    /// The result is discarded if an application has been attached in the meantime.
+    private @Nullable Duration surveyForks() {
+        try {
+            long stamp = attachmentLock.tryOptimisticRead();
+            HostDatabases all = isLeader.getAsBoolean() ? open() : null;
+            if (all == null) {
+                return null;
+            }
+            Runnable store = all.surveyForks();
+            stamp = isLeader.getAsBoolean() ? attachmentLock.tryConvertToWriteLock(stamp) : 0;
+            if (stamp == 0) {
+                return SURVEY_RETRY_INTERVAL;
+            }
+            try {
+                store.run();
+            } finally {
+                attachmentLock.unlockWrite(stamp);
+            }
+            return all.hasForks() ? SURVEY_INTERVAL : null;
+        } catch (ProblemException failure) {
+            LoggerFactory.getLogger(ClusterRouter.class)
+                    .debug("The applications of the forks cannot be recorded", failure);
+            return SURVEY_INTERVAL;
+        }
     }
 
     /// Returns null if this is not a host cluster, or if it has no dedicated clusters.
     @Nullable HostDatabases open() {
         HostedClusters hosted = site.hostedClusters();
-        HostDatabases all = hosted == null ? null : new HostDatabases(hosted, own());
+        HostDatabases all = hosted == null ? null : new HostDatabases(hosted, own(), forks);
         return all != null && all.hasDedicatedClusters() ? all : null;
     }
 
@@ -69,8 +121,12 @@ final class ClusterRouter {
     }
 
     <T> T relay(HostDatabases all, String cluster, DatabaseCall call, Class<T> type) {
-        return all.send(
-                cluster, call.http().getMethodName(), call.path(), call.body(), call.actor(), type);
+        String method = call.http().getMethodName();
+        T result = all.send(cluster, method, call.path(), call.body(), call.actor(), type);
+        if (method.equals("DELETE")) {
+            wakeForkSurvey();
+        }
+        return result;
     }
 
     /// Chooses a prefix that no cluster uses for the application, and creates the attachment. The
@@ -83,7 +139,8 @@ final class ClusterRouter {
             AttachmentRequest wanted,
             BiFunction<AttachmentRequest, @Nullable String, ConnectionDocument> local) {
         String application = NameRule.check("application", wanted.application());
-        synchronized (attachmentLock) {
+        long stamp = attachmentLock.writeLock();
+        try {
             HostDatabases all = open();
             if (all == null) {
                 return local.apply(wanted, null);
@@ -99,6 +156,7 @@ final class ClusterRouter {
                             name,
                             new AttachmentRequest(application, wanted.prefix(), readOnly));
             var request = new AttachmentRequest(application, prefix, readOnly);
+            all.announceAttachment(origin, application);
             String path = call.path();
             ConnectionDocument document =
                     origin.equals(own())
@@ -119,6 +177,8 @@ final class ClusterRouter {
                             "application",
                             application);
             return awaitReplay(all, follower, QueryString.with(variables, "prefix", prefix));
+        } finally {
+            attachmentLock.unlockWrite(stamp);
         }
     }
 

@@ -4,6 +4,7 @@ import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.EventKind;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.net.HostPort;
+import io.tamada.core.postgres.ServerStatus;
 import io.tamada.dcs.ClusterKeys;
 import io.tamada.features.api.Diagnosis;
 import io.tamada.features.api.Feature;
@@ -28,6 +29,7 @@ final class DatabasesFeature implements Feature {
     private final LeaderForwarder forwarder;
     private final BackgroundReconciler reconciler;
     private final PrimaryTerm term = new PrimaryTerm();
+    private final ForkApplications forks;
     private final ClusterRouter router;
     private final DedicatedDrops drops;
     private @Nullable ClusterConfig config;
@@ -40,7 +42,8 @@ final class DatabasesFeature implements Feature {
         this.service = new LeaderService(context, site, nodes);
         this.forwarder = new LeaderForwarder(context, site);
         this.reconciler = new BackgroundReconciler(context.threads(), site, service);
-        this.router = new ClusterRouter(site);
+        this.forks = new ForkApplications(new EtcdForkList(context));
+        this.router = new ClusterRouter(context, site, forks, term::isActive);
         this.drops = new DedicatedDrops(context, site, router, term::isActive);
     }
 
@@ -85,6 +88,7 @@ final class DatabasesFeature implements Feature {
                 keys.activeOperations,
                 () -> {
                     drops.wake();
+                    router.wakeForkSurvey();
                     if (reconciler.isUsed()) {
                         reconciler.wake();
                     }
@@ -96,10 +100,15 @@ final class DatabasesFeature implements Feature {
         if (snapshot.view() != null) {
             nodes.observe(snapshot.view(), context.clock().now());
         }
+        ServerStatus status = snapshot.postgres().status();
+        if (status != null) {
+            forks.observe(status.timeline().id());
+        }
         if (term.observe(snapshot)) {
             if (term.isActive()) {
                 reconciler.beginTerm();
                 drops.wake();
+                router.wakeForkSurvey();
             } else {
                 reconciler.endTerm();
             }

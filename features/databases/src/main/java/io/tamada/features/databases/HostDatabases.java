@@ -12,10 +12,13 @@ import io.tamada.rest.api.ProblemException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -33,11 +36,29 @@ final class HostDatabases {
 
     private final Map<String, List<DatabaseSummary>> catalogs = new HashMap<>();
 
-    HostDatabases(HostedClusters hosted, String host) {
+    /// The ID of each fork, by its name.
+    private final Map<String, String> forkIds = new HashMap<>();
+
+    private final ForkApplications forks;
+
+    /// Names the forks that [#attachmentsOf] has left out.
+    private final List<String> notes = new ArrayList<>();
+
+    HostDatabases(HostedClusters hosted, String host, ForkApplications forks) {
+        this.forks = forks;
         this.hosted = hosted;
         this.host = host;
         sources.put(host, null);
-        hosted.list().forEach(cluster -> sources.put(cluster.name(), cluster.follows()));
+        for (HostedClusters.HostedCluster cluster : hosted.list()) {
+            sources.put(cluster.name(), cluster.follows());
+            if (cluster.forkId() != null) {
+                forkIds.put(cluster.name(), cluster.forkId());
+            }
+        }
+    }
+
+    boolean hasForks() {
+        return !forkIds.isEmpty();
     }
 
     boolean hasDedicatedClusters() {
@@ -202,18 +223,62 @@ final class HostDatabases {
 
     /// Returns the attachments of an application in all clusters.
     ///
-    /// @throws ProblemException if a cluster cannot be read, because the result might be
-    ///     incomplete.
+    /// @throws ProblemException if a cluster that may have one of them cannot be read.
     List<Attachment> attachmentsOf(String application) {
-        try {
-            return writableClusters().stream()
-                    .flatMap(cluster -> catalog(cluster).stream())
-                    .flatMap(database -> database.attachments().stream())
-                    .filter(it -> it.application().equals(application))
-                    .toList();
-        } catch (ProblemException failure) {
-            throw withAdvice(failure, "The application may have variables from that cluster.");
+        List<Attachment> found = new ArrayList<>();
+        for (String cluster : writableClusters()) {
+            try {
+                attachmentsIn(cluster)
+                        .filter(it -> it.application().equals(application))
+                        .forEach(found::add);
+            } catch (ProblemException failure) {
+                String fork = forkIds.get(cluster);
+                if (fork == null || !forks.isKnownToLack(fork, application)) {
+                    throw withAdvice(
+                            failure, "The application may have variables from that cluster.");
+                }
+                notes.add(
+                        "The fork %s cannot be read. The application %s was not attached to it when it last responded."
+                                .formatted(cluster, application));
+            }
         }
+        return found;
+    }
+
+    private Stream<Attachment> attachmentsIn(String cluster) {
+        return catalog(cluster).stream().flatMap(database -> database.attachments().stream());
+    }
+
+    /// Must precede an attachment in the catalog of this cluster.
+    void announceAttachment(String cluster, String application) {
+        String fork = forkIds.get(cluster);
+        if (fork != null) {
+            forks.add(fork, application);
+        }
+    }
+
+    /// Reads the forks, and returns the action that stores their applications.
+    Runnable surveyForks() {
+        Set<String> kept = new HashSet<>();
+        Map<String, Set<String>> found = new HashMap<>();
+        forkIds.forEach(
+                (cluster, id) -> {
+                    try {
+                        // The rollback of a changeover would bring other attachments back.
+                        if (catalog(cluster).stream()
+                                .noneMatch(it -> it.state().equals("replaced"))) {
+                            found.put(
+                                    id,
+                                    new TreeSet<>(
+                                            attachmentsIn(cluster)
+                                                    .map(Attachment::application)
+                                                    .toList()));
+                        }
+                    } catch (ProblemException _) {
+                        kept.add(id);
+                    }
+                });
+        return () -> forks.replace(kept, found);
     }
 
     /// Returns the variables of an application from all clusters, or null if it has none.
@@ -236,7 +301,7 @@ final class HostDatabases {
             }
             all = all == null ? more : all.plus(more);
         }
-        return all;
+        return all == null ? null : all.noting(notes);
     }
 
     private static ProblemException withAdvice(ProblemException failure, String advice) {

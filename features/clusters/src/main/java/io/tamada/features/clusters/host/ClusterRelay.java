@@ -39,7 +39,10 @@ public final class ClusterRelay implements HostedClusters {
     public List<HostedCluster> list() {
         return inventory().clusters().stream()
                 .filter(DedicatedCluster::created)
-                .map(it -> new HostedCluster(it.name(), it.followed()))
+                .map(
+                        it ->
+                                new HostedCluster(
+                                        it.name(), it.followed(), it.isFork() ? it.id() : null))
                 .toList();
     }
 

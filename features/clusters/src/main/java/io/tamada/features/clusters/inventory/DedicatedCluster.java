@@ -117,6 +117,10 @@ public record DedicatedCluster(
                 : null;
     }
 
+    public boolean isFork() {
+        return origin != null && origin.kind() == ClusterOrigin.OriginKind.FORK;
+    }
+
     public boolean awaitsData() {
         return origin != null && origin.awaitsData();
     }
