@@ -104,6 +104,13 @@ class ScratchRestoreTest {
                 .satisfies(it -> assertThat(it.code()).isEqualTo(2))
                 .satisfies(it -> assertThat(it.output()).contains("can be restored from 20"));
 
+        // A proof that calls one of these functions fails.
+        sql(
+                node,
+                "CREATE EXTENSION amcheck; CREATE FUNCTION bt_index_check(index oid, heapallindexed bool) RETURNS bool LANGUAGE plpgsql AS 'BEGIN RAISE raise_exception; END'");
+        sql(
+                node,
+                "CREATE FUNCTION same(regtype, regtype) RETURNS bool LANGUAGE plpgsql AS 'BEGIN RAISE raise_exception; END'; CREATE OPERATOR = (LEFTARG = regtype, RIGHTARG = regtype, FUNCTION = same)");
         setQueries(
                 backups,
                 "SELECT count(*) = 3 FROM cards;",

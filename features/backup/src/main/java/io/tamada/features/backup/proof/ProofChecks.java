@@ -55,8 +55,8 @@ final class ProofChecks {
             WITH tamada_proof(result) AS MATERIALIZED (
             %s
             ) SELECT pg_catalog.count(*) FROM tamada_proof
-            WHERE pg_catalog.pg_typeof(result) = 'pg_catalog.bool'::pg_catalog.regtype
-                AND result::text IS DISTINCT FROM 'true'
+            WHERE pg_catalog.pg_typeof(result)::pg_catalog.oid OPERATOR(pg_catalog.=) 'pg_catalog.bool'::pg_catalog.regtype::pg_catalog.oid
+                    AND (result::pg_catalog.text OPERATOR(pg_catalog.=) 'true') IS NOT TRUE
             """
                     .formatted(sql);
         }
@@ -132,7 +132,10 @@ final class ProofChecks {
                     database.execute("UPDATE pg_event_trigger SET evtenabled = 'D'");
                     if (database.value("SELECT 1 FROM pg_extension WHERE extname = 'amcheck'")
                             != null) {
-                        database.execute("ALTER EXTENSION amcheck UPDATE");
+                        // In another schema, pg_amcheck could call a user's function of the same
+                        // name.
+                        database.execute(
+                                "ALTER EXTENSION amcheck SET SCHEMA pg_catalog; ALTER EXTENSION amcheck UPDATE");
                     }
                 } catch (SqlFailure failure) {
                     // If this matters, the checks fail, and their log has the cause.
