@@ -8,6 +8,7 @@ import io.tamada.core.cluster.ConfigChange;
 import io.tamada.core.cluster.ConfigChange.Author;
 import io.tamada.core.cluster.ConfigChange.ChangedSetting;
 import io.tamada.dcs.kv.Bytes;
+import io.tamada.platform.log.PasswordMask;
 import io.tamada.platform.runtime.IsoTimestamp;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -105,7 +106,7 @@ public record ConfigHistory(List<ConfigChange> changes, String digest, @Nullable
     }
 
     private static String words(String text) {
-        String printable = Secrets.hidden(text).replaceAll("\\p{Cntrl}", " ").strip();
+        String printable = PasswordMask.forExport(text).replaceAll("\\p{Cntrl}", " ").strip();
         return printable.length() > MAX_AUTHOR_LENGTH
                 ? printable.substring(0, MAX_AUTHOR_LENGTH)
                 : printable;

@@ -6,9 +6,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.tamada.core.cluster.ConfigChange;
 import io.tamada.dcs.kv.Bytes;
+import io.tamada.platform.log.PasswordMask;
 import io.tamada.platform.settings.SettingDefinition;
 import io.tamada.platform.settings.SettingScope;
 import io.tamada.platform.settings.SettingsSchema;
+import java.net.URL;
 import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -78,7 +80,7 @@ public final class ExportFilter {
     /// A message or a part of a log, without quoted commands, URLs and passwords.
     public static String text(String text) {
         String withoutCommands = QUOTED_COMMAND.matcher(text).replaceAll("$1" + Secrets.HIDDEN);
-        return Secrets.hidden(
+        return PasswordMask.forExport(
                 URL.matcher(withoutCommands)
                         .replaceAll(
                                 url ->

@@ -24,23 +24,11 @@ public final class Secrets {
     private static final Set<String> NO_SECRETS =
             Set.of("password_encryption", "ssl_passphrase_command_supports_reload");
 
-    /// The text between two words is looked at once, and a word from its beginning only: the time
-    /// that this takes grows with the length of the text, whatever it is.
-    private static final Pattern ASSIGNED =
-            Pattern.compile(
-                    "(?i)(?<![a-z0-9_-])(?=[a-z0-9_-]*?"
-                            + "(?:passw|passphrase|secret|token|credential|access_?key|api_?key))"
-                            + "([a-z0-9_-]++[\"']?(?:\\s*+[=:]\\s*+|\\s++))"
-                            + "(\"[^\"]*+\"|'[^']*+'|[^\\s,;&]++)");
-
-    /// Also what is no password, for want of an `@`: nobody has to look at it again.
-    private static final Pattern IN_URL = Pattern.compile("(://[^\\s:/@]*+:)([^\\s@]++)(@?)");
-
     private Secrets() {}
 
     /// The same document without them, its members in the order of their names.
     public static JsonNode hidden(JsonNode node) {
-        return hidden(node, Secrets::isSecretName, Secrets::hidden);
+        return hidden(node, Secrets::isSecretName, PasswordMask::forExport);
     }
 
     /// @param isSecret selects by name the members whose whole value is hidden.
@@ -72,13 +60,6 @@ public final class Secrets {
 
     static boolean isSecretName(String name) {
         return NAME.matcher(name).find() && !NO_SECRETS.contains(name);
-    }
-
-    /// Applies the [PasswordMask], and also hides the word after any name that suggests a secret.
-    public static String hidden(String text) {
-        String assigned = ASSIGNED.matcher(PasswordMask.inEntries(text)).replaceAll("$1" + HIDDEN);
-        return IN_URL.matcher(assigned)
-                .replaceAll(url -> url.group(3).isEmpty() ? "$0" : "$1" + HIDDEN + "@");
     }
 
     static Map<String, JsonNode> sorted(ObjectNode object) {

@@ -43,7 +43,28 @@ public final class PasswordMask {
     private static final Pattern CSV_ENTRY =
             Pattern.compile("\\d{4}-\\d\\d-\\d\\d [\\d:.]++ [^\\s,]++,");
 
+    /// The text between two words is looked at once, and a word from its beginning only: the time
+    /// that this takes grows with the length of the text, whatever it is.
+    private static final Pattern ASSIGNED =
+            Pattern.compile(
+                    "(?i)(?<![a-z0-9_-])(?=[a-z0-9_-]*?"
+                            + "(?:passw|passphrase|secret|token|credential|access_?key|api_?key))"
+                            + "([a-z0-9_-]++[\"']?(?:\\s*+[=:]\\s*+|\\s++))"
+                            + "(\"[^\"]*+\"|'[^']*+'|[^\\s,;&]++)");
+
+    /// Also what is no password, for want of an `@`: nobody has to look at it again.
+    private static final Pattern ANY_IN_URL = Pattern.compile("(://[^\\s:/@]*+:)([^\\s@]++)(@?)");
+
     private PasswordMask() {}
+
+    /// Masks a text that is published or passed on. In addition to [#inEntries], this hides the
+    /// word after any name that suggests a secret, even if that word is harmless.
+    public static String forExport(String text) {
+        String assigned = ASSIGNED.matcher(inEntries(text)).replaceAll("$1" + MASK);
+        return ANY_IN_URL
+                .matcher(assigned)
+                .replaceAll(url -> url.group(3).isEmpty() ? "$0" : "$1" + MASK + "@");
+    }
 
     /// Masks a message, or each entry of a part of a log.
     public static String inEntries(String text) {
