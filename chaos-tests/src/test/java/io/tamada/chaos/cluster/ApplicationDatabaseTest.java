@@ -143,6 +143,22 @@ class ApplicationDatabaseTest {
                 .isEmpty();
     }
 
+    @Test
+    @Thorough
+    void doctorWarnsAboutAdoptedDatabasesThatShareTheirOwner() {
+        nodes.first("");
+        nodes.run(
+                nodes.psql(
+                        1,
+                        "CREATE ROLE legacy",
+                        "CREATE DATABASE crm OWNER legacy",
+                        "CREATE DATABASE payroll OWNER legacy"));
+        db(1, "create crm --adopt");
+
+        nodes.await(
+                "tamada -c db1.yml doctor | tr -s ' \\n' ' ' | grep 'WARN.*crm and payroll are not separated.*pg_dump --no-owner'");
+    }
+
     private void rotateSecret() {
         nodes.run("tamada -c db2.yml rotate secret");
         for (int node = 1; node <= 3; node++) {

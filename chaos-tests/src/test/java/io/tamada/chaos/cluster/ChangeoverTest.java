@@ -231,6 +231,9 @@ class ChangeoverTest {
     void theCheckNamesWhatStaysBehindAndOnlyAcceptedDifferencesPass() throws IOException {
         var _ = TestBinaries.ofVersion(17);
         startWithApplication(15, 1);
+        // A drop adds triggers to the catalog, which is copied too.
+        nodes.tamada(1, "db create idle");
+        nodes.tamada(1, "db drop idle --now --force");
         nodes.tamada(
                 1,
                 "edit-config --force -p 'archive_command=test -e %p' -s 'tamada.backup.schedule=0 3 * * *'");
@@ -349,6 +352,29 @@ class ChangeoverTest {
         killAgentInEveryStep(begin(CHANGEOVER), STEPS);
         assertRuns(17);
         assertThat(writeDirectly(nodes.postgres).output()).contains("is not permitted to log in");
+    }
+
+    @Test
+    @Thorough
+    void anErrorOfTheReplicationStaysOutOfThePublicRecord() throws IOException {
+        var _ = TestBinaries.ofVersion(17);
+        startWithApplication(15, 1);
+        // Only the new version rejects the row, with an error that quotes its value.
+        application.sql(
+                "CREATE DOMAIN card AS text CHECK (CASE WHEN version() ~ '^PostgreSQL 15' THEN true ELSE VALUE::int > 0 END);"
+                        + "CREATE TABLE cards (number card PRIMARY KEY); INSERT INTO cards VALUES ('hush')");
+
+        String operation = begin(CHANGEOVER);
+
+        assertThat(awaitResult(operation)).contains("has failed");
+        assertThat(log()).contains("\"hush\"");
+        assertThat(
+                        nodes.run(
+                                        "curl -fsk --noproxy '*' https://127.0.0.1:%d/v1/operations/%s"
+                                                .formatted(nodes.api, operation))
+                                .output())
+                .contains("The replication of the database shop keeps failing")
+                .doesNotContain("hush");
     }
 
     private String begin(String command) {

@@ -45,6 +45,7 @@ public class ProtectedSettingsTest {
                 "custom_conf",
                 "log_directory",
                 "log_filename",
+                "external_pid_file",
                 "oauth_validator_libraries",
                 "extension_control_path",
                 "archive_command",
