@@ -139,6 +139,8 @@ public final class PatroniControlStore implements ControlStore {
         } catch (IOException _) {
             // What is left is deleted below, if this user may access it.
         }
+
+        var _ = write(List.of(), new Op.Delete(keys.forkApplications), timeout);
         WriteResult result = delete(all, timeout);
         for (Bytes prefix :
                 List.of(
