@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tamada.core.membership.DiscoveryResult.Location;
+import io.tamada.platform.json.BoundedJson;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
@@ -32,7 +33,8 @@ final class LocationDocument {
                             + "|([0-9A-Fa-f:.]{2,45})");
 
     private static final ObjectMapper JSON =
-            new ObjectMapper()
+            BoundedJson.mapper()
+                    .build()
                     .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
                     .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 

@@ -15,8 +15,10 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.ReferenceCountUtil;
+import io.tamada.platform.json.BoundedJson;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.StringReader;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
@@ -28,6 +30,12 @@ import org.jspecify.annotations.Nullable;
 final class HttpMessageCodec implements AutoCloseable {
 
     private static final int HEADER_LIMIT_BYTES = 64 * 1024;
+
+    /// Callers parse a body into a tree. The largest legitimate one lists about 8,000 backups.
+    private static final int MAX_TOKENS = 400_000;
+
+    /// The documents of the REST API have more bytes than this for each token.
+    private static final int BYTES_PER_TOKEN = 3;
 
     private final EmbeddedChannel channel =
             new EmbeddedChannel(
@@ -134,7 +142,13 @@ final class HttpMessageCodec implements AutoCloseable {
         }
     }
 
-    private WebResponse response(HttpResponse complete) {
+    private WebResponse response(HttpResponse complete) throws IOException {
+        String text = body.toString(StandardCharsets.UTF_8);
+        int maxTokens = Math.min(MAX_TOKENS, bodyLimitBytes / BYTES_PER_TOKEN);
+        if (text.length() > maxTokens
+                && BoundedJson.countTokens(new StringReader(text), maxTokens) > maxTokens) {
+            throw new IOException("its answer has too many JSON names, values and brackets");
+        }
         SortedMap<String, String> headers = new TreeMap<>();
         complete.headers()
                 .forEach(
@@ -142,8 +156,7 @@ final class HttpMessageCodec implements AutoCloseable {
                                 headers.put(
                                         header.getKey().toLowerCase(Locale.ROOT),
                                         header.getValue()));
-        return new WebResponse(
-                complete.status().code(), headers, body.toString(StandardCharsets.UTF_8));
+        return new WebResponse(complete.status().code(), headers, text);
     }
 
     @Override

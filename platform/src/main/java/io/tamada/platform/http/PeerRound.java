@@ -32,6 +32,9 @@ public final class PeerRound {
     /// A status document has about 1 kB. No usable response is larger than this.
     private static final int BODY_LIMIT_BYTES = 256 * 1024;
 
+    /// The responses of one round are in memory together, so many targets share this limit.
+    private static final int ROUND_LIMIT_BYTES = 4 << 20;
+
     /// @param url API URL of the member.
     public record PeerTarget(String name, String url) {
 
@@ -82,7 +85,10 @@ public final class PeerRound {
                 defaults.with()
                         .tls(context)
                         .verifiesHostName(tls == null)
-                        .bodyLimitBytes(BODY_LIMIT_BYTES)
+                        .bodyLimitBytes(
+                                Math.min(
+                                        BODY_LIMIT_BYTES,
+                                        ROUND_LIMIT_BYTES / Math.max(1, targets.size())))
                         .build();
         AtomicReferenceArray<@Nullable T> results = new AtomicReferenceArray<>(targets.size());
         CountDownLatch unanswered = new CountDownLatch(targets.size());

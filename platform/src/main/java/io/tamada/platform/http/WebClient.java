@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 /// @param verifiesHostName whether the server's certificate must be issued for the host of the URL.
 /// @param connectTimeout limits the connection attempt and the TLS handshake; null if only the
 ///     timeout of the whole request limits them.
-/// @param bodyLimitBytes the largest accepted response body, or [#IGNORE_BODY].
+/// @param bodyLimitBytes the largest accepted response body, or [#IGNORE_BODY]. It also limits the
+///     number of JSON tokens in the body.
 /// @param proxy null for a direct connection.
 @RecordBuilder
 public record WebClient(
@@ -39,7 +40,7 @@ public record WebClient(
     /// With this limit the client reads only the status and the headers of a response.
     public static final int IGNORE_BODY = -1;
 
-    public static final WebClient DEFAULT = new WebClient(null, true, null, 16 << 20, null);
+    public static final WebClient DEFAULT = new WebClient(null, true, null, 8 << 20, null);
 
     static {
         HttpMessageCodec.preload();

@@ -12,6 +12,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -23,7 +24,7 @@ class WebClientTest {
     private static final Duration AMPLE = Duration.ofSeconds(30);
     private static final String EMPTY = "HTTP/1.1 204 No Content\r\n\r\n";
 
-    private final ServerSocket server = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
+    private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final String authority = "127.0.0.1:" + server.getLocalPort();
     private final WebRequest get = WebRequest.of("GET", "http://" + authority + "/x", null);
 
@@ -179,5 +180,53 @@ class WebClientTest {
 
         assertThat(WebFailures.isTimeout(failure)).isTrue();
         assertThat(WebFailures.wasNotSent(failure)).isTrue();
+    }
+
+    @Test
+    void aBodyThatWouldMakeALargeTreeIsAFailure() {
+        var _ = serve("HTTP/1.0 200 OK\r\n\r\n[" + "[[]],".repeat(150_000) + "0]");
+
+        assertThatThrownBy(() -> WebClient.DEFAULT.send(get, AMPLE))
+                .hasMessageContaining("too many JSON");
+    }
+
+    @Test
+    void aListOfThousandsOfBackupsIsRead() throws IOException {
+        String backup =
+                "{" + "\"some_field\":\"some value\",".repeat(15) + "\"references\":[\"label\"]},";
+        String body = "[" + backup.repeat(5000) + "{}]";
+        var _ = serve("HTTP/1.0 200 OK\r\n\r\n" + body);
+
+        assertThat(WebClient.DEFAULT.send(get, AMPLE).body()).hasSameSizeAs(body);
+    }
+
+    @Test
+    void theTargetsOfARoundShareOneLimit() {
+        String url = "http://" + authority;
+        for (int i = 0; i < 40; i++) {
+            var _ = serve("HTTP/1.0 200 OK\r\n\r\n" + "x".repeat(200_000));
+        }
+        var targets = Collections.nCopies(40, new PeerRound.PeerTarget("member", url));
+        var statuses =
+                new PeerRound.ResponseParser<String>() {
+                    @Override
+                    public String answered(String name, WebResponse answer) {
+                        return "read";
+                    }
+
+                    @Override
+                    public String missing(String name, String reason) {
+                        return reason;
+                    }
+                };
+
+        assertThat(
+                        new PeerRound(null)
+                                .send(
+                                        targets,
+                                        new PeerRequest("GET", "/x", null, null, null),
+                                        AMPLE,
+                                        statuses))
+                .containsOnly("its answer is too large");
     }
 }

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.BooleanSetting;
+import io.tamada.platform.json.BoundedJson;
 import io.tamada.rest.api.ApiJson;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +19,7 @@ public final class JsonBody {
 
     /// Decimals stay as they were written, so that a configuration reads back as it was sent.
     private static final JsonMapper JSON =
-            JsonMapper.builder()
+            BoundedJson.mapper()
                     .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
                     .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
                     .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)

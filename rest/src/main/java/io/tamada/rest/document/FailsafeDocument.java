@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tamada.core.failsafe.FailsafeRequest;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.wal.Lsn;
+import io.tamada.platform.json.BoundedJson;
 import io.tamada.rest.api.ApiJson;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -32,7 +33,7 @@ public record FailsafeDocument(
     /// not send it.
     public static final String TTL_HEADER = "x-tamada-consent-ms";
 
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = BoundedJson.mapper().build();
 
     public static String of(FailsafeRequest call) {
         Map<String, Long> slots = new LinkedHashMap<>();

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.membership.Handshake;
 import io.tamada.core.port.TimeSource;
+import io.tamada.platform.json.BoundedJson;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HashMap;
@@ -35,7 +36,7 @@ public final class HandshakeApi {
     private static final int OK = 200;
     private static final int REFUSED = 403;
     private static final int NOT_YET = 503;
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = BoundedJson.mapper().build();
 
     private final HandshakeKey key;
     private final HandshakeKey ownKey;

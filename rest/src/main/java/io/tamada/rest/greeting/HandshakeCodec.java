@@ -9,6 +9,7 @@ import io.tamada.core.member.MemberName;
 import io.tamada.core.membership.Handshake;
 import io.tamada.core.membership.NodeAddress;
 import io.tamada.core.membership.NodeId;
+import io.tamada.platform.json.BoundedJson;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +18,7 @@ import java.util.List;
 /// fields.
 final class HandshakeCodec {
 
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = BoundedJson.mapper().build();
 
     private HandshakeCodec() {}
 

@@ -3,6 +3,7 @@ package io.tamada.rest.greeting;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tamada.core.membership.Handshake;
+import io.tamada.platform.json.BoundedJson;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.HexFormat;
@@ -13,7 +14,7 @@ public final class HandshakeRound {
     /// The path of the first request.
     public static final String PATH = "/greeting";
 
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = BoundedJson.mapper().build();
     private static final int NONCE_BYTES = 16;
 
     private final HandshakeKey key;

@@ -2,6 +2,7 @@ package io.tamada.rest.http;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
+import io.tamada.platform.json.BoundedJson;
 import io.tamada.rest.api.Problem;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -29,8 +30,7 @@ final class ParsingMemory {
 
     private static final int COST_PER_TOKEN = 150;
 
-    private static final JsonFactory COUNTING =
-            JsonFactory.builder().disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES).build();
+    private static final JsonFactory COUNTING = BoundedJson.factory().build();
 
     private final Semaphore free = new Semaphore(LIMIT_BYTES);
 

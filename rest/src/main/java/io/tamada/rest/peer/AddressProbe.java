@@ -6,6 +6,7 @@ import io.tamada.platform.http.PeerRequest;
 import io.tamada.platform.http.PeerRound;
 import io.tamada.platform.http.PeerTls;
 import io.tamada.platform.http.WebResponse;
+import io.tamada.platform.json.BoundedJson;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -17,7 +18,7 @@ public final class AddressProbe {
     /// @param name as it says in `patroni.name`; Patroni itself says so since 3.2.
     public record Agent(String scope, String name) {}
 
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = BoundedJson.mapper().build();
 
     private final PeerRound round;
 

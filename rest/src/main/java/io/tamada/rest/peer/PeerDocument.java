@@ -8,6 +8,7 @@ import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberTags;
 import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
+import io.tamada.platform.json.BoundedJson;
 import java.io.IOException;
 import java.util.Map;
 import java.util.SortedMap;
@@ -25,7 +26,7 @@ final class PeerDocument {
 
     private static final String STARTING = "starting";
 
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = BoundedJson.mapper().build();
 
     private PeerDocument() {}
 

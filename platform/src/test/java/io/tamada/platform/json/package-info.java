@@ -1,0 +1,4 @@
+@NullMarked
+package io.tamada.platform.json;
+
+import org.jspecify.annotations.NullMarked;
