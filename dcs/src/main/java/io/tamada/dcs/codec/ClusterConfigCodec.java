@@ -40,7 +40,9 @@ public final class ClusterConfigCodec {
     /// Returns the configuration, or null if the value is not a JSON object.
     public static @Nullable ClusterConfig decode(Bytes value, Warnings warnings) {
         ObjectNode json = DcsJson.parseObject(value);
-        return json == null ? null : new ClusterConfigCodec(json, warnings).config(value.text());
+        return json == null
+                ? null
+                : new ClusterConfigCodec(json, new LimitedWarnings(warnings)).config(value.text());
     }
 
     /// Returns the values of a configuration, from which a feature reads its cluster settings.

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.BooleanSetting;
 import io.tamada.dcs.kv.Bytes;
+import io.tamada.platform.json.BoundedJson;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +18,7 @@ final class DcsJson {
 
     /// Decimals stay as they were written: 0.10 does not become 0.1.
     private static final JsonMapper MAPPER =
-            JsonMapper.builder()
+            BoundedJson.mapper()
                     .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
                     .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
                     .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
@@ -25,7 +26,7 @@ final class DcsJson {
 
     private DcsJson() {}
 
-    /// The document, or null when the text is not JSON.
+    /// The document, or null when the text is not JSON or has too many tokens.
     static @Nullable JsonNode parse(Bytes text) {
         try {
             JsonNode node = MAPPER.readTree(text.toArray());

@@ -79,7 +79,8 @@ final class EtcdErrors {
                             : "TLS failed, check the certificates: " + inner);
         }
         String text = text(status);
-        if (inner != null && text.startsWith("io exception")) {
+        if (inner != null
+                && (text.startsWith("io exception") || text.startsWith("Failed to read message"))) {
             return oneLine(inner);
         }
         return text.isEmpty() ? status.getCode().name() : oneLine(text);

@@ -1,6 +1,5 @@
 package io.tamada.dcs.grpc;
 
-import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.LeaseGrantRequest;
 import io.etcd.jetcd.api.LeaseGrantResponse;
 import io.etcd.jetcd.api.LeaseGrpc;
@@ -29,7 +28,7 @@ final class GrpcEtcdKv implements EtcdKv {
     public KvResult<RangeResult> range(KeyRange range, Duration timeout) {
         return calls.call(
                 new EtcdCalls.EtcdCall<RangeRequest, RangeResponse, RangeResult>(
-                        KVGrpc.getRangeMethod(),
+                        BoundedKvMethods.RANGE,
                         EtcdMessages.range(range),
                         r ->
                                 new RangeResult(
@@ -44,7 +43,7 @@ final class GrpcEtcdKv implements EtcdKv {
     public KvResult<TxnResult> txn(Txn txn, Duration timeout) {
         return calls.call(
                 new EtcdCalls.EtcdCall<TxnRequest, TxnResponse, TxnResult>(
-                        KVGrpc.getTxnMethod(),
+                        BoundedKvMethods.TXN,
                         EtcdMessages.txn(txn),
                         r ->
                                 new TxnResult(

@@ -1,6 +1,7 @@
 package io.tamada.dcs.grpc;
 
 import io.etcd.jetcd.api.Event;
+import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.WatchCreateRequest;
 import io.etcd.jetcd.api.WatchGrpc;
 import io.etcd.jetcd.api.WatchProgressRequest;
@@ -19,6 +20,10 @@ import org.jspecify.annotations.Nullable;
 
 /// One stream of changes from one endpoint, from its opening to its end.
 final class WatchStream extends ClientCall.Listener<WatchResponse> {
+
+    /// An event has the old and the new value of a key. A larger batch of events ends the stream,
+    /// and the listener reads the keys again when the next stream starts.
+    private static final int MAX_MESSAGE_BYTES = 4 << 20;
 
     private final Bytes prefix;
     private final ChangeListener listener;
@@ -39,7 +44,9 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
 
     void open(ManagedChannel channel, Metadata headers) {
         ClientCall<WatchRequest, WatchResponse> opened =
-                channel.newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
+                channel.newCall(
+                        WatchGrpc.getWatchMethod(),
+                        CallOptions.DEFAULT.withMaxInboundMessageSize(MAX_MESSAGE_BYTES));
         call = opened;
         opened.start(this, headers);
         opened.request(1);
@@ -116,14 +123,14 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
 
     private void notifyChanges(WatchResponse response) {
         for (Event event : response.getEventsList()) {
-            Bytes before =
-                    event.hasPrevKv() ? EtcdMessages.bytes(event.getPrevKv().getValue()) : null;
-            Bytes after =
-                    event.getType() == Event.EventType.DELETE
-                            ? null
-                            : EtcdMessages.bytes(event.getKv().getValue());
+            Bytes before = event.hasPrevKv() ? value(event.getPrevKv()) : null;
+            Bytes after = event.getType() == Event.EventType.DELETE ? null : value(event.getKv());
             listener.changed(EtcdMessages.bytes(event.getKv().getKey()), before, after);
         }
+    }
+
+    private static Bytes value(KeyValue entry) {
+        return EtcdMessages.bytes(new ResponseBudget().admit(entry.getValue()));
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.tamada.dcs.kv.EtcdKv;
 import io.tamada.dcs.kv.KeyRange;
 import io.tamada.dcs.kv.KvResult;
 import io.tamada.dcs.kv.Txn;
+import io.tamada.platform.json.BoundedJson;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -45,7 +46,7 @@ public final class SecretStore {
     private static final String WRAPPED_KEY = "wrapped_key";
     private static final String VALUES = "values";
     private static final String KEY_CHECK = "key_check";
-    private static final ObjectMapper MAPPER = new ObjectMapper();
+    private static final ObjectMapper MAPPER = BoundedJson.mapper().build();
 
     /// @param revision 0 if the key does not exist.
     private record StoredDocument(ObjectNode json, long revision) {}

@@ -311,4 +311,15 @@ final class ClusterConfigCodecTest {
         String json = "{ \"ttl\" : 20, \"unknown\": [1, 2] }";
         assertThat(decode(json).json()).isEqualTo(json);
     }
+
+    @Test
+    void onlyTheFirstThousandInvalidValuesAreReported() {
+        List<String> reported = new ArrayList<>();
+        String json = "{\"postgresql\":{\"pg_hba\":[" + "1,".repeat(5000) + "\"valid\"]}}";
+
+        ClusterConfig config = ClusterConfigCodec.decode(Bytes.utf8(json), reported::add);
+
+        assertThat(Objects.requireNonNull(config).postgres().hba()).containsExactly("valid");
+        assertThat(reported).hasSize(1000);
+    }
 }
