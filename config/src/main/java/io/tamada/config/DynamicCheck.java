@@ -22,6 +22,15 @@ final class DynamicCheck {
     private DynamicCheck() {}
 
     static void check(Section document) {
+        Section section = checkKeys(document);
+        ClusterConfig config = asStored(section);
+        if (config != null) {
+            leaseRule(section, config);
+        }
+    }
+
+    /// Omits the checks of the codec, for which the whole document has to be copied.
+    static Section checkKeys(Section document) {
         Section section = document.describedBy(ClusterSettings.schema(), "");
         section.warn(
                 ClusterSettings.PRIMARY_RACE_BACKOFF,
@@ -31,11 +40,8 @@ final class DynamicCheck {
         postgresql(section.section("postgresql"));
         SlotCheck.check(section);
         warnAboutUnknownKeys(section.section("tamada"), "tamada");
-        ClusterConfig config = asStored(section);
-        if (config != null) {
-            leaseRule(section, config);
-        }
         section.warnAboutTheRest();
+        return section;
     }
 
     /// Checks the keys of a section and of all its subsections in the schema.

@@ -22,10 +22,11 @@ public record DynamicPostgresql(Scripts scripts, List<String> basebackup, List<S
 
     /// @param json the dynamic configuration; if it is not an object, it contains no settings.
     public static DynamicPostgresql of(String json) {
-        if (!(new YamlReader(new Problems()).value(json, "config", null)
-                        instanceof YamlValue.Mapping whole)
-                || !(whole.entries().get("postgresql") instanceof YamlValue.Mapping)) {
-            return new DynamicPostgresql(Scripts.NONE, List.of(), UnknownKeys.in(json));
+        YamlValue.Mapping whole = JsonValueReader.read(json);
+        if (whole == null) {
+            return NOTHING;
+        } else if (!(whole.entries().get("postgresql") instanceof YamlValue.Mapping)) {
+            return new DynamicPostgresql(Scripts.NONE, List.of(), UnknownKeys.in(whole));
         }
         Problems problems = new Problems();
         Section section =
@@ -33,7 +34,7 @@ public record DynamicPostgresql(Scripts scripts, List<String> basebackup, List<S
         Scripts scripts = ScriptsReader.read(section);
         List<String> basebackup = PostgresqlReader.baseBackup(section);
         List<String> warnings = new ArrayList<>(problems.errors());
-        warnings.addAll(UnknownKeys.in(json));
+        warnings.addAll(UnknownKeys.in(whole));
         return new DynamicPostgresql(scripts, basebackup, warnings);
     }
 }

@@ -8,9 +8,15 @@ import org.jspecify.annotations.Nullable;
 /// distance exceeds both 2 and a third of the known key's length.
 final class NearestKey {
 
+    /// No known key is nearly this long, and the time for a comparison grows with the length.
+    private static final int MAX_LENGTH = 200;
+
     private NearestKey() {}
 
     static @Nullable String to(String unknown, Collection<String> known) {
+        if (unknown.length() > MAX_LENGTH) {
+            return null;
+        }
         String nearest = null;
         int smallest = Integer.MAX_VALUE;
         for (String candidate : known) {

@@ -10,6 +10,9 @@ import java.util.Set;
 /// Collects the errors and warnings about the settings, so that one run reports all of them.
 public final class Problems {
 
+    /// The dynamic configuration is checked by the HA loop, and can have a problem in each value.
+    private static final int MAX_PER_KIND = 1000;
+
     /// One message, which begins with the place where the value was written.
     private record Line(Origin origin, String text) {
         @Override
@@ -33,8 +36,10 @@ public final class Problems {
     /// @param found a description of the value; text of the user must have passed through
     ///     [SafeText].
     void error(Origin origin, String key, String found, String expected) {
-        errors.add(new Line(origin, prefix(key) + "found " + found + ", expected " + expected));
-        wrongKeys.add(key);
+        if (errors.size() < MAX_PER_KIND) {
+            errors.add(new Line(origin, prefix(key) + "found " + found + ", expected " + expected));
+            wrongKeys.add(key);
+        }
     }
 
     /// Reports a setting that Tamada does not support and must not ignore.
@@ -46,7 +51,9 @@ public final class Problems {
     }
 
     void warning(Origin origin, String key, String text) {
-        warnings.add(new Line(origin, prefix(key) + text));
+        if (warnings.size() < MAX_PER_KIND) {
+            warnings.add(new Line(origin, prefix(key) + text));
+        }
     }
 
     /// Records the keys that a section may have, whether or not they are present.
@@ -56,7 +63,9 @@ public final class Problems {
 
     /// Records an unknown key. The suggestion is chosen later, when all sections have been read.
     void unknown(String section, String key, YamlValue value) {
-        unknown.add(new Unknown(section, key, value));
+        if (unknown.size() < MAX_PER_KIND) {
+            unknown.add(new Unknown(section, key, value));
+        }
     }
 
     private record Unknown(String section, String key, YamlValue value) {}

@@ -16,12 +16,13 @@ public final class UnknownKeys {
     ///
     /// @param json the dynamic configuration; if it is not an object, no key is unknown.
     public static List<String> in(String json) {
-        YamlValue value = new YamlReader(new Problems()).value(json, "config", null);
-        if (!(value instanceof YamlValue.Mapping mapping)) {
-            return List.of();
-        }
+        YamlValue.Mapping mapping = JsonValueReader.read(json);
+        return mapping == null ? List.of() : in(mapping);
+    }
+
+    static List<String> in(YamlValue.Mapping mapping) {
         Problems problems = new Problems();
-        DynamicCheck.check(Section.root(problems, mapping, ClusterSettings.schema()));
+        var _ = DynamicCheck.checkKeys(Section.root(problems, mapping, ClusterSettings.schema()));
         return problems.unknown();
     }
 

@@ -36,7 +36,7 @@ final class YamlReader {
     /// file, from exhausting the memory.
     private static final long MAXIMUM_FILE_BYTES = 4L * 1024 * 1024;
 
-    private static final int MAXIMUM_DEPTH = 50;
+    static final int MAXIMUM_DEPTH = 50;
 
     private static final Set<Tag> UNDERSTOOD =
             Set.of(

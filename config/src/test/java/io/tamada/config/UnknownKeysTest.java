@@ -2,6 +2,9 @@ package io.tamada.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.config.mapping.SettingsAsWritten;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class UnknownKeysTest {
@@ -34,5 +37,28 @@ class UnknownKeysTest {
         assertThat(UnknownKeys.added(null, before)).containsExactly(MISTYPED);
         assertThat(UnknownKeys.in("[]")).isEmpty();
         assertThat(UnknownKeys.in("{not JSON")).isEmpty();
+    }
+
+    @Test
+    void onlyTheFirstThousandAreReported() {
+        String json =
+                IntStream.range(0, 30_000)
+                        .mapToObj("\"key%d\":1"::formatted)
+                        .collect(Collectors.joining(",", "{", "}"));
+
+        assertThat(UnknownKeys.in(json)).hasSize(1000);
+    }
+
+    @Test
+    void aConfigurationThatTheAgentsWouldNotReadIsAnError() {
+        String json =
+                IntStream.range(0, 45_000)
+                        .mapToObj("\"k%d\":1"::formatted)
+                        .collect(Collectors.joining(",", "{", "}"));
+
+        assertThat(SettingsAsWritten.of(json).errors())
+                .singleElement()
+                .asString()
+                .contains("more than 120000 JSON tokens");
     }
 }

@@ -40,6 +40,18 @@ final class ConfigRequests {
     }
 
     CommandResponse patch(ObjectNode patch, Caller caller) {
+        return ConfigMemory.run(snapshots, () -> merge(patch, caller), ConfigRequests::busy);
+    }
+
+    CommandResponse put(ObjectNode config, Caller caller) {
+        return ConfigMemory.run(snapshots, () -> replace(config, caller), ConfigRequests::busy);
+    }
+
+    private static CommandResponse busy() {
+        return CommandResponse.ofMessage(503, ConfigMemory.BUSY);
+    }
+
+    private CommandResponse merge(ObjectNode patch, Caller caller) {
         Author author = caller.author();
         if (!(store.read(DCS_TIMEOUT) instanceof ClusterReadResult.Seen(_, StoredConfig stored))) {
             return CommandResponse.ofMessage(503, "the configuration cannot be read from etcd");
@@ -80,7 +92,7 @@ final class ConfigRequests {
         };
     }
 
-    CommandResponse put(ObjectNode config, Caller caller) {
+    private CommandResponse replace(ObjectNode config, Caller caller) {
         Author author = caller.author();
         String before =
                 store.read(DCS_TIMEOUT) instanceof ClusterReadResult.Seen(_, StoredConfig stored)
