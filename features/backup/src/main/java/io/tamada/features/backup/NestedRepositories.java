@@ -1,6 +1,5 @@
 package io.tamada.features.backup;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.features.api.SharedRepository.SetupInvocation;
 import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.repository.BackupException;
@@ -9,9 +8,9 @@ import io.tamada.features.backup.repository.PgBackRestConfig;
 import io.tamada.features.backup.repository.PgBackRestProgram;
 import io.tamada.features.backup.repository.Repository;
 import io.tamada.features.backup.repository.RepositorySecrets;
+import io.tamada.features.backup.repository.StanzaInfo;
 import io.tamada.features.backup.settings.BackupSettings;
 import io.tamada.platform.files.DurableFiles;
-import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -81,17 +80,13 @@ final class NestedRepositories {
                             PgBackRestProgram.find(),
                             new PgBackRestConfig(nested, secrets(), cluster, work),
                             work);
-            JsonNode stanza =
-                    ApiJson.parse(tool.run(PgBackRest.SHORT_TIMEOUT, "info", "--output=json"))
-                            .path(0);
+            StanzaInfo info = StanzaInfo.of(tool);
             // Code 1 means that there is no stanza, and 2 that it has no backup.
-            int status = stanza.at("/status/code").asInt(-1);
+            int status = info.stanza().at("/status/code").asInt(-1);
             if (status < 0 || status > 2) {
                 throw new IOException("%s cannot be read.".formatted(location));
             }
-            if (stanza.path("backup")
-                    .valueStream()
-                    .anyMatch(it -> it.at("/timestamp/start").asLong() > since.getEpochSecond())) {
+            if (info.backups().stream().anyMatch(it -> it.startedAt().isAfter(since))) {
                 return false;
             }
             for (String part : List.of("archive", "backup")) {

@@ -7,6 +7,8 @@ import io.tamada.features.backup.catalog.Retention;
 import io.tamada.features.backup.catalog.WalSegment;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.PgBackRest;
+import io.tamada.features.backup.repository.StanzaInfo;
+import io.tamada.features.backup.repository.StanzaInfo.ListedBackup;
 import io.tamada.rest.api.ApiJson;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,25 +55,22 @@ final class Removal {
     static Removal find(PgBackRest pgBackRest, Retention retention)
             throws BackupException, InterruptedException {
         Removal removal = new Removal(pgBackRest.withLowPriority(), retention.expired());
-        JsonNode info =
-                ApiJson.parse(pgBackRest.run(PgBackRest.SHORT_TIMEOUT, "info", "--output=json"))
-                        .path(0);
-        if (info.path("backup").isEmpty() && info.at("/status/code").asInt() != 2) {
+        StanzaInfo info = StanzaInfo.of(pgBackRest);
+        if (info.backups().isEmpty() && info.stanza().at("/status/code").asInt() != 2) {
             throw new BackupException("The list of backups cannot be read.");
         }
-        List<String> listed =
-                info.path("backup").valueStream().map(it -> it.path("label").asText()).toList();
+        List<String> listed = info.backups().stream().map(ListedBackup::label).toList();
         for (String name : removal.list(removal.path("backup")).keySet()) {
             if (RestoreTargets.isLabel(name) && !listed.contains(name)) {
                 removal.aborted.add(name);
             }
         }
         var archives = removal.list(removal.path("archive")).keySet();
-        JsonNode versions = info.path("db");
+        JsonNode versions = info.stanza().path("db");
         for (int i = 0; i < versions.size(); i++) {
             JsonNode id = versions.path(i).path("id");
             String name = versions.path(i).path("version").asText() + "-" + id.asText();
-            List<WalRange> needed = needed(info, id, retention);
+            List<WalRange> needed = needed(info.backupsOf(versions.path(i)), retention);
             // The present version keeps its WAL while it waits for its first backup.
             if (archives.contains(name) && (!needed.isEmpty() || i < versions.size() - 1)) {
                 removal.findWal(removal.path("archive") + "/" + name, needed);
@@ -80,15 +79,15 @@ final class Removal {
         return removal;
     }
 
-    private static List<WalRange> needed(JsonNode info, JsonNode version, Retention retention) {
+    private static List<WalRange> needed(List<ListedBackup> backups, Retention retention) {
         List<WalRange> needed = new ArrayList<>();
-        for (JsonNode backup : info.path("backup")) {
-            String label = backup.path("label").asText();
-            if (backup.at("/database/id").equals(version) && !retention.expired().contains(label)) {
+        for (ListedBackup backup : backups) {
+            String label = backup.label();
+            if (!retention.expired().contains(label)) {
                 WalSegment end = retention.walEnds().get(label);
                 needed.add(
                         new WalRange(
-                                backup.at("/archive/start").asText(""),
+                                backup.firstSegment(),
                                 end == null ? AFTER_ALL_SEGMENTS : end.toString()));
             }
         }

@@ -1,11 +1,9 @@
 package io.tamada.features.backup.repository;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.io.NumberInput;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import io.tamada.core.wal.Lsn;
 import io.tamada.features.backup.catalog.Ancestry;
 import io.tamada.features.backup.catalog.ArchiveIndex;
@@ -13,11 +11,12 @@ import io.tamada.features.backup.catalog.BackupEntry;
 import io.tamada.features.backup.catalog.Catalog;
 import io.tamada.features.backup.catalog.WalSegment;
 import io.tamada.features.backup.catalog.WalTimes;
+import io.tamada.features.backup.repository.StanzaInfo.ListedBackup;
+import io.tamada.platform.json.BoundedJson;
 import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -59,38 +58,28 @@ public final class CatalogReader {
 
     /// Only one thread at a time may call this method.
     public Catalog read() throws BackupException, InterruptedException {
-        JsonNode info =
-                pgBackRest
-                        .run(
-                                PgBackRest.SHORT_TIMEOUT,
-                                List.of("info", "--output=json"),
-                                CatalogReader::info)
-                        .path(0);
-        requireReadable(info);
+        StanzaInfo info = StanzaInfo.of(pgBackRest);
+        requireReadable(info.stanza());
         // After a major upgrade, the repository has one entry for each version.
-        List<JsonNode> versions = info.path("db").valueStream().toList();
+        List<JsonNode> versions = info.stanza().path("db").valueStream().toList();
         List<Catalog> former = new ArrayList<>();
         for (JsonNode version : versions.subList(0, versions.size() - 1)) {
-            if (!backupsOf(info, version).isEmpty()) {
+            if (!info.backupsOf(version).isEmpty()) {
                 former.add(read(info, version, List.of()));
             }
         }
         return read(info, versions.getLast(), former);
     }
 
-    private static List<JsonNode> backupsOf(JsonNode info, JsonNode database) {
-        return info.path("backup")
-                .valueStream()
-                .filter(it -> it.path("database").path("id").equals(database.path("id")))
-                .toList();
-    }
-
-    private Catalog read(JsonNode info, JsonNode database, List<Catalog> former)
+    private Catalog read(StanzaInfo info, JsonNode database, List<Catalog> former)
             throws BackupException, InterruptedException {
-        List<JsonNode> backups = backupsOf(info, database);
+        List<ListedBackup> backups = info.backupsOf(database);
         long size =
                 backups.stream()
-                        .map(it -> it.path("annotation").path(BackupEntry.SEGMENT_SIZE).asLong())
+                        .map(
+                                it ->
+                                        NumberInput.parseAsLong(
+                                                it.annotations().get(BackupEntry.SEGMENT_SIZE), 0))
                         .filter(bytes -> Long.bitCount(bytes) == 1)
                         .findFirst()
                         .orElse(WalSegment.DEFAULT_SIZE);
@@ -106,7 +95,7 @@ public final class CatalogReader {
                         List.of("repo-ls", "--recurse", "--output=json", directory),
                         output -> listing(output, directory, size));
         List<BackupEntry> entries = new ArrayList<>();
-        for (JsonNode backup : backups) {
+        for (ListedBackup backup : backups) {
             entries.add(entry(backup, size));
         }
         var catalog =
@@ -129,15 +118,6 @@ public final class CatalogReader {
                                 .read(catalog, new ArchivedWal(pgBackRest, directory)));
     }
 
-    /// Without the right passphrase, pgBackRest quotes encrypted bytes, and its output is not JSON.
-    private static JsonNode info(Path output) throws IOException {
-        try {
-            return ApiJson.MAPPER.readTree(output.toFile());
-        } catch (JsonProcessingException _) {
-            return MissingNode.getInstance();
-        }
-    }
-
     private void requireReadable(JsonNode info) throws BackupException {
         JsonNode status = info.path("repo").path(0).path("status");
         if (!READABLE.contains(status.path("code").asInt(-1)) || info.path("db").isEmpty()) {
@@ -154,40 +134,33 @@ public final class CatalogReader {
         }
     }
 
-    private static BackupEntry entry(JsonNode backup, long size) throws BackupException {
-        String label = backup.path("label").asText();
-        WalSegment first = WalSegment.parse(backup.path("archive").path("start").asText(), size);
-        WalSegment last = WalSegment.parse(backup.path("archive").path("stop").asText(), size);
+    private static BackupEntry entry(ListedBackup backup, long size) throws BackupException {
+        WalSegment first = WalSegment.parse(backup.firstSegment(), size);
+        WalSegment last = WalSegment.parse(backup.lastSegment(), size);
         if (first == null || last == null) {
             throw new BackupException(
                     "The backup %s names no WAL, so it was not taken of a running server. Remove it with pgbackrest expire."
-                            .formatted(label));
+                            .formatted(backup.label()));
         }
-        Map<String, String> annotations = new HashMap<>();
-        backup.path("annotation")
-                .forEachEntry((key, value) -> annotations.put(key, value.asText()));
-        JsonNode stopLsn = backup.path("lsn").path("stop");
+        String stopLsn = backup.stopLsn();
         return new BackupEntry(
-                label,
-                backup.path("type").asText(),
-                backup.path("reference").valueStream().map(JsonNode::asText).toList(),
-                Instant.ofEpochSecond(backup.path("timestamp").path("start").asLong()),
-                Instant.ofEpochSecond(backup.path("timestamp").path("stop").asLong()),
+                backup.label(),
+                backup.type(),
+                backup.references(),
+                backup.startedAt(),
+                backup.stoppedAt(),
                 first,
                 last,
-                stopLsn.isTextual() ? Lsn.parse(stopLsn.asText()) : last.end(),
-                backup.path("info").path("size").asLong(),
-                backup.path("info").path("repository").path("delta").asLong(),
-                backup.path("error").asBoolean(),
-                annotations);
+                stopLsn == null ? last.end() : Lsn.parse(stopLsn),
+                backup.databaseBytes(),
+                backup.storedBytes(),
+                backup.hasPageErrors(),
+                backup.annotations());
     }
 
     private static Listing listing(Path output, String directory, long size) throws IOException {
         Listing listing = new Listing(new ArchiveIndex(), new ArrayList<>());
-        // By default, the parser would keep every file name in its table of field names.
-        JsonFactory factory =
-                JsonFactory.builder().disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES).build();
-        try (JsonParser parser = factory.createParser(output.toFile())) {
+        try (JsonParser parser = BoundedJson.factory().build().createParser(output.toFile())) {
             var _ = parser.nextToken();
             for (String name = parser.nextFieldName();
                     name != null;

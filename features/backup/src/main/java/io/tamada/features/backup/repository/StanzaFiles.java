@@ -16,8 +16,9 @@ public record StanzaFiles(PgBackRest pgBackRest) {
 
     /// Returns the system identifiers that the stanza has had, oldest first.
     public List<String> systemIds() throws BackupException, InterruptedException {
-        return ApiJson.parse(pgBackRest.run(PgBackRest.SHORT_TIMEOUT, "info", "--output=json"))
-                .at("/0/db")
+        return StanzaInfo.of(pgBackRest)
+                .stanza()
+                .path("db")
                 .valueStream()
                 .map(it -> it.path("system-id").asText())
                 .toList();
