@@ -21,13 +21,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiFunction;
 
-/// Connects the schema `topology.graphqls` to [GraphqlResolvers]. No other class uses the library.
+/// Connects the schema `topology.graphqls` to [GraphqlResolvers].
 final class TopologyGraphql {
 
     /// This is enough for the introspection query of the usual tools.
     private static final int MAX_FIELDS = 500;
 
     private static final GraphQL ENGINE = engine();
+    private static final GraphqlLimits LIMITS = new GraphqlLimits();
 
     private TopologyGraphql() {}
 
@@ -49,7 +50,7 @@ final class TopologyGraphql {
                                                 new TypeReference<Map<String, Object>>() {}))
                         .root(resolvers)
                         .build();
-        JsonNode result = ApiJson.MAPPER.valueToTree(ENGINE.execute(input).toSpecification());
+        JsonNode result = LIMITS.execute(ENGINE, input);
         return new GraphqlController.GraphqlResponse(result.get("data"), result.get("errors"));
     }
 
