@@ -39,9 +39,8 @@ public final class BoundedJson {
         return STREAMING.createParser(text);
     }
 
-    /// Counts the tokens before the first syntax error, at which every other parser stops too. A
-    // name
-    /// counts twice, because it also takes an entry in a map.
+    /// Counts the tokens before the first syntax error, at which every other parser stops too.
+    /// A name counts twice, because it also takes an entry in a map.
     ///
     /// @param limit the counting ends as soon as this number is exceeded.
     public static int countTokens(Reader text, int limit) {
