@@ -25,7 +25,8 @@ final class PlainServer implements CopyServer, ToolAccess, AutoCloseable {
     private final Path binaries;
     private final Path directory;
 
-    PlainServer(Path binaries) throws IOException {
+    /// @param options further options of the server.
+    PlainServer(Path binaries, String... options) throws IOException {
         this.binaries = binaries;
         this.directory = Files.createTempDirectory("tamada-plain");
         Launched.giveToPostgres(directory);
@@ -41,7 +42,9 @@ final class PlainServer implements CopyServer, ToolAccess, AutoCloseable {
                 "start",
                 "--log=" + directory.resolve("log"),
                 "--options=-c listen_addresses= -c fsync=off -c wal_level=logical -c wal_retrieve_retry_interval=20ms -c max_logical_replication_workers=6 -k "
-                        + directory);
+                        + directory
+                        + " "
+                        + String.join(" ", options));
     }
 
     private void run(String program, String... arguments) {

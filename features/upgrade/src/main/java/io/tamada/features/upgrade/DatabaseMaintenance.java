@@ -1,6 +1,7 @@
 package io.tamada.features.upgrade;
 
 import io.tamada.features.operations.model.StepCheck;
+import io.tamada.postgres.sql.SqlCursor;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlRow;
 import io.tamada.postgres.sql.SqlSession;
@@ -55,15 +56,21 @@ record DatabaseMaintenance(UpgradeSite site) {
             throws SqlFailure, InterruptedException {
         List<String> failed = new ArrayList<>();
         if (!succeeds(session, "ANALYZE")) {
-            for (SqlRow table : session.rows(TABLES)) {
-                if (!succeeds(session, "ANALYZE " + table.text(1))) {
-                    failed.add(table.text(1));
-                    // A list of columns omits the expressions of indexes, which are the usual
-                    // cause.
-                    var _ =
-                            succeeds(
-                                    session,
-                                    "ANALYZE %s (%s)".formatted(table.text(1), table.text(2)));
+            try (var cursor = new SqlCursor(session, TABLES)) {
+                for (var tables = cursor.fetch(); !tables.isEmpty(); tables = cursor.fetch()) {
+                    for (SqlRow table : tables) {
+                        if (!succeeds(session, "ANALYZE " + table.text(1))) {
+                            failed.add(table.text(1));
+                            // A list of columns omits the expressions of indexes, which are the
+                            // usual
+                            // cause.
+                            var _ =
+                                    succeeds(
+                                            session,
+                                            "ANALYZE %s (%s)"
+                                                    .formatted(table.text(1), table.text(2)));
+                        }
+                    }
                 }
             }
         }

@@ -3,8 +3,8 @@ package io.tamada.features.api.logical;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlSession;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 
 /// Finds the tables whose rows a copy has to have.
 
@@ -38,16 +38,22 @@ final class CopiedTables {
                 "SELECT name FROM (%s) AS t WHERE %s ORDER BY 1".formatted(ALL, condition));
     }
 
-    /// Returns the tables that logical replication copies.
-    static List<String> published(DatabasePair pair) throws IOException, SqlFailure {
-        return where(pair.source(), IS_PUBLISHABLE).stream()
-                .filter(ObjectSpelling.among(where(pair.target(), "true")))
-                .toList();
+    /// Returns the tables that logical replication copies if the target has them.
+    static RelationBatches publishable(DatabasePair pair) throws IOException, SqlFailure {
+        return new RelationBatches(pair, ALL, IS_PUBLISHABLE);
     }
 
-    /// Returns the other tables.
+    /// Returns the tables that logical replication does not copy.
     static List<String> unpublished(DatabasePair pair) throws IOException, SqlFailure {
-        Set<String> published = Set.copyOf(published(pair));
-        return where(pair.source(), "true").stream().filter(it -> !published.contains(it)).toList();
+        List<String> tables =
+                new ArrayList<>(where(pair.source(), "NOT (%s)".formatted(IS_PUBLISHABLE)));
+        try (RelationBatches batches = publishable(pair)) {
+            for (var names = batches.nextMissing();
+                    !names.isEmpty();
+                    names = batches.nextMissing()) {
+                tables.addAll(names);
+            }
+        }
+        return tables;
     }
 }

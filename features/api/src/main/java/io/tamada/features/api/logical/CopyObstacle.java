@@ -1,6 +1,7 @@
 package io.tamada.features.api.logical;
 
 import io.tamada.features.api.Diagnosis;
+import io.tamada.postgres.sql.SqlCursor;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlSession;
 import java.util.ArrayList;
@@ -119,10 +120,18 @@ public enum CopyObstacle {
     /// Returns the finding, or null if there is no such object whose loss has not been accepted.
     Diagnosis.@Nullable DoctorFinding find(
             SqlSession session, String database, AcceptedDifferences accepted) throws SqlFailure {
-        List<String> names =
-                session.column(query.formatted(CopiedTables.ALL) + " ORDER BY 1").stream()
+        List<String> names = new ArrayList<>();
+        try (var cursor =
+                new SqlCursor(session, query.formatted(CopiedTables.ALL) + " ORDER BY 1")) {
+            for (var rows = cursor.fetch();
+                    !rows.isEmpty() && names.size() <= MAX_NAMES;
+                    rows = cursor.fetch()) {
+                rows.stream()
+                        .map(row -> row.text(1))
                         .filter(name -> !isAccepted(name, database, accepted))
-                        .toList();
+                        .forEach(names::add);
+            }
+        }
         return names.isEmpty()
                 ? null
                 : new Diagnosis.DoctorFinding(

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class DefinitionComparison {
 
     private static final int BATCH = 200;
-    private static final int MAX_DIFFERENCES = 1000;
+    static final int MAX_DIFFERENCES = 1000;
 
     private static final String EXTENSION_MEMBERS =
             """

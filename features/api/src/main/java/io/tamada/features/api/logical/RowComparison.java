@@ -58,7 +58,27 @@ public record RowComparison(DatabasePair pair) {
     public RowsResult ofPublished() throws IOException, SqlFailure, InterruptedException {
         List<CopyDifference> differences = new ArrayList<>();
         List<String> busy = new ArrayList<>();
-        for (String table : CopiedTables.published(pair)) {
+        try (RelationBatches batches = CopiedTables.publishable(pair)) {
+            for (var tables = batches.nextInTarget();
+                    !tables.isEmpty() && differences.size() < DefinitionComparison.MAX_DIFFERENCES;
+                    tables = batches.nextInTarget()) {
+                compareBatch(tables, differences, busy);
+            }
+        }
+        pair.target()
+                .execute(
+                        "DELETE FROM tamada_changeover.progress WHERE starts_with(step, '%s')"
+                                .formatted(BUSY));
+        if (!busy.isEmpty()) {
+            CopyProgress.record(pair.target(), BUSY + busy.getFirst());
+        }
+        return new RowsResult(differences, busy);
+    }
+
+    private void compareBatch(
+            List<String> tables, List<CopyDifference> differences, List<String> busy)
+            throws IOException, SqlFailure, InterruptedException {
+        for (String table : tables) {
             if (pair.accepted().has(nameOf(table))
                     || CopyProgress.has(pair.target(), STEP + table)) {
                 continue;
@@ -74,14 +94,6 @@ public record RowComparison(DatabasePair pair) {
                 busy.add(table);
             }
         }
-        pair.target()
-                .execute(
-                        "DELETE FROM tamada_changeover.progress WHERE starts_with(step, '%s')"
-                                .formatted(BUSY));
-        if (!busy.isEmpty()) {
-            CopyProgress.record(pair.target(), BUSY + busy.getFirst());
-        }
-        return new RowsResult(differences, busy);
     }
 
     /// Returns the tables that are not replicated, and whose loss has not been accepted.
@@ -103,7 +115,7 @@ public record RowComparison(DatabasePair pair) {
                     contents.checksum(pair.source())
                             .differenceTo(
                                     exists ? contents.checksum(pair.target()) : RowChecksum.EMPTY);
-            if (difference != null) {
+            if (difference != null && differences.size() < DefinitionComparison.MAX_DIFFERENCES) {
                 differences.add(new CopyDifference(nameOf(table), difference));
             }
         }

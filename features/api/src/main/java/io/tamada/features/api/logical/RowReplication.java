@@ -4,8 +4,8 @@ import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlRow;
 import io.tamada.postgres.sql.SqlSession;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /// Replicates the rows of a database, with one publication, one slot and one subscription.
 
@@ -53,13 +53,6 @@ public final class RowReplication {
     /// @param connection the connection string with which the target reaches the source.
     public static void start(DatabasePair pair, String connection)
             throws IOException, SqlFailure, InterruptedException {
-        List<String> tables = new ArrayList<>(CopiedTables.published(pair));
-        // The rows of the source replace those that the installation of an extension has inserted.
-        for (String table : CopiedTables.where(pair.source(), "is_member")) {
-            if (tables.contains(table)) {
-                pair.target().execute("DELETE FROM ONLY " + table);
-            }
-        }
         for (SqlRow setting : pair.target().rows(WORKER_SETTINGS)) {
             CopyProgress.record(pair.target(), OVERRIDDEN + setting.text(1));
             pair.target()
@@ -70,12 +63,7 @@ public final class RowReplication {
                                             setting.text(1),
                                             setting.text(2)));
         }
-        tables.add(CopyProgress.MARKS);
-        var _ =
-                pair.source()
-                        .runInterruptibly(
-                                "CREATE PUBLICATION tamada_changeover FOR TABLE ONLY "
-                                        + String.join(", ONLY ", tables));
+        publish(pair);
         var _ =
                 pair.target()
                         .runInterruptibly(
@@ -84,6 +72,33 @@ public final class RowReplication {
                                                 SqlSession.literal(connection),
                                                 SqlSession.literal(
                                                         pair.source().row(SLOT_NAME).text(1))));
+    }
+
+    private static void publish(DatabasePair pair)
+            throws IOException, SqlFailure, InterruptedException {
+        Set<String> members = Set.copyOf(CopiedTables.where(pair.source(), "is_member"));
+        var _ =
+                pair.source()
+                        .runInterruptibly(
+                                "CREATE PUBLICATION tamada_changeover FOR TABLE ONLY "
+                                        + CopyProgress.MARKS);
+        try (RelationBatches batches = CopiedTables.publishable(pair)) {
+            for (var tables = batches.nextInTarget();
+                    !tables.isEmpty();
+                    tables = batches.nextInTarget()) {
+                // The rows of the source replace those that an extension's script has inserted.
+                for (String table : tables) {
+                    if (members.contains(table)) {
+                        pair.target().execute("DELETE FROM ONLY " + table);
+                    }
+                }
+                var _ =
+                        pair.source()
+                                .runInterruptibly(
+                                        "ALTER PUBLICATION tamada_changeover ADD TABLE ONLY "
+                                                + String.join(", ONLY ", tables));
+            }
+        }
     }
 
     /// Returns the share of the tables whose initial copy is complete, from 0 to 100.

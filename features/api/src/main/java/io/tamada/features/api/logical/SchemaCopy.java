@@ -3,6 +3,7 @@ package io.tamada.features.api.logical;
 import io.tamada.features.api.DumpFailure;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlSession;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -11,11 +12,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Copies a database without its rows, and relaxes the copy so that it accepts them. An object that
@@ -44,16 +44,25 @@ public final class SchemaCopy {
     private final CopyTools tools;
     private final Path dump;
     private final Path script;
+    private final Path entries;
     private final List<String> rejections = new ArrayList<>();
 
     /// The entries of the dump that are to be added to the script next.
-    private final List<String> pending = new ArrayList<>();
+    private final Path pending;
+
+    private boolean hasRelations;
+
+    private interface EntryAction {
+        void accept(String entry) throws IOException, SqlFailure, InterruptedException;
+    }
 
     private SchemaCopy(DatabasePair pair, CopyTools tools) {
         this.pair = pair;
         this.tools = tools;
         this.dump = tools.file("schema.dump");
         this.script = tools.file("schema.sql");
+        this.entries = tools.file("all.list");
+        this.pending = tools.file("part.list");
     }
 
     /// Replaces the remains of an earlier attempt. The databases of `initdb` are added to instead.
@@ -62,6 +71,7 @@ public final class SchemaCopy {
     public static List<String> run(DatabasePair pair, CopyTools tools)
             throws IOException, SqlFailure, InterruptedException {
         var copy = new SchemaCopy(pair, tools);
+        Files.deleteIfExists(copy.pending);
         copy.createDatabase();
         copy.createObjects();
         new CopyRelaxation(pair).apply();
@@ -91,51 +101,60 @@ public final class SchemaCopy {
                 }
             }
         }
-        pending.addAll(entries("--create"));
-        pending.removeIf(
-                entry ->
-                        !rest(entry)
-                                .matches(
-                                        "(?s)(DATABASE( PROPERTIES)? -|(ACL|COMMENT|SECURITY LABEL) - DATABASE) .*"));
+        list("--create");
+        forEachEntry(
+                entry -> {
+                    if (rest(entry)
+                            .matches(
+                                    "(?s)(DATABASE( PROPERTIES)? -|(ACL|COMMENT|SECURITY LABEL) - DATABASE) .*")) {
+                        add(entry);
+                    }
+                });
         flush("--create");
         execute(MAINTENANCE);
     }
 
     private void createObjects() throws IOException, SqlFailure, InterruptedException {
-        List<String> entries = entries();
+        list();
         var extensions = new ExtensionCopy(pair);
-        entries.stream().filter(entry -> rest(entry).startsWith("SCHEMA ")).forEach(pending::add);
-        for (String entry : entries) {
-            if (rest(entry).startsWith("EXTENSION ")) {
-                append(extensions.creation(oid(entry)));
-            }
-        }
+        forEachEntry(
+                entry -> {
+                    if (rest(entry).startsWith("SCHEMA ")) {
+                        add(entry);
+                    }
+                });
+        forEachEntry(
+                entry -> {
+                    if (rest(entry).startsWith("EXTENSION ")) {
+                        append(extensions.creation(oid(entry)));
+                    }
+                });
         execute(pair.name());
         extensions.restoreOwners();
 
         // Functions of extensions have no entry.
         Map<String, String> paths = new CopyRelaxation(pair).searchPaths();
-        Set<String> listed = entries.stream().map(SchemaCopy::oid).collect(Collectors.toSet());
-        for (Map.Entry<String, String> path : paths.entrySet()) {
-            if (!listed.contains(path.getKey())) {
-                append(path.getValue());
-            }
+        Map<String, String> unlisted = new HashMap<>(paths);
+        forEachEntry(entry -> unlisted.remove(oid(entry)));
+        for (String statement : unlisted.values()) {
+            append(statement);
         }
         ExtensionCopy.AddedTables added = extensions.addedTables();
-        boolean hasRelations = false;
-        for (String entry : entries) {
-            String rest = rest(entry);
-            if (!hasRelations && rest.matches("(?s)(TABLE|SEQUENCE|(MATERIALIZED )?VIEW) .*")) {
-                hasRelations = true;
-                append(added.creation());
-            }
-            if (!rest.matches("(?s)(SCHEMA|EXTENSION) .*")) {
-                pending.add(entry);
-            }
-            if (rest.startsWith("FUNCTION ")) {
-                append(paths.getOrDefault(oid(entry), ""));
-            }
-        }
+        forEachEntry(
+                entry -> {
+                    String rest = rest(entry);
+                    if (!hasRelations
+                            && rest.matches("(?s)(TABLE|SEQUENCE|(MATERIALIZED )?VIEW) .*")) {
+                        hasRelations = true;
+                        append(added.creation());
+                    }
+                    if (!rest.matches("(?s)(SCHEMA|EXTENSION) .*")) {
+                        add(entry);
+                    }
+                    if (rest.startsWith("FUNCTION ")) {
+                        append(paths.getOrDefault(oid(entry), ""));
+                    }
+                });
         append((hasRelations ? "" : added.creation()) + added.completion());
         append(String.join("\n", pair.source().column(SEQUENCE_TYPES)));
         // A dump assumes that the target has this schema, and does not drop it.
@@ -147,13 +166,30 @@ public final class SchemaCopy {
         execute(pair.name());
     }
 
-    private List<String> entries(String... options) throws IOException, InterruptedException {
-        Path list = tools.file("all.list");
-        restore(options, "--list", "--file=" + list);
+    private void list(String... options) throws IOException, InterruptedException {
+        restore(options, "--list", "--file=" + entries);
+    }
+
+    /// A dump can have several entries for each table, so they stay in their file.
+    private void forEachEntry(EntryAction action)
+            throws IOException, SqlFailure, InterruptedException {
         // This character set preserves all bytes.
-        try (Stream<String> lines = Files.lines(list, StandardCharsets.ISO_8859_1)) {
-            return lines.filter(line -> ENTRY.matcher(line).matches()).toList();
+        try (BufferedReader lines = Files.newBufferedReader(entries, StandardCharsets.ISO_8859_1)) {
+            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                if (ENTRY.matcher(line).matches()) {
+                    action.accept(line);
+                }
+            }
         }
+    }
+
+    private void add(String entry) throws IOException {
+        Files.write(
+                pending,
+                List.of(entry),
+                StandardCharsets.ISO_8859_1,
+                StandardOpenOption.CREATE,
+                StandardOpenOption.APPEND);
     }
 
     private void restore(String[] options, String... arguments)
@@ -175,18 +211,18 @@ public final class SchemaCopy {
 
     /// Adds the pending entries to the script.
     private void flush(String... options) throws IOException, InterruptedException {
-        if (pending.isEmpty()) {
+        if (!Files.exists(pending)) {
             return;
         }
-        Path list = Files.write(tools.file("part.list"), pending, StandardCharsets.ISO_8859_1);
+
         Path part = tools.file("part.sql");
-        restore(options, "--use-list=" + list, "--file=" + part);
+        restore(options, "--use-list=" + pending, "--file=" + part);
         try (OutputStream out =
                 Files.newOutputStream(
                         script, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
             Files.copy(part, out);
         }
-        pending.clear();
+        Files.delete(pending);
     }
 
     /// Adds statements to the script, after the pending entries.

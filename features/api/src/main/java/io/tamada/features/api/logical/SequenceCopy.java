@@ -6,31 +6,31 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
-import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 
 /// Copies and compares the values of the sequences, which logical replication does not transfer.
 
 public final class SequenceCopy {
 
-    /// Each sequence of a query takes a lock.
-    private static final int PER_QUERY = 200;
-
-    private static final String NAMES =
-            "SELECT oid::regclass::text FROM pg_class WHERE relkind = 'S' AND relpersistence <> 't' ORDER BY 1";
+    private static final String SEQUENCES =
+            "SELECT oid, oid::regclass::text AS name FROM pg_class WHERE relkind = 'S' AND relpersistence <> 't'";
 
     private final DatabasePair pair;
-    private final List<List<String>> batches;
+
+    /// Each sequence of a query takes a lock.
+    private final List<List<String>> batches = new ArrayList<>();
 
     /// A sequence that the target lacks is a difference of the definitions.
     public SequenceCopy(DatabasePair pair) throws IOException, SqlFailure {
         this.pair = pair;
 
-        this.batches =
-                pair.source().column(NAMES).stream()
-                        .filter(ObjectSpelling.among(pair.target().column(NAMES)))
-                        .gather(Gatherers.windowFixed(PER_QUERY))
-                        .toList();
+        try (var sequences = new RelationBatches(pair, SEQUENCES, "true")) {
+            for (var names = sequences.nextInTarget();
+                    !names.isEmpty();
+                    names = sequences.nextInTarget()) {
+                batches.add(names);
+            }
+        }
     }
 
     /// `pg_sequences` has no value for a sequence that was restarted, so each one is read itself.
@@ -68,7 +68,9 @@ public final class SequenceCopy {
             List<String> found = values(pair.target(), names);
             for (int i = 0; i < names.size(); i++) {
                 String name = pair.nameOf("value of sequence " + names.get(i));
-                if (!expected.get(i).equals(found.get(i)) && !pair.accepted().has(name)) {
+                if (!expected.get(i).equals(found.get(i))
+                        && !pair.accepted().has(name)
+                        && differences.size() < DefinitionComparison.MAX_DIFFERENCES) {
                     differences.add(new CopyDifference(name, "differs in the copy"));
                 }
             }

@@ -21,14 +21,16 @@ import org.jspecify.annotations.Nullable;
 public final class DatabaseCreator {
 
     /// Generates the grants on the objects that the owner has already.
+    /// A statement names many tables, because a row for each of them could fill the heap.
     private static final String READER_GRANTS =
             """
             WITH given AS (SELECT oid AS owner, ?::text AS reader FROM pg_roles WHERE rolname = ?)
             SELECT format('GRANT USAGE ON SCHEMA %I TO %I', nspname, reader) FROM pg_namespace, given
              WHERE nspname !~ '^pg_|^information_schema$' AND has_schema_privilege(owner, pg_namespace.oid, 'USAGE')
             UNION ALL
-            SELECT format('GRANT SELECT ON %s TO %I', pg_class.oid::regclass, reader) FROM pg_class, given
+            SELECT format('GRANT SELECT ON %s TO %I', string_agg(pg_class.oid::regclass::text, ', '), reader) FROM pg_class, given
              WHERE relowner = owner AND relkind IN ('r', 'p', 'v', 'm', 'f', 'S') AND relpersistence <> 't'
+             GROUP BY reader, pg_class.oid::bigint / 1000
             """;
 
     private static final String HAS_OLD_PUBLIC_SCHEMA =
