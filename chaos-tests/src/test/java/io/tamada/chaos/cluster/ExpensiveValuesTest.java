@@ -25,6 +25,8 @@ class ExpensiveValuesTest {
 
     private static final Duration SOON = Duration.ofSeconds(30);
     private static final int MAX_VALUE_BYTES = 1_500_000;
+
+    /// A name counts as two tokens.
     private static final int TOKENS = BoundedJson.MAX_TOKENS - 100;
     private static final String TIMES = "\"ttl\":30,\"loop_wait\":1,\"retry_timeout\":10";
 
