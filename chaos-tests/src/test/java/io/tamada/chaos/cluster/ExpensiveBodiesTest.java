@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -218,6 +219,14 @@ class ExpensiveBodiesTest {
         store(node, "PUT /config", ExpensiveJson::largestConfig);
         // A small request has to parse the stored configuration too.
         assertThat(send(node, "PATCH /config", _ -> "{\"ttl\":\"soon\"}")).contains(422);
+        assertThat(send(node, "POST /v1/config/preview", _ -> "{\"patch\":{\"ttl\":40}}"))
+                .contains(200);
+        // A parser that keeps the names of fields would fill the heap over many requests.
+        AtomicInteger names = new AtomicInteger();
+        IntFunction<String> newName = _ -> "\"%049000d\":1".formatted(names.incrementAndGet());
+        for (int round = 0; round < 40; round++) {
+            var _ = send(node, "POST /v1/databases", _ -> "{%s}".formatted(joined(2, newName)));
+        }
         assertThat(send(node, "GET /config", _ -> "")).containsOnly(200);
     }
 

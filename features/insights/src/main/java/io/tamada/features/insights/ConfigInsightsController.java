@@ -20,6 +20,7 @@ import io.tamada.rest.api.AccessLevel;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.ProblemException;
 import io.tamada.rest.api.RequiresAccess;
+import io.tamada.rest.control.ConfigMemory;
 import io.tamada.rest.control.ConfigPatch;
 import io.tamada.rest.control.ConfigValidation;
 import io.tamada.rest.control.ControlPorts;
@@ -59,6 +60,15 @@ final class ConfigInsightsController {
     @Post("/preview")
     @RequiresAccess(AccessLevel.AUTHENTICATED)
     ConfigPreview previewConfigChange(@Body ConfigPreviewRequest request) {
+        return ConfigMemory.run(
+                ports.snapshots(),
+                () -> preview(request),
+                () -> {
+                    throw new ProblemException(503, "busy", ConfigMemory.BUSY);
+                });
+    }
+
+    private ConfigPreview preview(ConfigPreviewRequest request) {
         JsonNode body = ApiJson.MAPPER.valueToTree(request.patch());
         if (!(body instanceof ObjectNode patch)) {
             throw ProblemException.invalidRequest("The field patch must be a JSON object.");
