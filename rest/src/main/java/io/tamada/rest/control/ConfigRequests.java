@@ -40,6 +40,19 @@ final class ConfigRequests {
     }
 
     CommandResponse patch(ObjectNode patch, Caller caller) {
+        return ConfigMemory.run(snapshots, () -> merge(patch, caller), ConfigRequests::busy);
+    }
+
+    /// @param revision the revision that the configuration must still have; null for any.
+    CommandResponse put(ObjectNode config, @Nullable Long revision, Caller caller) {
+        return ConfigMemory.run(snapshots, () -> replace(config, revision, caller), ConfigRequests::busy);
+    }
+
+    private static CommandResponse busy() {
+        return CommandResponse.ofMessage(503, ConfigMemory.BUSY);
+    }
+
+    private CommandResponse merge(ObjectNode patch, Caller caller) {
         Author author = caller.author();
         if (!(store.read(DCS_TIMEOUT) instanceof ClusterReadResult.Seen(_, StoredConfig stored))) {
             return CommandResponse.ofMessage(503, "the configuration cannot be read from etcd");
@@ -80,8 +93,7 @@ final class ConfigRequests {
         };
     }
 
-    /// @param revision the revision that the configuration must still have; null for any.
-    CommandResponse put(ObjectNode config, @Nullable Long revision, Caller caller) {
+    private CommandResponse replace(ObjectNode config, @Nullable Long revision, Caller caller) {
         Author author = caller.author();
         String before =
                 store.read(DCS_TIMEOUT) instanceof ClusterReadResult.Seen(_, StoredConfig stored)
