@@ -1,6 +1,7 @@
 package io.tamada.platform.audit;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
+import io.tamada.platform.log.PasswordMask;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HexFormat;
@@ -41,7 +42,6 @@ public record AuditEntry(
 
     public static final String STARTED = "started";
 
-    private static final Pattern TOKEN = Pattern.compile("tmd_[A-Za-z0-9]{20,}");
     private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{C}\\p{Zl}\\p{Zp}]");
     private static final String ELLIPSIS = "...";
 
@@ -94,7 +94,7 @@ public record AuditEntry(
     /// Returns one printable line without tokens that needs at most this many bytes in JSON.
     private static String clip(String text, int maxBytes) {
         String start = text.substring(0, Math.min(text.length(), 4 * maxBytes));
-        String line = UNPRINTABLE.matcher(TOKEN.matcher(start).replaceAll("***")).replaceAll(" ");
+        String line = UNPRINTABLE.matcher(PasswordMask.accessTokens(start)).replaceAll(" ");
         int bytes = 0;
         int fitting = 0;
         for (int i = 0; i < line.length(); i++) {

@@ -55,7 +55,14 @@ public final class PasswordMask {
     /// Also what is no password, for want of an `@`: nobody has to look at it again.
     private static final Pattern ANY_IN_URL = Pattern.compile("(://[^\\s:/@]*+:)([^\\s@]++)(@?)");
 
+    private static final Pattern ACCESS_TOKEN = Pattern.compile("tmd_[A-Za-z0-9]{20,}+");
+
     private PasswordMask() {}
+
+    /// Masks only the access tokens, which are recognized by their form.
+    public static String accessTokens(String text) {
+        return ACCESS_TOKEN.matcher(text).replaceAll(MASK);
+    }
 
     /// Masks a text that is published or passed on. In addition to [#inEntries], this hides the
     /// word after any name that suggests a secret, even if that word is harmless.
@@ -92,7 +99,8 @@ public final class PasswordMask {
     /// Masks the text, and then shortens it to `maxLength` characters and an ellipsis.
     public static String apply(String text, int maxLength) {
         String masked =
-                IN_URL.matcher(namedValues(rolePassword(text))).replaceAll("$1" + MASK + "@");
+                IN_URL.matcher(namedValues(rolePassword(accessTokens(text))))
+                        .replaceAll("$1" + MASK + "@");
         if (masked.length() <= maxLength) {
             return masked;
         }

@@ -45,7 +45,8 @@ final class ConfigRequests {
 
     /// @param revision the revision that the configuration must still have; null for any.
     CommandResponse put(ObjectNode config, @Nullable Long revision, Caller caller) {
-        return ConfigMemory.run(snapshots, () -> replace(config, revision, caller), ConfigRequests::busy);
+        return ConfigMemory.run(
+                snapshots, () -> replace(config, revision, caller), ConfigRequests::busy);
     }
 
     private static CommandResponse busy() {

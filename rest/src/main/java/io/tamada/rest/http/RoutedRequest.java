@@ -14,6 +14,7 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AttributeKey;
+import io.tamada.platform.log.PasswordMask;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -152,6 +153,9 @@ record RoutedRequest(HttpRequest head, RequestTarget target, Channel channel) {
     @Override
     public String toString() {
         return "%s %s from %s"
-                .formatted(method(), target.encodedEndpoint(), address().getHostAddress());
+                .formatted(
+                        method(),
+                        PasswordMask.accessTokens(target.encodedEndpoint()),
+                        address().getHostAddress());
     }
 }

@@ -1,6 +1,8 @@
 package io.tamada.features.access;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.micronaut.http.annotation.Body;
 import io.micronaut.http.annotation.Controller;
@@ -17,10 +19,10 @@ import io.tamada.dcs.kv.EtcdKv;
 import io.tamada.dcs.kv.KeyRange;
 import io.tamada.dcs.kv.Txn;
 import io.tamada.features.api.RunningFeatures;
+import io.tamada.platform.json.BoundedJson;
 import io.tamada.rest.api.AccessLevel;
 import io.tamada.rest.api.AccessRole;
 import io.tamada.rest.api.Account;
-import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.Caller;
 import io.tamada.rest.api.ProblemException;
 import io.tamada.rest.api.RequiresAccess;
@@ -28,6 +30,7 @@ import io.tamada.rest.api.RequiresRole;
 import io.tamada.rest.api.Unaudited;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /// Lets the commands on other machines read the keys that describe the cluster.
@@ -37,6 +40,7 @@ final class StoreController {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final int MAX_RANGES = 4;
+    private static final ObjectMapper JSON = BoundedJson.mapper().build();
 
     /// One range of the audit log is a page of 100 entries, or the numbers of a category.
     private static final Pattern AUDIT_PAGE = Pattern.compile("[a-z]+/(range|\\d{10})");
@@ -115,17 +119,25 @@ final class StoreController {
             return text;
         } else if (keys.holdsSettings(stored.key())) {
             return withoutSecrets(text);
-        } else if (stored.key().startsWith(keys.operationRecords)
-                && ApiJson.parse(text) instanceof ObjectNode operation) {
-            operation.putObject("notes");
-            return operation.toString();
+        } else if (stored.key().startsWith(keys.operationRecords)) {
+            return rewritten(text, operation -> operation.set("notes", operation.objectNode()));
         }
         return text;
     }
 
     static String withoutSecrets(String settings) {
-        JsonNode json = ApiJson.parse(settings);
-        return json.isMissingNode() ? "" : Secrets.hidden(json).toString();
+        return rewritten(settings, Secrets::hidden);
+    }
+
+    /// A value that is not a JSON object cannot be examined, so nothing of it is shown.
+    private static String rewritten(String value, Function<ObjectNode, JsonNode> change) {
+        try {
+            return JSON.readTree(value) instanceof ObjectNode object
+                    ? change.apply(object).toString()
+                    : "";
+        } catch (JsonProcessingException _) {
+            return "";
+        }
     }
 
     private static StoreKey encode(EtcdKv.KeyValue it, String value) {

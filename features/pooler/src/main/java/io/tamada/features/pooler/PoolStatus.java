@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.micronaut.openapi.annotation.OpenAPIExtraSchema;
+import io.tamada.platform.json.BoundedJson;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -57,7 +58,8 @@ public record PoolStatus(
                     "stats_avg_query_time");
 
     private static final ObjectMapper JSON =
-            new ObjectMapper()
+            BoundedJson.mapper()
+                    .build()
                     .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
                     .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES);
 
