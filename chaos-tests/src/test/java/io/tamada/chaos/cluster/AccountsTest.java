@@ -130,15 +130,21 @@ class AccountsTest {
         assertThat(List.of(status("otto", 1, "/v1/logs", ""), status("otto", 2, "/v1/logs", "")))
                 .containsOnly("401");
 
+        String needsAdmin =
+                "This request requires the role admin, but the token otto has the role operator.";
         List<String> entries = audit(2);
         assertThat(entries)
                 .contains(
-                        "refused | otto | PUT /config | revision | refused: 403 Forbidden",
-                        "change | ada | PUT /config | tamada.access.login_for_reads | succeeded",
-                        "refused | otto | GET /v1/databases/shop/variables |  | refused: 403 Forbidden",
+                        "refused | otto | PUT /config | "
+                                + needsAdmin
+                                + " revision | refused: 403 Forbidden",
+                        "change | ada | PUT /config | tamada.access.login_for_reads=true | succeeded",
+                        "refused | otto | GET /v1/databases/shop/variables | "
+                                + needsAdmin
+                                + " | refused: 403 Forbidden",
                         "password | ada | GET /v1/databases/shop/variables |  | succeeded",
                         "change | ada | DELETE /v1/access/tokens/otto |  | succeeded",
-                        "unauthenticated | anonymous | GET /v1/logs |  | refused: 401 Unauthorized");
+                        "unauthenticated | anonymous | GET /v1/logs | The token is unknown to this cluster, or was revoked. | refused: 401 Unauthorized");
         assertThat(entries)
                 .anyMatch(
                         it ->

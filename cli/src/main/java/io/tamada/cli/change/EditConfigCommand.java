@@ -204,8 +204,10 @@ public final class EditConfigCommand extends DcsCommand {
             throws DcsOptions.CommandException {
         ConfigTrial.TrialResult verdict =
                 ConfigTrial.of(before, JsonBody.write(edit.document()), store.agent());
-        if (edit.document().at("/postgresql/parameters").isObject()
-                || edit.document().at("/postgresql/pg_hba").isArray()) {
+        // With a token, the member that receives the change checks it.
+        if (!store.isRemote()
+                && (edit.document().at("/postgresql/parameters").isObject()
+                        || edit.document().at("/postgresql/pg_hba").isArray())) {
             verdict.notes().forEach(this::warn);
         }
         verdict.warnings().forEach(this::warn);

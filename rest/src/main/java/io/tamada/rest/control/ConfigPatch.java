@@ -93,9 +93,18 @@ public final class ConfigPatch {
                                 Stream.of(
                                                 changedKeys(old.path(key), after.path(key))
                                                         .split(" ", -1))
-                                        .map(inner -> inner.isEmpty() ? key : key + "." + inner))
+                                        .map(
+                                                inner ->
+                                                        inner.isEmpty()
+                                                                ? withFlag(key, after.path(key))
+                                                                : key + "." + inner))
                 .limit(MAX_CHANGED_KEYS)
                 .collect(Collectors.joining(" "));
+    }
+
+    /// Of all values, only a boolean is certain not to be a secret.
+    private static String withFlag(String key, JsonNode value) {
+        return value.isBoolean() ? key + "=" + value : key;
     }
 
     /// Returns the keys of the protected settings that differ between two configurations.

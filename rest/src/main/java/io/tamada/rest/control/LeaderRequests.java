@@ -115,8 +115,10 @@ final class LeaderRequests {
         if (invalid != null) {
             return CommandResponse.ofMessage(400, invalid);
         }
-        if (JsonBody.booleanValue(body, RequestOptions.ALLOW_SLOT_LOSS)) {
-            account.require(AccessRole.ADMIN, "Discarding replication slots");
+        if (JsonBody.booleanValue(body, RequestOptions.ALLOW_SLOT_LOSS)
+                && account.role() != AccessRole.ADMIN) {
+            return CommandResponse.ofMessage(
+                    403, "discarding replication slots requires the role admin");
         }
         String leader = JsonBody.text(body, "leader");
         String candidate = JsonBody.text(body, "candidate");

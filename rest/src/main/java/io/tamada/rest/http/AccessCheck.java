@@ -30,7 +30,12 @@ record AccessCheck(AccessControl admission, FailsafeApi failsafe) {
     record Granted(Caller caller) implements AccessResult {}
 
     /// @param account null if the audit log omits the refusal.
-    record Denied(HttpResponse<?> response, @Nullable Account account) implements AccessResult {}
+    record Denied(HttpResponse<?> response, @Nullable Account account, String reason)
+            implements AccessResult {
+        Denied(HttpResponse<?> response, @Nullable Account account) {
+            this(response, account, "");
+        }
+    }
 
     /// This may block, because it resolves the host names of members, and verifies tokens in etcd.
     AccessResult check(RoutedRequest request, EndpointRule rule) {
@@ -133,7 +138,7 @@ record AccessCheck(AccessControl admission, FailsafeApi failsafe) {
     private static Denied denied(
             RoutedRequest request, Account account, String code, CommandResponse reply) {
         LOG.warn("{} was refused: {}", request, reply.text());
-        return new Denied(response(request, code, reply), account);
+        return new Denied(response(request, code, reply), account, reply.text());
     }
 
     private static HttpResponse<?> response(

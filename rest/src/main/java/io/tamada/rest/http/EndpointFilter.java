@@ -104,10 +104,11 @@ final class EndpointFilter {
             FilterContinuation<HttpResponse<?>> controller) {
         EndpointRule rule = EndpointRule.of(route.getAnnotationMetadata());
         return switch (access.check(routed, rule)) {
-            case AccessCheck.Denied(HttpResponse<?> response, Account account) -> {
+            case AccessCheck.Denied(HttpResponse<?> response, Account account, String reason) -> {
                 if (account != null) {
-                    new RequestAudit(accounts, routed, rule, account)
-                            .end(response.code(), new AuditNote());
+                    var note = new AuditNote();
+                    note.add(reason);
+                    new RequestAudit(accounts, routed, rule, account).end(response.code(), note);
                 }
                 yield response;
             }

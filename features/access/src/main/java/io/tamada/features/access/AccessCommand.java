@@ -165,7 +165,7 @@ public final class AccessCommand extends DcsCommand {
                 required = true,
                 paramLabel = "ROLE",
                 description =
-                        "viewer reads the status and metrics. operator also switches over, restarts, backs up and reads logs. admin may do everything.")
+                        "Role of the token: viewer reads the status and metrics; operator also switches over, restarts, backs up and reads logs; admin may do everything.")
         private String role = "";
 
         @Option(

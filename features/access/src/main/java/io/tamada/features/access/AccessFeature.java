@@ -11,19 +11,18 @@ import io.tamada.dcs.audit.AuditStore;
 import io.tamada.dcs.codec.ClusterConfigCodec;
 import io.tamada.dcs.grpc.EtcdConnection;
 import io.tamada.dcs.kv.EtcdKv;
+import io.tamada.dcs.kv.KeyRange;
 import io.tamada.features.api.Diagnosis;
 import io.tamada.features.api.Feature;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.api.OnDemandWorker;
 import io.tamada.platform.audit.AuditEntry;
-import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.os.FileFailure;
 import io.tamada.platform.settings.SettingValues;
 import io.tamada.rest.api.AccessAuthority;
 import io.tamada.rest.api.Account;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -37,6 +36,9 @@ final class AccessFeature implements Feature, AccessAuthority {
     private static final Logger LOG = LoggerFactory.getLogger(AccessFeature.class);
 
     private static final Duration ETCD_TIMEOUT = Duration.ofSeconds(5);
+    /// A read of the status waits this long for etcd, and only until the first cycle has read it.
+    private static final Duration FIRST_READ_TIMEOUT = Duration.ofMillis(500);
+
     private static final Duration EXPIRY_INTERVAL = Duration.ofHours(1);
 
     private final FeatureContext context;
@@ -46,8 +48,7 @@ final class AccessFeature implements Feature, AccessAuthority {
     private final OnDemandWorker writing;
     private final OnDemandWorker expiring;
     private final AuditSpool spool;
-    private final Path loginMarker;
-    private volatile boolean requiresLoginForReads;
+    private final ReadLogin readLogin;
     private volatile @Nullable SettingValues values;
     private @Nullable ClusterConfig config;
     private @Nullable Monotonic expiredAt;
@@ -65,12 +66,23 @@ final class AccessFeature implements Feature, AccessAuthority {
                 new AuditWriter(entries -> auditLog().append(entries), spool, context.clock());
         this.writing = new OnDemandWorker(context.threads(), "audit", writer::write);
         this.expiring = new OnDemandWorker(context.threads(), "audit-expiry", this::expire);
-        this.loginMarker = context.stateDirectory().resolve(LOGIN_MARKER);
+        this.readLogin =
+                new ReadLogin(
+                        context.stateDirectory().resolve(LOGIN_MARKER),
+                        this::readConfig,
+                        context.clock());
+    }
+
+    private @Nullable ClusterConfig readConfig() throws IOException {
+        var stored = kv().range(new KeyRange.Key(keys.config), FIRST_READ_TIMEOUT).orThrow().kvs();
+        return stored.isEmpty()
+                ? null
+                : ClusterConfigCodec.decode(stored.getFirst().value(), _ -> {});
     }
 
     @Override
     public void start() {
-        requiresLoginForReads = Files.exists(loginMarker);
+
         try {
             Files.createDirectories(spool.directory());
             writer.resume();
@@ -91,12 +103,8 @@ final class AccessFeature implements Feature, AccessAuthority {
         }
         if (!current.equals(config)) {
             values = ClusterConfigCodec.values(current);
-            requiresLoginForReads = values.get(AccessProvider.LOGIN_FOR_READS);
             expiredAt = null;
-            var _ =
-                    requiresLoginForReads
-                            ? DurableFiles.replace(loginMarker, "")
-                            : DurableFiles.remove(loginMarker);
+            readLogin.observe(current);
             config = current;
         }
         if (snapshot.lease() instanceof LeaderLease.Held
@@ -129,7 +137,7 @@ final class AccessFeature implements Feature, AccessAuthority {
 
     @Override
     public boolean requiresLoginForReads() {
-        return requiresLoginForReads;
+        return readLogin.isRequired();
     }
 
     @Override

@@ -5,7 +5,6 @@ import io.tamada.command.ApiClient;
 import io.tamada.command.ApiResult;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.member.Member;
-import io.tamada.dcs.codec.ClusterConfigCodec;
 import io.tamada.features.api.Diagnosis;
 import io.tamada.features.api.DoctorContext;
 import io.tamada.features.api.Feature;
@@ -56,7 +55,7 @@ public final class AccessProvider implements FeatureProvider {
     @Override
     public void checkCluster(DoctorContext cluster, Diagnosis diagnosis) {
         ClusterConfig config = cluster.view().config();
-        if (config == null || !ClusterConfigCodec.values(config).get(LOGIN_FOR_READS)) {
+        if (config == null || !ReadLogin.isSetIn(config)) {
             return;
         }
         for (Member member : cluster.view().members()) {

@@ -27,6 +27,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -47,12 +49,13 @@ import picocli.CommandLine.Option;
         footer = {
             "  tamada audit",
             "  tamada audit --since 24h --actor ann",
-            "  tamada audit --format jsonl >audit.jsonl"
+            "  tamada audit --format jsonl"
         })
 public final class AuditCommand extends DcsCommand {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final int TABLE_LIMIT = 50;
+    private static final int TABLE_UNAUTHENTICATED = 5;
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss", Locale.ROOT);
 
@@ -116,6 +119,14 @@ public final class AuditCommand extends DcsCommand {
                         : format == AuditFormat.PRETTY && since == null
                                 ? TABLE_LIMIT
                                 : Integer.MAX_VALUE;
+        // A program with a revoked token must not push the changes out of the default table.
+        boolean isOverview = limit == null && count == TABLE_LIMIT && categories.isEmpty();
+        var unauthenticated = new AtomicInteger();
+        Predicate<AuditEntry> fits =
+                it ->
+                        !isOverview
+                                || it.part() != AuditCategory.UNAUTHENTICATED
+                                || unauthenticated.incrementAndGet() <= TABLE_UNAUTHENTICATED;
         Instant start = start();
         DcsSettings settings = store.settings();
         String scope = DcsOptions.scope(cluster, settings);
@@ -124,7 +135,12 @@ public final class AuditCommand extends DcsCommand {
         try (StoreConnection etcd = StoreConnection.open(settings)) {
             entries =
                     new AuditStore(etcd.kv(), new ClusterKeys(settings.namespace(), scope), TIMEOUT)
-                            .read(it -> !it.time().isBefore(start) && isSelected(it), count);
+                            .read(
+                                    it ->
+                                            !it.time().isBefore(start)
+                                                    && isSelected(it)
+                                                    && fits.test(it),
+                                    count);
         } catch (IOException failure) {
             throw new CommandException(1, "The audit log cannot be read: " + failure.getMessage());
         }
@@ -135,10 +151,9 @@ public final class AuditCommand extends DcsCommand {
                     case JSONL -> lines.map(line -> line + "\n").collect(Collectors.joining());
                     case JSON -> lines.collect(Collectors.joining(",\n", "[", "]\n"));
                 });
-        if (limit == null && entries.size() == count) {
-            print(
-                    "These are the latest %d entries. For more, use --since or --limit.\n"
-                            .formatted(count));
+        if (limit == null
+                && (entries.size() == count || unauthenticated.get() > TABLE_UNAUTHENTICATED)) {
+            print("Some entries are not shown. To see them, use --since, --category or --limit.\n");
         }
     }
 
@@ -150,8 +165,15 @@ public final class AuditCommand extends DcsCommand {
         if (period != null) {
             return Instant.now().minus(period);
         }
-        String time = TimeArgument.parse(since, ZoneId.systemDefault());
-        return time == null ? Instant.now() : OffsetDateTime.parse(time).toInstant();
+        try {
+            String time = TimeArgument.parse(since, ZoneId.systemDefault());
+            return time == null ? Instant.now() : OffsetDateTime.parse(time).toInstant();
+        } catch (CommandException _) {
+            throw new CommandException(
+                    ExitCodes.BAD_CONFIGURATION,
+                    "--since: found '%.40s', expected a period such as 24h or 7d, or a time such as '2027-01-31 03:00'"
+                            .formatted(since));
+        }
     }
 
     private boolean isSelected(AuditEntry entry) {

@@ -62,7 +62,10 @@ final class StoreController {
                             .formatted(request.ranges().size(), MAX_RANGES));
         }
         ClusterKeys keys = features.get(AccessFeature.class).keys();
-        request.ranges().forEach(range -> authorize(caller.account(), keys, range));
+        for (StoreRange range : request.ranges()) {
+            caller.audit().replaceDetails(range.key());
+            authorize(caller.account(), keys, range);
+        }
         var txn =
                 new Txn(
                         List.of(),

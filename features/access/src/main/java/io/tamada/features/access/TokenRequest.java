@@ -32,7 +32,7 @@ record TokenRequest(String name, String role, @Nullable String expires) {
                             .formatted(
                                     lowerCase.startsWith(AccessAuthority.TOKEN_PREFIX)
                                             ? "a token"
-                                            : "other text"));
+                                            : "too many or other characters"));
         }
         return lowerCase;
     }
