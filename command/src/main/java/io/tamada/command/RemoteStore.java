@@ -13,8 +13,7 @@ import java.util.List;
 import java.util.function.BiFunction;
 
 /// Reads the cluster's keys through the REST API, for a command on a machine without access to
-// etcd.
-/// Nothing can be written in this way: a change uses an endpoint that checks the role.
+/// etcd. Nothing can be written in this way: a change uses an endpoint that checks the role.
 public record RemoteStore(DcsSettings settings) implements EtcdKv {
 
     public static final String PATH = "/v1/store/read";

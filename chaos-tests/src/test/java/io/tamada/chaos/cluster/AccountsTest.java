@@ -182,13 +182,14 @@ class AccountsTest {
                 "tamada -c db1.yml operation list | grep -q 'backup-proof.*succeeded'",
                 Duration.ofMinutes(3));
         String script =
-                "./build --verify --no-build && npm run --silent browse-roles -- https://127.0.0.1:%d %s";
+                "./build --verify --no-build && npm run --silent browse-roles -- https://127.0.0.1:%d %s"
+                        .formatted(nodes.api, nodes.place);
         assertThat(
                         Launched.run(
                                 Launched.As.CALLER,
                                 AgentProgram.launcher().resolveSibling("dashboard"),
                                 Duration.ofMinutes(8),
-                                List.of("sh", "-c", script.formatted(nodes.api, nodes.place))))
+                                List.of("sh", "-c", script)))
                 .contains("each role sees what it may do");
     }
 

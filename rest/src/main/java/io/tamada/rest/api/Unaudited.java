@@ -7,8 +7,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /// Keeps an endpoint or a command out of the audit log, because it changes nothing. A `GET`
-// endpoint
-/// does not need it. Refused requests are recorded in any case.
+/// endpoint does not need it. Refused requests are recorded in any case.
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.METHOD, ElementType.TYPE})

@@ -22,8 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// Decides who may send a command. The configured checks apply in Patroni's order: address,
 /// certificate, password. If none is configured, only this machine and the members are accepted,
 /// whereas Patroni accepts everyone. An access token takes the place of the password, and limits
-// the
-/// client to its role. Every other client that is admitted is an admin.
+/// the client to its role. Every other client that is admitted is an admin.
 public final class AccessControl {
 
     /// @param certified whether the client has shown a certificate that we trust.

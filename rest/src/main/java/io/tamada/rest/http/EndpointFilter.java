@@ -34,9 +34,8 @@ import java.util.concurrent.TimeUnit;
 
 /// Surrounds every controller method. It moves the request off the event loop and enforces the
 /// access rule, and then the limits of [ParsingMemory]. It also records the request in the audit
-// log.
-/// [RequestFilter] has already received the whole body, so argument binding and the controller run
-/// on the same thread as this filter.
+/// log. [RequestFilter] has already received the whole body, so argument binding and the controller
+/// run on the same thread as this filter.
 @ServerFilter(ServerFilter.MATCH_ALL_PATTERN)
 final class EndpointFilter {
 

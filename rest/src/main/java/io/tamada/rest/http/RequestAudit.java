@@ -15,7 +15,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Records one request in the audit log. Entries are only queued, so a request never waits for
-// etcd.
+/// etcd.
 final class RequestAudit {
 
     private final @Nullable AccessAuthority authority;

@@ -40,7 +40,7 @@ final class EventStream implements Publisher<ReadBuffer>, Subscription {
 
     /// @param openStreams provides the permit that this stream holds while it is subscribed.
     /// @param isAdmitted the stream ends when this returns false, as after the revocation of a
-    // token.
+    ///     token.
     EventStream(
             RunningFeatures features,
             EventCursor cursor,
