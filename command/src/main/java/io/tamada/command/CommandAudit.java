@@ -76,7 +76,10 @@ final class CommandAudit {
         }
         Set<String> scopes = new LinkedHashSet<>();
         Stream.of(named, settings.scope()).filter(Objects::nonNull).forEach(scopes::add);
-        AgentSettings agent = options.agent();
+        // The local agent is no member of another cluster, and cannot store that cluster's entries.
+        AgentSettings local = options.agent();
+        AgentSettings agent =
+                local != null && (named == null || named.equals(local.scope())) ? local : null;
         AuditEntry entry =
                 AuditEntry.begin(
                                 type.isAnnotationPresent(RevealsPassword.class)
