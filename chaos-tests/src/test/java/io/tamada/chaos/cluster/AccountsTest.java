@@ -213,7 +213,7 @@ class AccountsTest {
         String password = nodes.tamada(2, "rotate show api");
         assertThat(status("", 2, "/restart", "-X DELETE -u 'tamada:%s'".formatted(password)))
                 .isEqualTo("404");
-        nodes.run("tamada agent db3.yml >agent3.log 2>&1 &");
+        var _ = nodes.start("tamada agent " + nodes.file(3));
         nodes.await(
                 "tamada -c db2.yml audit >audit.txt && grep -q 'rotate show' audit.txt && grep -q 'DELETE /restart' audit.txt",
                 Duration.ofMinutes(2));
