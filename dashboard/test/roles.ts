@@ -100,7 +100,7 @@ try {
 
   await logInAs("ada", "admin", [...FOR_OPERATORS, ...FOR_ADMINS]);
   await press(page, "Connect");
-  await see(page, "DATABASE_URL");
+  await see(page, "postgresql://shop_a:");
   assert.deepEqual(wrong, []);
   console.log("each role sees what it may do");
 } catch (failure) {

@@ -10,12 +10,11 @@ import io.micronaut.http.annotation.HttpMethodMapping;
 import io.micronaut.http.uri.UriMatchTemplate;
 import io.micronaut.inject.BeanDefinitionReference;
 import io.tamada.rest.api.AccessLevel;
-import io.tamada.rest.api.RequiresAccess;
 import io.tamada.rest.http.EndpointRule;
 import java.util.List;
 import java.util.Locale;
 
-/// Derives the security of each operation from the [RequiresAccess] rule that the server enforces.
+/// Derives the security of each operation from the [EndpointRule] that the server enforces.
 final class SecurityRequirements {
 
     private static final String PASSWORD = "password";
