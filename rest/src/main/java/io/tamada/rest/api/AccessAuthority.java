@@ -26,6 +26,7 @@ public interface AccessAuthority {
     /// no entry with its ID follows soon.
     void record(AuditEntry entry);
 
-    /// Withdraws an entry whose result is `started`, unless it has been stored already.
+    /// Withdraws an entry whose result is `started`. If that entry has been queued for etcd, it
+    /// gets the result `ended` instead.
     void withdraw(AuditEntry entry);
 }

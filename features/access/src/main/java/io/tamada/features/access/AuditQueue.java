@@ -148,7 +148,7 @@ final class AuditQueue {
         }
     }
 
-    /// Removes and returns the entries of one category that may be written now.
+    /// Removes and returns entries of one actor and category that may be written now.
     synchronized List<AuditEntry> take() {
         Monotonic now = clock.now();
         for (RunningRequest request : List.copyOf(running.values())) {
