@@ -95,6 +95,10 @@ public final class Sessions {
     /// first, because each rejection is an error in the server log.
     private volatile boolean checksByOwnLoginPath;
 
+    static {
+        ScramKeyCache.install();
+    }
+
     public Sessions(InstanceSettings settings) {
         this.settings = settings;
     }
