@@ -104,6 +104,7 @@ public final class Wiring {
     private volatile boolean stopping;
     private @Nullable EtcdWatch watch;
     private @Nullable EtcdConnection loopConnection;
+    private @Nullable EtcdConnection featureConnection;
     private volatile @Nullable HaLoop loop;
 
     /// @param configFile the file that SIGHUP reloads; null if the settings come only from the
@@ -298,6 +299,7 @@ public final class Wiring {
                     new PatroniControlStore(beside.kv(), settings.namespace(), settings.scope());
             control.connect(operators);
             features.connected(beside);
+            featureConnection = beside;
             return runLoop(etcd, SettingsMapping.profile(settled, postgres.identity()));
         }
     }
@@ -439,8 +441,10 @@ public final class Wiring {
         notifyServer(snapshot);
         features.publish(snapshot);
         release.observed(snapshot, postgres.processes().postmaster());
-        if (loopConnection != null) {
-            loopConnection.avoid(hostToAvoid(snapshot));
+        if (loopConnection != null && featureConnection != null) {
+            String host = hostToAvoid(snapshot);
+            loopConnection.avoid(host);
+            featureConnection.avoid(host);
         }
         // The HA loop reads the DCS once per cycle in any case.
         if (watch != null) {

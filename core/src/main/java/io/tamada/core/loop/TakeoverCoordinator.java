@@ -25,6 +25,11 @@ final class TakeoverCoordinator {
     private @Nullable Monotonic tookOverAt;
     private @Nullable Monotonic isolatedSince;
 
+    /// The beginning of the present read, if etcd has answered the one before.
+    private @Nullable Monotonic firstUnansweredAt;
+
+    private boolean wasAnswered;
+
     TakeoverCoordinator(PrimaryLink link) {
         this.link = link;
     }
@@ -36,6 +41,7 @@ final class TakeoverCoordinator {
     Duration beforeRead(
             @Nullable ClusterView view, LocalPostgres postgres, Duration usual, Monotonic now) {
         noteIsolation(view, postgres, now);
+        firstUnansweredAt = wasAnswered ? now : null;
         return isolatedSince == null || usual.compareTo(TakeoverFacts.ISOLATION_TIMEOUT) < 0
                 ? usual
                 : TakeoverFacts.ISOLATION_TIMEOUT;
@@ -43,7 +49,12 @@ final class TakeoverCoordinator {
 
     void afterRead(
             boolean isAnswered, @Nullable ClusterView view, LocalPostgres postgres, Monotonic now) {
-        noteIsolation(isAnswered ? null : view, postgres, now);
+        // A cut that falls into a read is noticed only after the usual timeout, which can be long.
+        noteIsolation(
+                isAnswered ? null : view,
+                postgres,
+                Objects.requireNonNullElse(firstUnansweredAt, now));
+        wasAnswered = isAnswered;
     }
 
     private void noteIsolation(@Nullable ClusterView view, LocalPostgres postgres, Monotonic now) {
