@@ -47,9 +47,7 @@ class PooledSessionsTest {
                 ". ./shop.env; psql \"$DATABASE_URL\" -c 'CREATE TABLE sale AS SELECT generate_series(1, 9) AS n'");
 
         sessionsAreReset();
-        assertThat(nodes.run(". ./shop.env; pg_dump \"$DATABASE_URL\"").output()).contains("\n9\n");
-        assertThat(pooled("SELECT count(*) FROM sale")).isEqualTo("9");
-        aDumpThatWouldMissRowsFails();
+        dumpsFailUnlessTheyAreDirect();
         theOwnerDropsADatabaseThatOnlyThePoolerUses();
     }
 
@@ -68,9 +66,7 @@ class PooledSessionsTest {
                 .endsWith("|1h|scratch|1|1|1");
     }
 
-    private void aDumpThatWouldMissRowsFails() {
-        pooled(
-                "CREATE POLICY few ON sale USING (n < 3); ALTER TABLE sale ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY");
+    private void dumpsFailUnlessTheyAreDirect() {
         nodes.await(
                 ". ./shop.env; psql \"$DATABASE_URL\" -c \"SELECT 'tamada_pooler_stop_dump'::regproc\"");
         // The pool of the reader has only the connection that is being reset.
@@ -80,10 +76,21 @@ class PooledSessionsTest {
                         "PGAPPNAME=backup pg_dump \"$DATABASE_READ_ONLY_URL\"")) {
             SetupNodes.Result dump = nodes.attempt(". ./shop.env; " + line);
             assertThat(dump.output())
+                    .as(line)
                     .contains("terminating connection due to administrator command");
             assertThat(dump.code()).isNotZero();
         }
-        assertThat(pooled("SELECT count(*) FROM sale")).isEqualTo("2");
+        for (int round = 0; round < 5; round++) {
+            assertThat(
+                            nodes.run(
+                                            ". ./shop.env; for n in 1 2 3; do (pg_dump \"$DATABASE_URL\" -t sale >/dev/null 2>&1 && echo dumped || echo failed) & done; wait")
+                                    .output()
+                                    .lines())
+                    .containsExactly("failed", "failed", "failed");
+        }
+        assertThat(nodes.run(". ./shop.env; pg_dump \"$DATABASE_DIRECT_URL\"").output())
+                .contains("\n9\n");
+        assertThat(pooled("SELECT count(*) FROM sale")).isEqualTo("9");
     }
 
     private void theOwnerDropsADatabaseThatOnlyThePoolerUses() {

@@ -14,12 +14,12 @@ record PoolRoute(
 
     private static final String READ_ONLY = "SET default_transaction_read_only TO on";
 
-    /// The steps of `DISCARD ALL`, which cannot share a query with another statement. Older minor
-    /// releases do not return to the role that `ALTER ROLE ... SET role` has named without `RESET
-    /// ROLE`.
+    /// The steps of `DISCARD ALL` that a client can notice. That command cannot share a query with
+    /// another one. Older minor releases do not return to the role that `ALTER ROLE ... SET role`
+    /// has named without `RESET ROLE`.
     private static final String DISCARD_ALL =
-            "CLOSE ALL; SET SESSION AUTHORIZATION DEFAULT; RESET ROLE; RESET ALL; DEALLOCATE ALL; UNLISTEN *;"
-                    + " SELECT pg_catalog.pg_advisory_unlock_all(); DISCARD PLANS; DISCARD TEMP;"
+            "CLOSE ALL; RESET SESSION AUTHORIZATION; RESET ROLE; RESET ALL; DEALLOCATE ALL; UNLISTEN *;"
+                    + " SELECT pg_catalog.pg_advisory_unlock_all(); DISCARD TEMP;"
                     + " DISCARD SEQUENCES";
 
     /// The query that each new server connection runs first. PgBouncer cannot send more than 506
@@ -46,14 +46,16 @@ record PoolRoute(
     }
 
     /// The query that runs after each transaction if sessions are reset. PgBouncer keeps a
-    /// connection whose reset has failed, so the client's timeout must not apply to it.
+    /// connection whose reset has failed, so the client's timeout must not apply to it, nor an
+    /// isolation level that a standby refuses.
     String resetAfterTransaction(PgBouncerRelease release) {
         String reset =
                 release.preparesStatements() && !release.noticesDeallocation()
                         ? DISCARD_ALL.replace(" DEALLOCATE ALL;", "")
                         : DISCARD_ALL;
-        return "SET statement_timeout = 0; %s; %s%s"
-                .formatted(DumpGuard.CALL, reset, target.primary() ? "" : "; " + READ_ONLY);
+        return "SET statement_timeout=0;SET transaction_isolation='read committed';%s;%s%s"
+                .formatted(DumpGuard.CALL, reset, target.primary() ? "" : ";" + READ_ONLY)
+                .replace("; ", ";");
     }
 
     /// The query that otherwise runs when a client releases a server connection.

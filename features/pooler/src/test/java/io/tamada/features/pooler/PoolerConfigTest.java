@@ -68,7 +68,7 @@ class PoolerConfigTest {
     @Test
     void aResetKeepsReadersReadOnlyAndSparesStatementsThatPgBouncerWouldMiss() {
         assertThat(ini(resetting(124), route(true, true)))
-                .contains("server_reset_query_always = 1", "RESET ALL; DEALLOCATE ALL")
+                .contains("server_reset_query_always = 1", "RESET ALL;DEALLOCATE ALL")
                 .doesNotContain("read_only");
         assertThat(ini(resetting(124), route(false, false)))
                 .containsPattern("server_reset_query = .*RESET ALL;.*read_only TO on\n");
