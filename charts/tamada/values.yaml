@@ -24,7 +24,7 @@ postgresql:
   version: 17
   parameters: {}
 
-replication: synchronous
+replication: ""
 config: {}
 
 tls:

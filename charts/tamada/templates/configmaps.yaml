@@ -1,6 +1,6 @@
 {{- define "tamada.config" -}}
 {{- $name := include "tamada.name" . -}}
-synchronous_mode: {{ get (dict "asynchronous" false "synchronous" true "strict" true "quorum" "quorum") .Values.replication }}
+synchronous_mode: {{ get (dict "" true "asynchronous" false "synchronous" true "strict" true "quorum" "quorum") .Values.replication }}
 synchronous_mode_strict: {{ eq .Values.replication "strict" }}
 postgresql:
   parameters: {{ toJson .Values.postgresql.parameters }}
@@ -38,6 +38,9 @@ data:
   replicas: {{ quote .Values.replicas }}
   owner: {{ include "tamada.owner" . | quote }}
   config.json: {{ mergeOverwrite (include "tamada.config" . | fromYaml) (deepCopy .Values.config) | toRawJson | quote }}
+  {{- if not (or .Values.replication (hasKey .Values.config "synchronous_mode")) }}
+  default-mode: ""
+  {{- end }}
   start.sh: |
     {{- .Files.Get "files/start.sh" | nindent 4 }}
 ---

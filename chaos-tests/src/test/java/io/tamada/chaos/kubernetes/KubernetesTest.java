@@ -3,6 +3,8 @@ package io.tamada.chaos.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -82,6 +84,46 @@ class KubernetesTest {
                                 "delete pvc/data-%1$s pod/%1$s".formatted(namespace.leader("db"))));
     }
 
+    /// `-Dtamada.node.image` names an image in which Node.js finds the package `pg`.
+    @Test
+    @EnabledIfSystemProperty(named = "tamada.node.image", matches = ".+")
+    void nodePostgresVerifiesTheServerWithOneSecret() throws IOException {
+        update("{database: {name: shop}, replicas: 1}");
+        String attach = "exec db-0 -- sh -c";
+        String command =
+                "tamada db attach shop --app web --ca-file /etc/database/ca.crt --format k8s-secret 2>/dev/null";
+        TestNamespace.eventually(() -> namespace.kubectl(attach, command));
+        String secret = namespace.kubectl(attach, command);
+        assertThat(secret).contains("verify-full").doesNotContain("PRIVATE KEY");
+        namespace.apply(secret);
+
+        namespace.apply(
+                Files.readString(Path.of("../charts/examples/node-postgres.yaml"))
+                        .replace("node-application:1", System.getProperty("tamada.node.image")));
+
+        TestNamespace.eventually(
+                () -> assertThat(namespace.kubectl("logs web")).contains("committed transaction"));
+    }
+
+    @Test
+    void theDefaultModeIsQuorumUnlessTheClusterIsSynchronous() {
+        update("replicas: 3");
+        namespace.awaitHealthy("db", 3);
+        awaitSetting("synchronous_mode: quorum");
+
+        update("replication: synchronous");
+        awaitSetting("synchronous_mode: true");
+
+        update("{replication: '', config: {ttl: 7}}");
+        assertThat(awaitSetting("ttl: 7")).contains("synchronous_mode: true");
+    }
+
+    private String awaitSetting(String line) {
+        String command = "exec db-0 -- tamada show-config";
+        TestNamespace.eventually(() -> assertThat(namespace.kubectl(command)).contains(line));
+        return namespace.kubectl(command);
+    }
+
     private String addresses() {
         return namespace.kubectl("get pod db-0 db-1 db-2 -o jsonpath={.items[*].status.podIP}");
     }
@@ -134,6 +176,7 @@ class KubernetesTest {
     void changedValuesReachTheRunningCluster() throws IOException {
         update("postgresql: {parameters: {max_connections: 150, work_mem: 7MB}}");
         assertThat(namespace.sql("db", "SHOW max_connections").succeeded()).isEqualTo("150");
+
         var writer = new ApplicationWriter(namespace);
 
         writer.survives("pooling turned on", 3, () -> update("pooling: {enabled: true}"));

@@ -107,7 +107,7 @@ final class TestNamespace implements AutoCloseable {
                             .containsOnlyOnce("running")
                             .isSubsetOf("running", "streaming");
                     assertThat(members.findValuesAsText("role"))
-                            .contains("leader", pods > 1 ? "sync_standby" : "leader");
+                            .contains("leader", pods > 1 ? "quorum_standby" : "leader");
                 });
     }
 

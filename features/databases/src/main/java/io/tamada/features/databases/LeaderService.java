@@ -16,6 +16,7 @@ import io.tamada.features.databases.connection.ClientRoutes;
 import io.tamada.features.databases.connection.ClientTls;
 import io.tamada.features.databases.connection.ConnectionStrings;
 import io.tamada.features.databases.connection.KnownAddresses;
+import io.tamada.node.NodeVolume;
 import io.tamada.platform.os.FileFailure;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlRow;
@@ -140,7 +141,14 @@ final class LeaderService {
                                 "SELECT current_setting('ssl')::bool, current_setting('ssl_cert_file')")
                         .getFirst();
         Path config = site.configFile();
-        String ca = ownCa(server.text(2));
+        // The URLs of a container verify the server only on request, because applications that
+        // renew their variables may not have the file.
+        String ca =
+                ownCa(
+                        server.text(2),
+                        caFile == null
+                                ? NodeDirectory.of(context.server().settings().dataDirectory())
+                                : new NodeDirectory(NodeVolume.of(context.settings())));
         // Each dedicated cluster has a file of its own for its CA certificate.
         String file =
                 caFile == null && ca != null && config != null && site.identity().isDedicated()
@@ -181,8 +189,7 @@ final class LeaderService {
         return warnings;
     }
 
-    private @Nullable String ownCa(String serverCertificate) {
-        NodeDirectory node = NodeDirectory.of(context.server().settings().dataDirectory());
+    private static @Nullable String ownCa(String serverCertificate, NodeDirectory node) {
         try {
             return node.certificate().toString().equals(serverCertificate)
                     ? Files.readString(node.caCertificate())

@@ -16,7 +16,20 @@ final class DeclaredConfig {
     private static final Set<String> SHARED_SECTIONS =
             Set.of("postgresql", "parameters", "slots", "tamada", "backup", "pooling");
 
+    private static final String MODE = "synchronous_mode";
+
     private DeclaredConfig() {}
+
+    /// Returns the declaration of a release whose values name no replication mode. That is quorum
+    /// commit, unless the cluster already has the default of earlier charts. The chart still
+    /// declares that default, because it cannot know the cluster, and earlier agents read it too.
+    static JsonNode withDefaultMode(JsonNode before, JsonNode declared) {
+        return declared instanceof ObjectNode settings
+                        && settings.path(MODE).booleanValue()
+                        && !before.path(MODE).booleanValue()
+                ? settings.deepCopy().put(MODE, "quorum")
+                : declared;
+    }
 
     /// Returns the body for `PATCH /config`. It names only the settings whose declaration has
     /// changed, so everything that an operator or a feature has set stays as it is.

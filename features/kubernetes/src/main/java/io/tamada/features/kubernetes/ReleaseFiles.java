@@ -3,6 +3,7 @@ package io.tamada.features.kubernetes;
 import io.tamada.config.Secret;
 import io.tamada.config.TextFile;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 
 /// The files that the chart mounts from its ConfigMap and its Secret. The kubelet of each pod
@@ -19,6 +20,11 @@ record ReleaseFiles(Path directory) {
     /// Returns the declared part of the dynamic configuration, as JSON.
     String config() throws IOException {
         return read("config.json");
+    }
+
+    /// Returns whether the values leave the replication mode to the agents.
+    boolean hasDefaultMode() {
+        return Files.exists(directory.resolve("default-mode"));
     }
 
     OwnerLogin owner() throws IOException {

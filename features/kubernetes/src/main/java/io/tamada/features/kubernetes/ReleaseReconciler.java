@@ -1,5 +1,6 @@
 package io.tamada.features.kubernetes;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.config.AgentSettings;
 import io.tamada.core.cluster.ClusterView;
@@ -44,6 +45,7 @@ final class ReleaseReconciler {
     private final Map<String, String> problems = new ConcurrentHashMap<>();
 
     private String appliedConfig = "";
+    private boolean hadDefaultMode;
     private ReleaseFiles.@Nullable OwnerLogin appliedOwner;
     private boolean hasAppliedPooling;
     private volatile boolean hasRun;
@@ -95,7 +97,8 @@ final class ReleaseReconciler {
 
     private void applyConfig() throws IOException {
         String declared = files.config();
-        if (declared.equals(appliedConfig)) {
+        boolean hasDefaultMode = files.hasDefaultMode();
+        if (declared.equals(appliedConfig) && hasDefaultMode == hadDefaultMode) {
             return;
         }
         AgentSettings settings = cluster.context().settings();
@@ -103,10 +106,12 @@ final class ReleaseReconciler {
         EtcdKv kv = cluster.etcd().kv();
         List<EtcdKv.KeyValue> stored =
                 answer(kv.range(new KeyRange.Key(key), PodCluster.TIMEOUT)).kvs();
-        ObjectNode patch =
-                DeclaredConfig.patch(
-                        ApiJson.parse(stored.isEmpty() ? "{}" : stored.getFirst().value().text()),
-                        ApiJson.parse(declared));
+        JsonNode before = ApiJson.parse(stored.isEmpty() ? "{}" : stored.getFirst().value().text());
+        JsonNode after =
+                hasDefaultMode
+                        ? DeclaredConfig.withDefaultMode(before, ApiJson.parse(declared))
+                        : ApiJson.parse(declared);
+        ObjectNode patch = DeclaredConfig.patch(before, after);
         if (!patch.isEmpty()) {
             cluster.send("PATCH", "/config", patch.toString());
             var _ =
@@ -114,11 +119,14 @@ final class ReleaseReconciler {
                             kv.txn(
                                     new Txn(
                                             List.of(),
-                                            List.of(new Txn.Op.Put(key, Bytes.utf8(declared), 0)),
+                                            List.of(
+                                                    new Txn.Op.Put(
+                                                            key, Bytes.utf8(after.toString()), 0)),
                                             List.of()),
                                     PodCluster.TIMEOUT));
         }
         appliedConfig = declared;
+        hadDefaultMode = hasDefaultMode;
     }
 
     private static <T> T answer(KvResult<T> result) {

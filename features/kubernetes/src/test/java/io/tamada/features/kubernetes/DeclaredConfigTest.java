@@ -2,6 +2,7 @@ package io.tamada.features.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.rest.api.ApiJson;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,5 +24,24 @@ class DeclaredConfigTest {
     void onlyChangedDeclarationsArePatched(String before, String after, String patch) {
         assertThat(DeclaredConfig.patch(ApiJson.parse(before), ApiJson.parse(after)))
                 .hasToString(patch);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    {}                            | {"synchronous_mode":"quorum"}
+                    {"synchronous_mode":true}     | {}
+                    {"synchronous_mode":"quorum"} | {}
+                    {"synchronous_mode":false}    | {"synchronous_mode":"quorum"}
+                    """)
+    void theDefaultModeChangesNoSynchronousCluster(String stored, String patch) {
+        JsonNode before = ApiJson.parse(stored);
+        JsonNode after =
+                DeclaredConfig.withDefaultMode(
+                        before, ApiJson.parse("{\"synchronous_mode\":true}"));
+
+        assertThat(DeclaredConfig.patch(before, after)).hasToString(patch);
     }
 }

@@ -74,6 +74,7 @@ class HelmValuesPageTest {
                         .valueStream()
                         .map(JsonNode::asText)
                         .filter(it -> !it.isEmpty())
+                        .filter(it -> !it.isEmpty())
                         .collect(Collectors.joining("`, `"));
         String shown =
                 value.isEmpty()
