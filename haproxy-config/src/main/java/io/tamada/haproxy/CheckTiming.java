@@ -36,6 +36,10 @@ public record CheckTiming(
         }
     }
 
+    public CheckTiming withAnswer(Duration timeout) {
+        return new CheckTiming(whileUp, whileChanging, whileDown, timeout, successes, failures);
+    }
+
     public static CheckTiming forFailoverInASecond() {
         return new CheckTiming(
                 Duration.ofMillis(500),

@@ -40,7 +40,8 @@ public final class HaproxyConfig {
     /// Renders the whole file. It includes disabled slots for future members. The number of slots
     /// is the configured one, or more if the members need them.
     public static String render(ProxySettings settings, ProxySlots slots) {
-        return global(settings)
+        return introduction(settings.listen())
+                + global(settings)
                 + defaults(settings.timing())
                 + (settings.lookedUp().isEmpty() ? "" : RESOLVERS)
                 + frontends(settings.listen())
@@ -53,10 +54,21 @@ public final class HaproxyConfig {
     /// Renders the file for an HAProxy whose output shares a volume with the data, which a line for
     /// every connection would fill. HAProxy still prints its warnings and alerts.
     public static String renderWithoutLog(ProxySettings settings, ProxySlots slots) {
-        return render(settings, slots).replaceAll("(?m)^ +(log |option tcplog).*\n", "");
+        return withoutLog(render(settings, slots));
     }
 
-    private static String global(ProxySettings settings) {
+    /// The same for an HAProxy that has only the pooled ports.
+    public static String renderPooledWithoutLog(ProxySettings settings, ProxySlots slots) {
+        // HAProxy would otherwise share a port that another one has, and take some of its clients.
+        String global = global(settings).replace("global\n", "global\n    noreuseport\n");
+        return withoutLog(global + defaults(settings.timing()) + pooled(settings, slots));
+    }
+
+    private static String withoutLog(String text) {
+        return text.replaceAll("(?m)^ +(log |option tcplog).*\n", "");
+    }
+
+    private static String introduction(ProxySettings.ProxyListen listen) {
         return """
         # HAProxy in front of a PostgreSQL cluster.
         #
@@ -67,6 +79,12 @@ public final class HaproxyConfig {
         # Servers are named by slot, not by member: members come, go and move through the runtime
         # socket below, without a reload and without touching anybody else's sessions.
 
+        """
+                .formatted(listen.writePort(), listen.readPort(), listen.statisticsPort());
+    }
+
+    private static String global(ProxySettings settings) {
+        return """
         global
             log stdout format raw local0
             maxconn %d
@@ -78,9 +96,6 @@ public final class HaproxyConfig {
 
         """
                 .formatted(
-                        settings.listen().writePort(),
-                        settings.listen().readPort(),
-                        settings.listen().statisticsPort(),
                         settings.maxConnections(),
                         socketAddress(settings.runtimeSocket()),
                         text(settings.oldWorkerTimeout()));

@@ -32,7 +32,10 @@ public sealed interface ProxyPlan {
         for (ProxyBackend backend : ProxyBackend.values()) {
             List<ServerState> servers =
                     live.stream().filter(server -> server.backend() == backend).toList();
-            if (backend.isPooled() && servers.isEmpty()) {
+            // An HAProxy can have the direct backends, the pooled ones, or both.
+            if (servers.isEmpty()
+                    && (backend.isPooled()
+                            || live.stream().anyMatch(it -> it.backend().isPooled()))) {
                 continue;
             }
             for (int slot : after.taken().keySet()) {

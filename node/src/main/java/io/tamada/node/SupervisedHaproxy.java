@@ -6,6 +6,7 @@ import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.net.HostPort;
 import io.tamada.haproxy.BackendLoad;
+import io.tamada.haproxy.CheckTiming;
 import io.tamada.haproxy.HaproxyConfig;
 import io.tamada.haproxy.HaproxyRuntime;
 import io.tamada.haproxy.ProxyBackend;
@@ -46,6 +47,10 @@ public final class SupervisedHaproxy implements SupervisedProgram, AutoCloseable
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
     private static final int SLOTS = 16;
 
+    /// Two failed checks close a server's sessions, which an agent that is only slow must not
+    /// cause. A machine that has failed is noticed sooner, because it accepts no connection.
+    private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(2);
+
     /// The path is relative to the directory in which HAProxy runs, whose name can contain spaces.
     private static final Path SOCKET = Path.of("haproxy.sock");
 
@@ -74,16 +79,31 @@ public final class SupervisedHaproxy implements SupervisedProgram, AutoCloseable
             RestCheck check,
             Path volume,
             Supplier<@Nullable Snapshot> snapshots) {
-
-        this.file = volume.resolve("haproxy.cfg");
-        this.snapshots = snapshots;
-        this.runtime = new HaproxyRuntime(volume.resolve(SOCKET), RESPONSE_TIMEOUT);
-        this.settings =
+        this(
                 ProxySettings.defaults()
                         .withSlots(SLOTS)
                         .withRuntimeSocket(SOCKET)
                         .withCheck(check)
-                        .withListen(listen);
+                        .withTiming(CheckTiming.forFailoverInASecond().withAnswer(CHECK_TIMEOUT))
+                        .withListen(listen),
+                volume,
+                snapshots);
+    }
+
+    /// Returns a second HAProxy, which routes a port and the next one to the poolers. A running
+    /// HAProxy could get further ports only by closing its sessions.
+    ///
+    /// @throws IllegalArgumentException if this HAProxy has one of the ports.
+    public SupervisedHaproxy forPoolers(int port, Path volume) {
+        return new SupervisedHaproxy(settings.withPooledPort(port), volume, snapshots);
+    }
+
+    private SupervisedHaproxy(
+            ProxySettings settings, Path volume, Supplier<@Nullable Snapshot> snapshots) {
+        this.file = volume.resolve("haproxy.cfg");
+        this.snapshots = snapshots;
+        this.runtime = new HaproxyRuntime(volume.resolve(SOCKET), RESPONSE_TIMEOUT);
+        this.settings = settings;
 
         this.supervisor = new Supervisor(this, volume.resolve("haproxy.log"));
     }
@@ -111,6 +131,14 @@ public final class SupervisedHaproxy implements SupervisedProgram, AutoCloseable
         return settings.listen();
     }
 
+    private boolean isPooled() {
+        return settings.pooledPort() != 0;
+    }
+
+    public boolean isRunning() {
+        return supervisor.isRunning();
+    }
+
     /// Returns null if no problem is known.
     public @Nullable String problem() {
         return supervisor.isWanted() ? supervisor.lastError() : null;
@@ -122,8 +150,10 @@ public final class SupervisedHaproxy implements SupervisedProgram, AutoCloseable
             if (!supervisor.isRunning()) {
                 return null;
             }
-            BackendLoad write = runtime.load(ProxyBackend.PRIMARY);
-            BackendLoad read = runtime.load(ProxyBackend.REPLICAS);
+            BackendLoad write =
+                    runtime.load(isPooled() ? ProxyBackend.POOLERS : ProxyBackend.PRIMARY);
+            BackendLoad read =
+                    runtime.load(isPooled() ? ProxyBackend.READ_POOLERS : ProxyBackend.REPLICAS);
             return new ProxyTraffic(
                     write.activeServers(),
                     read.activeServers(),
@@ -158,7 +188,7 @@ public final class SupervisedHaproxy implements SupervisedProgram, AutoCloseable
 
     @Override
     public String name() {
-        return "HAProxy";
+        return isPooled() ? "HAProxy for the poolers" : "HAProxy";
     }
 
     @Override
@@ -237,7 +267,11 @@ public final class SupervisedHaproxy implements SupervisedProgram, AutoCloseable
         slots = now;
         boolean _ =
                 DurableFiles.replace(
-                        file, HaproxyConfig.renderWithoutLog(settings.withReads(reads), now));
+                        file,
+                        isPooled()
+                                ? HaproxyConfig.renderPooledWithoutLog(
+                                        settings.withReads(reads), now)
+                                : HaproxyConfig.renderWithoutLog(settings.withReads(reads), now));
     }
 
     private List<ProxyMember> members(boolean isRunning) throws UnknownHostException {
@@ -247,13 +281,16 @@ public final class SupervisedHaproxy implements SupervisedProgram, AutoCloseable
         for (Member member : view == null ? List.<Member>of() : view.members()) {
             HostPort server = HostPort.ofUrl(member.connUrl(), 5432);
             HostPort api = HostPort.ofUrl(member.apiUrl(), 5432);
-            if (server != null && api != null) {
+            HostPort pooler =
+                    member.proxyUrl() == null ? null : HostPort.ofUrl(member.proxyUrl(), 5432);
+            if (server != null && api != null && (pooler != null || !isPooled())) {
                 members.add(
                         new ProxyMember(
                                 member.name().value(),
                                 lookedUp(server.host(), isRunning),
                                 server.port(),
-                                api.port()));
+                                api.port(),
+                                pooler == null ? ProxyMember.DEFAULT_POOLER_PORT : pooler.port()));
             }
         }
         return members;

@@ -85,11 +85,23 @@ class VirtualIpTest {
         assertThat(lab.tamada(1, "db url shop --read-only"))
                 .contains("@%s:6433/".formatted(MachineLab.VIRTUAL_IP));
         awaitCommit();
+        String direct = lab.tamada(1, "db url shop --direct");
+        assertThat(direct).contains("@%s:5000/".formatted(MachineLab.VIRTUAL_IP));
+        assertThat(
+                        lab.run(
+                                MachineLab.APPLICATION,
+                                "psql -XAtq %s -c 'SET work_mem = 777' -c 'SHOW work_mem'"
+                                        .formatted(ShellWord.of(direct))))
+                .isEqualTo("777kB");
 
         assertUndisturbedBy(() -> lab.tamada(1, "switchover --force --leader n1 --candidate n2"));
         assertThat(lab.tamada(1, "doctor || true"))
                 .contains("the primary's node has 192.0.2.10/24");
+        assertThat(lab.tamada(1, "expand")).contains("192.0.2.13:5032 (pooled");
+        String poolers = url;
+        url = poolers.replace(":6432/", ":5032/");
         assertUndisturbedBy(() -> lab.tamada(1, "switchover --force --leader n2 --candidate n1"));
+        url = poolers;
         assertUndisturbedBy(
                 () -> {
                     signal(TestSignal.USR1, AGENT, List.of(2));
@@ -105,6 +117,25 @@ class VirtualIpTest {
                     Await.pause(Duration.ofSeconds(10));
                     signal(TestSignal.CONT, "bin/etcd", MachineLab.NODES);
                 });
+
+        assertThat(
+                        lab.run(
+                                MachineLab.APPLICATION,
+                                "psql -XAtq %s -c 'SET default_transaction_isolation = serializable' -c 'SELECT 7'"
+                                        .formatted(
+                                                ShellWord.of(
+                                                        lab.tamada(1, "db url shop --read-only")))))
+                .as("the reset on a standby")
+                .isEqualTo("7");
+
+        // Only the link between the holder and the primary fails.
+        lab.run(2, "ip neighbour replace 192.0.2.11 lladdr 02:00:00:00:00:99 dev eth0");
+        lab.await("a better holder", () -> lab.holders().equals(List.of(3)));
+        awaitCommit();
+        lab.run(2, "ip neighbour delete 192.0.2.11 dev eth0");
+        lab.tamada(1, "edit-config --force -s tamada.virtual_ip_node=n2");
+        lab.await("the address to return", () -> lab.holders().equals(List.of(2)));
+        lab.tamada(1, "edit-config --force -s tamada.virtual_ip_node=");
 
         signal(TestSignal.STOP, AGENT, List.of(2));
         lab.await("the frozen holder to lose the address", () -> lab.holders().equals(List.of(3)));

@@ -5,6 +5,7 @@ import io.tamada.command.ShellWord;
 import io.tamada.config.AgentSettings;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.net.HostPort;
+import io.tamada.platform.os.VirtualIp;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -76,12 +77,16 @@ record ClosingText(
         lines.add("Cluster status:  " + service.command("list"));
         lines.add("Dashboard:       https://%s/ui".formatted(api));
         lines.add("CA certificate:  " + ca() + " (copy it to the clients)");
+        VirtualIp shared = plan.isFirst() ? VirtualIpSetup.of(plan.options()) : null;
         lines.add(
-                "HAProxy:         %s haproxy-config --check-plain --from %s --ca-file %s"
-                        .formatted(
-                                NodeService.program(),
-                                ShellWord.of("https://" + api),
-                                ShellWord.of(ca())));
+                shared != null
+                        ? "Virtual IP:      %s (in the URLs that `%s` prints)"
+                                .formatted(shared.host(), service.command("db create NAME"))
+                        : "HAProxy:         %s haproxy-config --check-plain --from %s --ca-file %s"
+                                .formatted(
+                                        NodeService.program(),
+                                        ShellWord.of("https://" + api),
+                                        ShellWord.of(ca())));
         lines.add("");
         lines.addAll(connecting());
         lines.add("");
@@ -103,9 +108,11 @@ record ClosingText(
         JoinLine join = new JoinLine(settings, service, /* showsPasswords= */ false);
         lines.add("");
         lines.add("A cluster of three nodes tolerates the failure of one node.");
-        lines.add(
-                "To add pooling, replicas and HAProxy in steps, see `%s`."
-                        .formatted(service.command("expand")));
+        if (shared == null) {
+            lines.add(
+                    "To add pooling, replicas and HAProxy in steps, see `%s`."
+                            .formatted(service.command("expand")));
+        }
         lines.addAll(join.requirements());
         lines.add(
                 ("To add a node, run the following command on the new machine. Keep"

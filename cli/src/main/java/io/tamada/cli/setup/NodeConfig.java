@@ -8,7 +8,6 @@ import io.tamada.config.SettingTrees;
 import io.tamada.core.net.HostPort;
 import io.tamada.dcs.codec.TlsNames;
 import io.tamada.platform.os.VirtualIp;
-import io.tamada.platform.settings.ClusterSettings;
 import io.tamada.postgres.RunningServer;
 import io.tamada.postgres.config.ServerParameters;
 import java.nio.file.Path;
@@ -121,8 +120,7 @@ final class NodeConfig {
         }
         VirtualIp shared = VirtualIpSetup.of(options);
         if (plan.isFirst() && shared != null) {
-            Map<String, Object> address =
-                    Map.of("tamada", Map.of(ClusterSettings.VIRTUAL_IP.name(), shared.toString()));
+            Map<String, Object> address = Map.of("tamada", VirtualIpSetup.settings(shared));
             file = overlaid(file, "bootstrap", Map.of("dcs", address));
         }
         if (file.containsKey("bootstrap") && !plan.tlsNames().isEmpty()) {

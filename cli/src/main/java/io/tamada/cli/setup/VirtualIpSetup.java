@@ -3,13 +3,16 @@ package io.tamada.cli.setup;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.WatchOptions;
 import io.tamada.core.net.HostPort;
+import io.tamada.node.SupervisedHaproxy;
 import io.tamada.platform.os.VirtualIp;
+import io.tamada.platform.settings.ClusterSettings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// What `tamada setup` does for the option `--virtual-ip`.
@@ -25,6 +28,15 @@ final class VirtualIpSetup {
     /// Returns null without the option.
     static @Nullable VirtualIp of(SetupOptions options) {
         return VirtualIp.parse(options.virtualIp);
+    }
+
+    /// Returns the section `tamada` for a new cluster. HAProxy gives the address a port that
+    /// bypasses the poolers.
+    static Map<String, Object> settings(VirtualIp address) {
+        String name = ClusterSettings.VIRTUAL_IP.name();
+        return SupervisedHaproxy.findExecutable() == null
+                ? Map.of(name, address.toString())
+                : Map.of(name, address.toString(), "routing", Map.of("enabled", true));
     }
 
     static void checkOption(SetupOptions options, boolean joins, String nodeAddress)

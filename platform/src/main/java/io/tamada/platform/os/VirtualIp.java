@@ -1,6 +1,7 @@
 package io.tamada.platform.os;
 
 import java.net.InetAddress;
+import java.nio.ByteBuffer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -28,11 +29,13 @@ public record VirtualIp(String host, int prefixLength) {
             return null;
         }
         InetAddress address = InetAddress.ofLiteral(parts.group(1));
-        return address.isAnyLocalAddress() || address.isMulticastAddress()
+        int prefix = parts.group(2) == null ? ADDRESS_BITS : Integer.parseInt(parts.group(2));
+        int mask = prefix == ADDRESS_BITS ? 0 : -1 >>> prefix;
+        int machine = ByteBuffer.wrap(address.getAddress()).getInt() & mask;
+        boolean isNetworkOrBroadcast = mask != 0 && (machine == 0 || machine == mask);
+        return address.isAnyLocalAddress() || address.isMulticastAddress() || isNetworkOrBroadcast
                 ? null
-                : new VirtualIp(
-                        parts.group(1),
-                        parts.group(2) == null ? ADDRESS_BITS : Integer.parseInt(parts.group(2)));
+                : new VirtualIp(parts.group(1), prefix);
     }
 
     @Override

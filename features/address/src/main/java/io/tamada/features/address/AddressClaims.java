@@ -21,7 +21,20 @@ record AddressClaims(
     ///     node.
     record AddressHolder(String name, boolean provisional) {}
 
-    record AddressCandidate(boolean primary, ClientPorts ports) {}
+    /// @param directPort that of its HAProxy to the primary, or zero.
+    record AddressCandidate(boolean primary, ClientPorts ports, int directPort) {
+
+        /// Is higher for a node that serves more of the printed URLs.
+        int rank() {
+            return (ports.writable() ? 2 : 0) + (directPort == 0 ? 0 : 1);
+        }
+    }
+
+    /// Whether another candidate serves more than this one.
+    boolean outranks(String name) {
+        AddressCandidate own = candidates.get(name);
+        return own != null && candidates.values().stream().anyMatch(it -> it.rank() > own.rank());
+    }
 
     boolean isHeldBy(String name) {
         return holder != null && holder.name().equals(name);

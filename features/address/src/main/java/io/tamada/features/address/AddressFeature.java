@@ -161,17 +161,18 @@ final class AddressFeature implements Feature, SharedAddress {
     /// All holders must offer the same ports, so HAProxy counts only in a cluster without pooling.
     private AddressKeeper.NodeFacts facts() {
         Snapshot snapshot = Objects.requireNonNull(context.snapshot());
+        ClientPorts.ProxyPorts proxy = context.features().find(ClientPorts.ProxyPorts.class);
         ClientPorts ports;
         if (snapshot.config().pooling().enabled()) {
             ClientPorts.PoolerPorts poolers =
                     context.features().find(ClientPorts.PoolerPorts.class);
             ports = poolers == null ? null : poolers.poolerPorts();
         } else {
-            ClientPorts.ProxyPorts proxy = context.features().find(ClientPorts.ProxyPorts.class);
             ports = proxy == null ? null : proxy.proxyPorts();
         }
         return new AddressKeeper.NodeFacts(
                 ports,
+                proxy == null ? 0 : proxy.directPort(),
                 isLeader(snapshot),
                 preferred,
                 Objects.requireNonNull(context.etcd()).raftTerm());
@@ -188,7 +189,15 @@ final class AddressFeature implements Feature, SharedAddress {
         AddressClaims.AddressCandidate holder =
                 claims.holder() == null ? null : claims.candidates().get(claims.holder().name());
         if (holder != null) {
-            route = new AddressRoute(current.address().host(), holder.ports());
+            // A printed URL must work with every node that can become the holder.
+            boolean isEverywhere =
+                    claims.candidates().values().stream()
+                            .allMatch(it -> it.directPort() == holder.directPort());
+            route =
+                    new AddressRoute(
+                            current.address().host(),
+                            holder.ports(),
+                            isEverywhere ? holder.directPort() : 0);
         }
     }
 

@@ -42,6 +42,7 @@ final class AddressKeeper {
     /// @param raftTerm changes with every election in etcd.
     record NodeFacts(
             @Nullable ClientPorts ports,
+            int directPort,
             boolean isPrimary,
             @Nullable String preferred,
             long raftTerm) {}
@@ -75,6 +76,9 @@ final class AddressKeeper {
     private Monotonic suspicionEnd;
     private long raftTerm;
 
+    /// The last moment at which no other candidate was known to serve more.
+    private Monotonic onParAt;
+
     AddressKeeper(
             String self,
             VirtualIp address,
@@ -92,6 +96,7 @@ final class AddressKeeper {
         this.confirmedAt = holderSince;
         this.suspicionEnd = holderSince;
         this.graceEnd = holderSince.plus(START_GRACE);
+        this.onParAt = graceEnd;
     }
 
     VirtualIp address() {
@@ -117,6 +122,7 @@ final class AddressKeeper {
         }
         if (node.raftTerm() != raftTerm) {
             raftTerm = node.raftTerm();
+            noteOnPar(began);
             suspicionEnd = began.plus(SUSPICION);
         }
         boolean isConfirmed;
@@ -125,6 +131,7 @@ final class AddressKeeper {
         } catch (IOException failure) {
             LOG.debug("etcd has not confirmed the holder of {}", address, failure);
             suspicionEnd = clock.now().plus(SUSPICION);
+            noteOnPar(clock.now());
             isConfirmed =
                     (claims.isHeldBy(self) || (isHeld && claims.holder() == null))
                             && began.isBefore(graceEnd)
@@ -137,6 +144,10 @@ final class AddressKeeper {
                 || clock.now().isAtOrAfter(confirmedAt.plus(LIFETIME))) {
             release("neither etcd nor a majority of the members confirms it as the holder");
         }
+    }
+
+    private void noteOnPar(Monotonic now) {
+        onParAt = onParAt.isBefore(now) ? now : onParAt;
     }
 
     private @Nullable String obstacle(NodeFacts node) {
@@ -156,10 +167,15 @@ final class AddressKeeper {
                 store.exchange(
                         isFit
                                 ? new AddressCandidate(
-                                        node.isPrimary(), Objects.requireNonNull(node.ports()))
+                                        node.isPrimary(),
+                                        Objects.requireNonNull(node.ports()),
+                                        node.directPort())
                                 : null));
         if (!isFit && claims.isHeldBy(self) && now.isBefore(graceEnd)) {
             return true;
+        }
+        if (!claims.outranks(self)) {
+            noteOnPar(now);
         }
         var facts =
                 new HolderRules.HolderFacts(
@@ -168,14 +184,20 @@ final class AddressKeeper {
                         node.preferred(),
                         isHeld,
                         claims.holder() == null ? holderSince.until(clock.now()) : Duration.ZERO,
-                        isFit && isHolderGone(now));
+                        isFit && isHolderGone(now),
+                        onParAt.isBefore(now) ? onParAt.until(now) : Duration.ZERO);
         switch (HolderRules.decide(facts)) {
             case CLAIM -> {
                 claim(node);
             }
             case YIELD -> {
                 // The next holder does not take an address that is still in use.
-                release(Objects.requireNonNullElse(problem, "another node is preferred"));
+                release(
+                        Objects.requireNonNullElse(
+                                problem,
+                                claims.outranks(self)
+                                        ? "it cannot route clients to the primary, and another node can"
+                                        : "another node is preferred"));
                 store.vacate(claims);
                 note(new AddressClaims(null, 0, claims.candidates()));
             }

@@ -2,6 +2,7 @@ package io.tamada.features.address;
 
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Decides which node holds the address. Every move closes the connections of all clients, so a
@@ -10,6 +11,10 @@ final class HolderRules {
 
     /// The other candidates leave a vacant address to the best one for this long.
     static final Duration PRECEDENCE = Duration.ofSeconds(1);
+
+    /// A holder yields when another node has served more for this long. The nodes notice a failover
+    /// at different moments, and the record of a failed node remains for two seconds.
+    static final Duration PATIENCE = Duration.ofSeconds(3);
 
     enum HolderMove {
         KEEP,
@@ -23,13 +28,15 @@ final class HolderRules {
     /// @param hasAddress whether the address is on this machine.
     /// @param vacantFor zero while etcd names a holder.
     /// @param isHolderGone whether the holder's machine no longer answers for the address.
+    /// @param outrankedFor how long another candidate has served more than this node.
     record HolderFacts(
             String self,
             AddressClaims claims,
             @Nullable String preferred,
             boolean hasAddress,
             Duration vacantFor,
-            boolean isHolderGone) {}
+            boolean isHolderGone,
+            Duration outrankedFor) {}
 
     private HolderRules() {}
 
@@ -50,10 +57,15 @@ final class HolderRules {
                     ? HolderMove.CLAIM
                     : HolderMove.WAIT;
         }
+        if (claims.outranks(self)) {
+            return facts.outrankedFor().compareTo(PATIENCE) >= 0
+                    ? HolderMove.YIELD
+                    : HolderMove.KEEP;
+        }
         String best = best(facts, "");
-        boolean isOutranked =
+        boolean isBetter =
                 best.equals(facts.preferred()) || (holder.provisional() && isPrimary(claims, self));
-        return isOutranked && !best.equals(self) ? HolderMove.YIELD : HolderMove.KEEP;
+        return isBetter && !best.equals(self) ? HolderMove.YIELD : HolderMove.KEEP;
     }
 
     private static boolean isPrimary(AddressClaims claims, String name) {
@@ -61,12 +73,20 @@ final class HolderRules {
         return candidate != null && candidate.primary();
     }
 
-    /// The loss of the primary's machine then closes no connection to the address.
+    /// If the holder is a standby, the loss of the primary's machine closes no connection to the
+    /// address.
     private static String best(HolderFacts facts, String except) {
         return facts.claims().candidates().keySet().stream()
                 .filter(name -> !name.equals(except))
                 .min(
-                        Comparator.comparing((String name) -> !name.equals(facts.preferred()))
+                        Comparator.comparingInt(
+                                        (String name) ->
+                                                -Objects.requireNonNull(
+                                                                facts.claims()
+                                                                        .candidates()
+                                                                        .get(name))
+                                                        .rank())
+                                .thenComparing(name -> !name.equals(facts.preferred()))
                                 .thenComparing(name -> isPrimary(facts.claims(), name))
                                 .thenComparing(Comparator.naturalOrder()))
                 .orElse("");

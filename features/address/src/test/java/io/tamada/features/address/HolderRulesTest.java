@@ -14,7 +14,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class HolderRulesTest {
 
-    /// The primary is `a`. A holder with a question mark has taken the address as the primary.
+    /// The primary is `a`, `_` has no HAProxy, and `0` does not reach the primary. The time is
+    /// that of a vacancy, or that for which another node has served more.
+    /// A holder with a question mark has taken the address as the primary.
     @ParameterizedTest(name = "{0}")
     @CsvSource(
             delimiter = '|',
@@ -23,12 +25,19 @@ class HolderRulesTest {
                     a single node takes it                 | a | a   |    |   | false | 0    | false | CLAIM
                     the primary leaves it to a standby     | a | abc |    |   | false | 0    | false | WAIT
                     the first standby takes it             | b | abc |    |   | false | 0    | false | CLAIM
+                    one with HAProxy is preferred          | _ | _ab |    |   | false | 0    | false | WAIT
                     the second standby waits               | c | abc |    |   | false | 900  | false | WAIT
                     but not for ever                       | c | abc |    |   | false | 1000 | false | CLAIM
                     a holder that lost its lease reclaims  | c | abc |    |   | true  | 0    | false | CLAIM
                     a node without a pooler does not claim | b | ac  |    |   | false | 5000 | false | WAIT
                     nor does it keep the address           | b | ac  | b  |   | true  | 0    | false | YIELD
                     a standby keeps it                     | c | abc | c  |   | true  | 0    | false | KEEP
+                    a holder may lose the primary briefly  | 0 | 0ab | 0  |   | true  | 2900 | false | KEEP
+                    but then yields                        | 0 | 0ab | 0  |   | true  | 3000 | false | YIELD
+                    even if it is preferred                | 0 | 0ab | 0  | 0 | true  | 3000 | false | YIELD
+                    and does not get the address back      | b | 0ab | b  | 0 | true  | 0    | false | KEEP
+                    without a better node it serves reads  | 0 | 0   | 0  |   | true  | 9000 | false | KEEP
+                    a holder without HAProxy yields too    | _ | _ab | _  |   | true  | 3000 | false | YIELD
                     a switchover does not move it          | a | abc | a  |   | true  | 0    | false | KEEP
                     the first node hands it over           | a | ab  | a? |   | true  | 0    | false | YIELD
                     unless it is alone                     | a | a   | a? |   | true  | 0    | false | KEEP
@@ -47,7 +56,7 @@ class HolderRulesTest {
             @Nullable String holder,
             @Nullable String preferred,
             boolean hasAddress,
-            long vacantMillis,
+            long millis,
             boolean isHolderGone,
             HolderRules.HolderMove expected) {
         SortedMap<String, AddressCandidate> all = new TreeMap<>();
@@ -60,7 +69,9 @@ class HolderRulesTest {
                                         name,
                                         new AddressCandidate(
                                                 name.equals("a"),
-                                                new ClientPorts(6432, 6433, true))));
+                                                new ClientPorts(
+                                                        6432, 6433, true, !name.equals("0")),
+                                                name.equals("_") ? 0 : 5000)));
         var claims =
                 new AddressClaims(
                         holder == null
@@ -76,8 +87,9 @@ class HolderRulesTest {
                                         claims,
                                         preferred,
                                         hasAddress,
-                                        Duration.ofMillis(vacantMillis),
-                                        isHolderGone)))
+                                        Duration.ofMillis(millis),
+                                        isHolderGone,
+                                        Duration.ofMillis(millis))))
                 .as(scene)
                 .isEqualTo(expected);
     }

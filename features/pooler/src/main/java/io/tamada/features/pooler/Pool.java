@@ -84,6 +84,7 @@ final class Pool {
     /// False for a PgBouncer that has had no server since its start.
     private boolean hasClients = true;
 
+    private volatile boolean reachesServer;
     private @Nullable Monotonic unavailableSince;
     private @Nullable Monotonic etcdLostAt;
     private Waited waited = Waited.NOT;
@@ -114,6 +115,11 @@ final class Pool {
 
     PoolerProcess bouncer() {
         return bouncer;
+    }
+
+    /// Whether the server responds to this node. This method does not wait.
+    boolean reachesServer() {
+        return reachesServer;
     }
 
     synchronized void replaceWith(ReplacementWatch.@Nullable ReplacementRoles servers) {
@@ -157,6 +163,8 @@ final class Pool {
         // Checked first, so that the pause does not end before the server's rules are applied.
         boolean available = problem() == null;
         isClosed = mustClose(available, ttl);
+        reachesServer =
+                available && watch != null && watch.unansweredFor().compareTo(CONNECT_TIMEOUT) < 0;
         if (isClosed) {
             closePort();
             return;

@@ -49,13 +49,15 @@ final class PoolerFeature implements Feature, PlannedStopHook, ClientPorts.Poole
     @Override
     public @Nullable ClientPorts poolerPorts() {
         PoolStatus writers = poolers.status(PoolerAccess.READ_WRITE);
-        return writers.takesClients()
+        PoolStatus readers = poolers.status(PoolerAccess.READ_ONLY);
+        return (writers.takesClients() || readers.takesClients())
                         && settings.get().postgresql().listen().hosts().stream()
                                 .anyMatch(ClientPorts::isWildcard)
                 ? new ClientPorts(
-                        writers.port(),
-                        poolers.status(PoolerAccess.READ_ONLY).port(),
-                        /* pooled= */ true)
+                        settings.get().tamada().pooler().port(),
+                        settings.get().tamada().pooler().port() + 1,
+                        /* pooled= */ true,
+                        writers.takesClients() && poolers.pools().getFirst().reachesServer())
                 : null;
     }
 

@@ -4,6 +4,7 @@ import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.ExitCodes;
 import io.tamada.features.databases.connection.ClientDriver;
 import io.tamada.features.databases.connection.ConnectionDocument;
+import io.tamada.features.databases.connection.ConnectionStrings;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +65,8 @@ final class DriverOption {
                 document.jdbcUrls(),
                 document.drivers(),
                 document.caCertificate(),
-                document.notes().stream().filter(note -> !note.contains("--for DRIVER")).toList());
+                document.notes().stream()
+                        .filter(note -> !note.contains(ConnectionStrings.DRIVER_ADVICE))
+                        .toList());
     }
 }

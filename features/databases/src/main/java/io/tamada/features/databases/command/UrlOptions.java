@@ -61,7 +61,7 @@ final class UrlOptions {
             return names.get(readOnly ? 1 : 0);
         }
         String variable =
-                names.getFirst().replaceFirst("URL$", ConnectionVariable.DIRECT_URL.name());
+                ConnectionVariable.directUrlOf(names.getFirst(), document.variables().keySet());
         if (!names.contains(variable) || document.reserves(variable)) {
             throw new CommandException(
                     1,

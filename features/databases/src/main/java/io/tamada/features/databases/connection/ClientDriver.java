@@ -1,7 +1,7 @@
 package io.tamada.features.databases.connection;
 
 import io.tamada.features.databases.model.ConnectionVariable;
-import io.tamada.rest.api.ApiJson;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -26,6 +26,8 @@ public enum ClientDriver {
     /// asyncpg knows the second one only from 0.28 on.
     private static final String UNKNOWN_TO_ASYNCPG = "connect_timeout|target_session_attrs";
 
+    private static final String UNPREPARED = "&prepareThreshold=0";
+
     public String label() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
@@ -34,8 +36,8 @@ public enum ClientDriver {
     public static @Nullable ClientDriver named(String text) {
         String name = text.strip().toLowerCase(Locale.ROOT).replace('_', '-');
         return switch (name) {
-            case "psql" -> LIBPQ;
-            case "psycopg2", "psycopg3" -> PSYCOPG;
+            case "psql", "psycopg2" -> LIBPQ;
+            case "psycopg3" -> PSYCOPG;
             case "hikari", "hikaricp", "pgjdbc" -> JDBC;
             case "node", "pg" -> NODE_POSTGRES;
             default ->
@@ -55,8 +57,8 @@ public enum ClientDriver {
         String direct =
                 document.variables()
                         .get(
-                                variable.replaceFirst(
-                                        "(READ_ONLY_)?URL$", ConnectionVariable.DIRECT_URL.name()));
+                                ConnectionVariable.directUrlOf(
+                                        variable, document.variables().keySet()));
         return !isDirect(document, variable)
                 && (direct == null
                         || !LibpqUrl.parse(direct)
@@ -73,19 +75,27 @@ public enum ClientDriver {
     public @Nullable String url(ConnectionDocument document, String variable) {
         LibpqUrl url = plain(document, variable);
         boolean isDirect = isDirect(document, variable);
+        boolean isPooled = mayBePooled(document, variable);
+        String jdbc = Objects.requireNonNull(document.jdbcUrls().get(variable));
         boolean isSingle = url.hosts().size() == 1;
         return switch (this) {
-            case LIBPQ, PSYCOPG -> LibpqUrl.withTimeouts(url.text(), isDirect);
-            case PGX -> url.text();
+            case LIBPQ -> LibpqUrl.withTimeouts(url.text(), isDirect);
+            case PSYCOPG -> isSingle ? LIBPQ.url(document, variable) : null;
+            // PgBouncer before 1.21 does not support named prepared statements.
+            case PGX -> url.text() + (isPooled ? "&default_query_exec_mode=cache_describe" : "");
             case JDBC ->
-                    document.jdbcUrls().get(variable)
+                    jdbc
+                            + (isPooled && !jdbc.contains(UNPREPARED) ? UNPREPARED : "")
                             + "&tcpKeepAlive=true"
                             + (isDirect ? "" : "&socketTimeout=" + RESPONSE_TIMEOUT_SECONDS);
-            case NODE_POSTGRES -> isSingle ? url.text() : null;
-            case ASYNCPG ->
-                    isSingle && !mayBePooled(document, variable)
-                            ? url.without(UNKNOWN_TO_ASYNCPG).text()
+            case NODE_POSTGRES ->
+                    isSingle
+                            ? url.text()
+                                    + (isDirect
+                                            ? ""
+                                            : "&query_timeout=" + 1000 * RESPONSE_TIMEOUT_SECONDS)
                             : null;
+            case ASYNCPG -> isSingle && !isPooled ? url.without(UNKNOWN_TO_ASYNCPG).text() : null;
         };
     }
 
@@ -101,17 +111,17 @@ public enum ClientDriver {
         return switch (this) {
             case LIBPQ, JDBC, PGX -> Objects.requireNonNull(url(document, variable));
             case PSYCOPG ->
-                    "import psycopg\n\nconnection = psycopg.connect(%s%s)"
-                            .formatted(
-                                    ApiJson.text(Objects.requireNonNull(url(document, variable))),
-                                    mayBePooled(document, variable)
-                                            ? ", prepare_threshold=None"
-                                            : "");
+                    DriverCode.psycopg(
+                            url.singles().stream()
+                                    .map(single -> LibpqUrl.withTimeouts(single, isDirect))
+                                    .toList(),
+                            mayBePooled(document, variable) ? ", prepare_threshold=None" : "");
             case NODE_POSTGRES ->
                     DriverCode.nodePostgres(url, isDirect ? 0 : 1000 * RESPONSE_TIMEOUT_SECONDS);
             case ASYNCPG ->
                     DriverCode.asyncpg(
                             url.without(UNKNOWN_TO_ASYNCPG),
+                            url.needsPrimary(),
                             mayBePooled(document, variable) ? 0 : 100,
                             LibpqUrl.timeoutMillis(isDirect));
         };
@@ -119,22 +129,25 @@ public enum ClientDriver {
 
     /// Returns what the user of [#urlOrExample] has to know.
     public List<String> notes(ConnectionDocument document, String variable) {
-        boolean isCode = url(document, variable) == null;
-        if (this == JDBC || (this == NODE_POSTGRES && isCode)) {
-            return isDirect(document, variable)
-                    ? List.of()
-                    : List.of(
-                            "%s ends every query that takes longer than %d s, because the driver has no other way to notice a machine that has lost power. Set it a little above your longest query."
-                                    .formatted(
-                                            this == JDBC ? "socketTimeout" : "query_timeout",
-                                            RESPONSE_TIMEOUT_SECONDS));
-        } else if (this == NODE_POSTGRES) {
-            return List.of(
-                    "Also pass keepAlive: true and keepAliveInitialDelayMillis: 1000, so that the driver notices a machine that has lost power.");
+        List<String> notes = new ArrayList<>();
+        if ((this == JDBC || this == NODE_POSTGRES) && !isDirect(document, variable)) {
+            notes.add(
+                    "%s ends every query that takes longer than %d s, because the driver has no other way to notice a machine that has lost power. Set it a little above your longest query."
+                            .formatted(
+                                    this == JDBC ? "socketTimeout" : "query_timeout",
+                                    RESPONSE_TIMEOUT_SECONDS));
         }
-        return this == PSYCOPG && mayBePooled(document, variable)
-                ? List.of(
-                        "With PgBouncer before 1.21, also pass prepare_threshold=None to psycopg 3.")
-                : List.of();
+        if (this == NODE_POSTGRES && url(document, variable) != null) {
+            notes.add(
+                    "Also pass keepAlive: true and keepAliveInitialDelayMillis: 1000, so that the driver notices at once when the address moves.");
+        }
+        boolean isPsycopgUrl = this == PSYCOPG && url(document, variable) != null;
+        if ((isPsycopgUrl || this == NODE_POSTGRES) && mayBePooled(document, variable)) {
+            notes.add(
+                    this == PSYCOPG
+                            ? "With PgBouncer before 1.21, also pass prepare_threshold=None to psycopg 3."
+                            : "With PgBouncer before 1.21, give no query a name.");
+        }
+        return notes;
     }
 }

@@ -65,20 +65,35 @@ public record ClientRoutes(ClientRoute write, ClientRoute read, ClientRoute dire
     /// Returns these routes with the virtual IP address in place of the nodes. The names that the
     /// operator has configured take precedence, because they may stand for that address.
     public ClientRoutes at(SharedAddress.@Nullable AddressRoute shared) {
-        if (shared == null || write.kind() == RouteKind.PROXY) {
+        if (shared == null) {
             return this;
         }
         ClientPorts ports = shared.ports();
         RouteKind kind = ports.pooled() ? RouteKind.POOLERS : RouteKind.PROXY;
-        var forWriters = new HostPort(shared.host(), ports.write());
-        var forReaders = new HostPort(shared.host(), ports.read());
-        var writers = new ClientRoute(List.of(forWriters), HostChoice.ANY, forWriters, kind);
+        ClientRoute unpooled =
+                shared.directPort() == 0 || direct.kind() == RouteKind.PROXY
+                        ? direct
+                        : single(shared.host(), shared.directPort(), RouteKind.PROXY);
         return new ClientRoutes(
-                writers,
-                read.kind() == RouteKind.PROXY
-                        ? read
-                        : new ClientRoute(List.of(forReaders), HostChoice.ANY, forReaders, kind),
-                ports.pooled() ? direct : writers);
+                write.kind() == RouteKind.PROXY
+                        ? write
+                        : single(shared.host(), ports.write(), kind),
+                read.kind() == RouteKind.PROXY ? read : single(shared.host(), ports.read(), kind),
+                unpooled);
+    }
+
+    private static ClientRoute single(String host, int port, RouteKind kind) {
+        var address = new HostPort(host, port);
+        return new ClientRoute(List.of(address), HostChoice.ANY, address, kind);
+    }
+
+    /// Returns the direct route of a login that only reads. It must not insist on a server that
+    /// accepts writes, which a follower does not have.
+    ClientRoute directForReaders() {
+        if (direct.kind() == RouteKind.SERVERS) {
+            return new ClientRoute(direct.hosts(), HostChoice.ANY, direct.single(), direct.kind());
+        }
+        return direct.equals(write) ? read : direct;
     }
 
     /// Returns what the URLs depend on. Unlike the single addresses, it is the same under every

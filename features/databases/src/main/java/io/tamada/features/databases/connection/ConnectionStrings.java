@@ -19,6 +19,9 @@ public record ConnectionStrings(ClientRoutes routes, ClientTls tls) {
     /// Without a timeout, a machine that is powered off blocks every new connection for minutes.
     private static final String CONNECT_TIMEOUT_SECONDS = "3";
 
+    /// Part of the note that a user no longer needs after naming a driver.
+    public static final String DRIVER_ADVICE = "--for DRIVER";
+
     /// A login with its password in clear text.
     public record PlainLogin(String user, String password) {
 
@@ -38,15 +41,7 @@ public record ConnectionStrings(ClientRoutes routes, ClientTls tls) {
             boolean tcpTimeouts) {
         PlainLogin main = writer == null ? reader : writer;
         ClientRoute route = writer == null ? routes.read() : routes.write();
-        // The direct URL of a follower must not insist on a server that accepts writes.
-        ClientRoute direct =
-                writer == null && routes.direct().kind() == ClientRoutes.RouteKind.SERVERS
-                        ? new ClientRoute(
-                                routes.direct().hosts(),
-                                ClientRoutes.HostChoice.ANY,
-                                routes.direct().single(),
-                                ClientRoutes.RouteKind.SERVERS)
-                        : writer == null ? route : routes.direct();
+        ClientRoute direct = writer == null ? routes.directForReaders() : routes.direct();
         Map<ConnectionVariable, String> values = new EnumMap<>(ConnectionVariable.class);
         values.put(ConnectionVariable.URL, url(database, main, route));
         values.put(ConnectionVariable.READ_ONLY_URL, url(database, reader, routes.read()));
@@ -76,11 +71,13 @@ public record ConnectionStrings(ClientRoutes routes, ClientTls tls) {
         jdbc.put(ConnectionVariable.DIRECT_URL.nameWith(prefix), jdbcUrl(database, main, direct));
         List<String> notes = new ArrayList<>(List.of(tls.note()));
         notes.add(
-                tcpTimeouts
-                        ? "The URLs are for libpq and psycopg. For JDBC, node-postgres, asyncpg or pgx, run tamada db url %s --for DRIVER."
-                                .formatted(database)
-                        : "These URLs do not notice a machine that has lost power. For one that does, run tamada db url %s --for DRIVER."
-                                .formatted(database));
+                "%s, run tamada db url %s %s."
+                        .formatted(
+                                tcpTimeouts
+                                        ? "The URLs are for libpq, and for psycopg from 3.1.13 on. For an earlier psycopg, JDBC, node-postgres, asyncpg or pgx"
+                                        : "These URLs do not notice a machine that has lost power. For one that does",
+                                database,
+                                DRIVER_ADVICE));
         if (route.hosts().size() > 1 && route.kind() != ClientRoutes.RouteKind.PROXY) {
             notes.add(singleHostNote(prefix, route));
         }

@@ -1,6 +1,7 @@
 package io.tamada.features.databases.connection;
 
 import io.tamada.rest.api.ApiJson;
+import java.util.List;
 import java.util.stream.Collectors;
 
 /// The code that tries each host of a URL, for the drivers that cannot do so themselves.
@@ -44,7 +45,31 @@ final class DriverCode {
                         url.needsPrimary() ? "!rows[0].standby" : "rows.length > 0");
     }
 
-    static String asyncpg(LibpqUrl url, int cachedStatements, int tcpTimeoutMillis) {
+    /// Before 3.1.13, psycopg gives up at a host that does not respond.
+    static String psycopg(List<String> urls, String options) {
+        return """
+            import psycopg
+
+            URLS = [
+                %s,
+            ]
+
+
+            def connect(**options):
+                \"""Call this again when the connection has failed.\"""
+                for url in URLS:
+                    try:
+                        return psycopg.connect(url%s, **options)
+                    except psycopg.OperationalError as error:
+                        failure = error
+                raise failure"""
+                .formatted(
+                        urls.stream().map(ApiJson::text).collect(Collectors.joining(",\n    ")),
+                        options);
+    }
+
+    static String asyncpg(
+            LibpqUrl url, boolean needsPrimary, int cachedStatements, int tcpTimeoutMillis) {
         return """
             import asyncio
             import socket
@@ -57,7 +82,7 @@ final class DriverCode {
 
 
             async def connect(*_, **options):
-                \"""Call this again when the connection has failed, or pass it to create_pool.\"""
+                \"""Call this again when the connection has failed. From asyncpg 0.30 on, create_pool takes it too.\"""
                 failure = OSError("no server is the primary")
                 for url in URLS:
                     try:
@@ -79,7 +104,7 @@ final class DriverCode {
                         literals(url, ",\n    "),
                         cachedStatements,
                         tcpTimeoutMillis,
-                        url.needsPrimary()
+                        needsPrimary
                                 ? "not await connection.fetchval(\"SELECT pg_is_in_recovery()\")"
                                 : "not connection.is_closed()");
     }

@@ -24,6 +24,12 @@ public enum ConnectionVariable {
         return (isShort ? "DB" : prefix) + "_" + name();
     }
 
+    /// Returns the name of the direct URL that belongs to the main or the read-only URL.
+    public static String directUrlOf(String name, Set<String> all) {
+        boolean isMain = all.contains(name.replaceFirst("URL$", READ_ONLY_URL.name()));
+        return name.replaceFirst((isMain ? URL : READ_ONLY_URL) + "$", DIRECT_URL.name());
+    }
+
     /// Returns whether this is the direct URL of an attachment, and not the main URL of one whose
     /// prefix ends with `_DIRECT`. A direct URL yields to every other variable of its name.
     public static boolean isDirectUrl(String name, Set<String> all) {

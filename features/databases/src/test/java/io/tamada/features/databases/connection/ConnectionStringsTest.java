@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tamada.core.net.HostPort;
+import io.tamada.features.api.ClientPorts;
 import io.tamada.features.api.ClusterScene;
+import io.tamada.features.api.SharedAddress;
 import io.tamada.features.databases.connection.ConnectionStrings.PlainLogin;
 import io.tamada.features.databases.connection.KnownAddresses.NodeAddresses;
 import io.tamada.features.databases.model.DatabaseSettings;
@@ -69,7 +71,8 @@ class ConnectionStringsTest {
                 .contains("&tcp_user_timeout=2500", "&keepalives_idle=1")
                 .isEqualTo(ClientDriver.LIBPQ.url(single, "DATABASE_URL"));
         assertThat(ClientDriver.PGX.url(single, "DATABASE_URL")).isEqualTo(plain);
-        assertThat(ClientDriver.NODE_POSTGRES.url(single, "DATABASE_URL")).isEqualTo(plain);
+        assertThat(ClientDriver.NODE_POSTGRES.url(single, "DATABASE_URL"))
+                .isEqualTo(plain + "&query_timeout=30000");
         assertThat(ClientDriver.ASYNCPG.url(single, "DATABASE_URL"))
                 .isEqualTo(plain.replace("target_session_attrs=read-write&connect_timeout=3&", ""));
         assertThat(ClientDriver.JDBC.url(single, "DATABASE_URL")).endsWith("socketTimeout=30");
@@ -79,9 +82,41 @@ class ConnectionStringsTest {
         ConnectionDocument pooled = document(NO_PROXY, true, OWN_CA);
         assertThat(ClientDriver.NODE_POSTGRES.urlOrExample(pooled, "DATABASE_URL"))
                 .contains("import pg", "@db1:6432/", "@[::3]:6432/");
+        assertThat(ClientDriver.PSYCOPG.urlOrExample(pooled, "DATABASE_URL"))
+                .contains("@db1:6432/", "@db2:6432/", "tcp_user_timeout", "prepare_threshold=None");
+        assertThat(List.of(ClientDriver.ASYNCPG, ClientDriver.NODE_POSTGRES))
+                .map(it -> it.urlOrExample(document(NO_PROXY, false, OWN_CA), "DATABASE_URL"))
+                .as("code for several servers skips the standbys")
+                .allSatisfy(code -> assertThat(code).contains("pg_is_in_recovery()"));
         assertThat(ClientDriver.ASYNCPG.urlOrExample(pooled, "DATABASE_URL"))
                 .contains("statement_cache_size=0");
+        assertThat(ClientDriver.PGX.url(pooled, "DATABASE_URL"))
+                .endsWith("&default_query_exec_mode=cache_describe");
+        var named = new DatabaseSettings(List.of(), List.of(new HostPort("db", 6432)), List.of());
+        assertThat(List.of(pooled, document(named, true, OWN_CA)))
+                .map(it -> ClientDriver.JDBC.url(it, "DATABASE_URL"))
+                .allSatisfy(url -> assertThat(url).containsOnlyOnce("prepareThreshold=0"));
         assertThat(ClientDriver.named(" Node_Postgres")).isEqualTo(ClientDriver.NODE_POSTGRES);
+    }
+
+    @Test
+    void theVirtualIpAddressIsTheOnlyHostIfItsHolderRunsHaproxy() {
+        var node = new NodeAddresses("db1", new HostPort("db1", 5432), new HostPort("db1", 6432));
+        ClientRoutes nodes = ClientRoutes.of(NO_PROXY, true, List.of(node), "db1", Set.of("db1"));
+        var poolers = new ClientPorts(6432, 6433, /* pooled= */ true, /* writable= */ true);
+
+        ClientRoutes routes = nodes.at(new SharedAddress.AddressRoute("vip", poolers, 5000));
+
+        assertThat(
+                        List.of(
+                                routes.write(),
+                                routes.read(),
+                                routes.direct(),
+                                routes.directForReaders()))
+                .map(route -> route.hosts().toString())
+                .containsExactly("[vip:6432]", "[vip:6433]", "[vip:5000]", "[vip:5000]");
+        assertThat(nodes.at(new SharedAddress.AddressRoute("vip", poolers, 0)).direct())
+                .isEqualTo(nodes.direct());
     }
 
     @Test

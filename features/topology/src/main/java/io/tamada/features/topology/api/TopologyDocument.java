@@ -53,6 +53,8 @@ public record TopologyDocument(
     ///     first.
     /// @param rwEndpoints the read-write endpoints of all these nodes.
     /// @param roEndpoints their read-only endpoints.
+    /// @param pooledEndpoints their endpoints that lead to the read-write poolers. The next port of
+    ///     each leads to the read-only poolers.
     public record RoutingLayer(
             boolean enabled,
             String type,
@@ -63,7 +65,8 @@ public record TopologyDocument(
             @Nullable String roEndpoint,
             @Nullable String statsEndpoint,
             List<String> rwEndpoints,
-            List<String> roEndpoints) {}
+            List<String> roEndpoints,
+            @Nullable List<String> pooledEndpoints) {}
 
     /// @param lagBytes one number for each node, the leader first. It is -1 if the lag is unknown.
     public record ReplicaLayer(int count, List<Long> lagBytes) {}
@@ -151,7 +154,8 @@ public record TopologyDocument(
                 proxy == null ? null : shape.addressOf(first, proxy.readPort()),
                 proxy == null ? null : shape.addressOf(first, proxy.statisticsPort()),
                 endpoints(shape, NodeReport.ProxyReport::writePort),
-                endpoints(shape, NodeReport.ProxyReport::readPort));
+                endpoints(shape, NodeReport.ProxyReport::readPort),
+                endpoints(shape, NodeReport.ProxyReport::pooledPort));
     }
 
     private static List<String> endpoints(
@@ -159,7 +163,8 @@ public record TopologyDocument(
         List<String> endpoints = new ArrayList<>();
         for (String node : shape.nodes()) {
             NodeReport.ProxyReport proxy = shape.proxyOf(node);
-            String address = proxy == null ? null : shape.addressOf(node, port.applyAsInt(proxy));
+            int number = proxy == null ? 0 : port.applyAsInt(proxy);
+            String address = number == 0 ? null : shape.addressOf(node, number);
             if (address != null) {
                 endpoints.add(address);
             }

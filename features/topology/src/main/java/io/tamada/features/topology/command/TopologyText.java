@@ -112,12 +112,14 @@ final class TopologyText {
         }
         TopologyDocument.RoutingLayer routing = topology.routing();
         if (routing.rwEndpoint() != null) {
-            rows(
-                    text,
-                    "HAProxy",
-                    List.of(
-                            String.join(",", routing.rwEndpoints()) + " (read-write)",
-                            String.join(",", routing.roEndpoints()) + " (read-only)"));
+            List<String> lines = new ArrayList<>();
+            lines.add(String.join(",", routing.rwEndpoints()) + " (read-write)");
+            lines.add(String.join(",", routing.roEndpoints()) + " (read-only)");
+            List<String> pooled = routing.pooledEndpoints();
+            if (pooled != null && !pooled.isEmpty()) {
+                lines.add(String.join(",", pooled) + " (pooled; the next port is read-only)");
+            }
+            rows(text, "HAProxy", lines);
         } else if (routing.enabled()) {
             row(text, "HAProxy", "not running; see tamada doctor");
         }

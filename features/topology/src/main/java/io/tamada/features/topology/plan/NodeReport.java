@@ -21,11 +21,13 @@ public record NodeReport(
     /// @param primaries the number of servers to which the read-write port routes.
     /// @param standbys the number of servers to which the read-only port routes.
     /// @param sessions the number of clients on both ports.
+    /// @param pooledPort zero unless HAProxy routes to a pooler.
     public record ProxyReport(
             int writePort,
             int readPort,
             int statisticsPort,
             int primaries,
             int standbys,
-            int sessions) {}
+            int sessions,
+            int pooledPort) {}
 }

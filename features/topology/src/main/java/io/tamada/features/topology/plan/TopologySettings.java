@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Declares the settings of this feature.
@@ -30,11 +31,29 @@ public final class TopologySettings {
                             restarts HAProxy, which closes its sessions.
                             """);
 
+    private static final int USUAL_WRITE_PORT = 5000;
+
+    /// The ports right after the usual ones are a likely choice for a second cluster.
+    private static final int USUAL_POOLED_PORT = 5032;
+
     public static final SettingDefinition<Integer> WRITE_PORT =
-            port("write_port", 5000, "Sets the port that HAProxy routes to the primary.");
+            port(
+                    "write_port",
+                    USUAL_WRITE_PORT,
+                    "Sets the port that HAProxy routes to the primary.");
 
     public static final SettingDefinition<Integer> READ_PORT =
             port("read_port", 5001, "Sets the port that HAProxy routes to the standbys.");
+
+    public static final SettingDefinition<Integer> POOLED_PORT =
+            SettingDefinition.node("tamada.routing.pooled_port", SettingType.integer(1, 65_534))
+                    .needsRestart()
+                    .describedAs(
+                            """
+                            Sets the port that HAProxy routes to the read-write poolers while pooling is on.
+                            The next port leads to the read-only poolers. The default is 5032 if `write_port`
+                            has its default, and otherwise there are no such ports.
+                            """);
 
     public static final SettingDefinition<Integer> STATISTICS_PORT =
             port("statistics_port", 8404, "Sets the port of HAProxy's statistics page.");
@@ -112,6 +131,7 @@ public final class TopologySettings {
                     BALANCE,
                     WRITE_PORT,
                     READ_PORT,
+                    POOLED_PORT,
                     STATISTICS_PORT,
                     PREFERRED_NODE,
                     HOLD_DOWN,
@@ -133,6 +153,14 @@ public final class TopologySettings {
         List<String> nodes = values.find(ROUTING_NODES);
         return values.get(ClusterSettings.ROUTING_ENABLED)
                 && (nodes == null || nodes.isEmpty() || nodes.contains(node));
+    }
+
+    /// Returns zero if the node has no such port. Only one cluster on a machine can have the usual
+    /// ports, so no two share this one.
+    public static int pooledPort(SettingValues node) {
+        return Objects.requireNonNullElse(
+                node.find(POOLED_PORT),
+                node.get(WRITE_PORT) == USUAL_WRITE_PORT ? USUAL_POOLED_PORT : 0);
     }
 
     /// Returns the end of the poolers' grace period, or null if none has begun.

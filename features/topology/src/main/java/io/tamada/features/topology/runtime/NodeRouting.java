@@ -16,6 +16,7 @@ import io.tamada.node.NodeServices;
 import io.tamada.node.ProxyNames;
 import io.tamada.node.SupervisedHaproxy;
 import io.tamada.node.etcd.AdditionalNames;
+import io.tamada.platform.settings.ClusterSettings;
 import io.tamada.platform.settings.SettingValues;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,18 +34,23 @@ final class NodeRouting {
     private final @Nullable SupervisedHaproxy permanent;
 
     private volatile @Nullable SupervisedHaproxy own;
+    private final PooledRouting pooled;
+    private volatile boolean isWantedEverywhere;
     private boolean hasLookedForLeftover;
     private @Nullable MemberName lastPrimary;
 
     NodeRouting(FeatureContext context) {
         this.context = context;
         this.directory = context.stateDirectory().resolve("topology");
+        this.pooled = new PooledRouting(context.settings().values(), directory.resolve("pooled"));
         NodeServices node = context.node();
         this.permanent = node == null ? null : node.proxy();
     }
 
     void apply(SettingValues values) throws IOException {
         boolean wanted = TopologySettings.runsProxy(values, context.settings().name().value());
+        // Only a cluster that names no nodes wants HAProxy on a node without a name.
+        isWantedEverywhere = permanent != null || TopologySettings.runsProxy(values, "");
         boolean mayBeRunning =
                 !hasLookedForLeftover && Files.exists(directory.resolve("haproxy.cfg"));
         hasLookedForLeftover = true;
@@ -55,6 +61,10 @@ final class NodeRouting {
         if (proxy != null) {
             proxy.setBalance(values.get(TopologySettings.BALANCE));
             proxy.setWanted(wanted || permanent != null);
+            pooled.apply(
+                    proxy,
+                    wanted && values.get(ClusterSettings.POOLING_ENABLED),
+                    values.get(TopologySettings.BALANCE));
         }
     }
 
@@ -108,14 +118,32 @@ final class NodeRouting {
         return proxy == null ? null : proxy.problem();
     }
 
+    @Nullable String pooledProblem() {
+        return pooled.problem();
+    }
+
+    /// Returns zero unless HAProxy works, listens on all addresses, and is wanted on all nodes.
+    int directPort() {
+        SupervisedHaproxy proxy = proxy();
+        return isWantedEverywhere
+                        && proxy != null
+                        && proxy.isRunning()
+                        && proxy.problem() == null
+                        && ClientPorts.isWildcard(proxy.listen().address())
+                ? proxy.listen().writePort()
+                : 0;
+    }
+
     /// Returns null unless HAProxy responds, and listens on all addresses.
     @Nullable ClientPorts ports() {
         SupervisedHaproxy proxy = proxy();
-        return proxy != null
-                        && ClientPorts.isWildcard(proxy.listen().address())
-                        && proxy.traffic() != null
+        SupervisedHaproxy.ProxyTraffic traffic = proxy == null ? null : proxy.traffic();
+        return proxy != null && traffic != null && ClientPorts.isWildcard(proxy.listen().address())
                 ? new ClientPorts(
-                        proxy.listen().writePort(), proxy.listen().readPort(), /* pooled= */ false)
+                        proxy.listen().writePort(),
+                        proxy.listen().readPort(),
+                        /* pooled= */ false,
+                        traffic.primaries() > 0)
                 : null;
     }
 
@@ -133,7 +161,8 @@ final class NodeRouting {
                                 proxy.listen().statisticsPort(),
                                 traffic.primaries(),
                                 traffic.standbys(),
-                                traffic.sessions()),
+                                traffic.sessions(),
+                                pooled.servingPort()),
                 problem(),
                 isCertificatePending());
     }
@@ -155,6 +184,7 @@ final class NodeRouting {
     }
 
     void close(boolean stopsProxy) throws InterruptedException {
+        pooled.close(stopsProxy);
         SupervisedHaproxy proxy = own;
         if (proxy != null) {
             if (stopsProxy) {

@@ -49,6 +49,11 @@ public final class TopologyFeature implements Feature, ClientPorts.ProxyPorts {
     }
 
     @Override
+    public int directPort() {
+        return routing.directPort();
+    }
+
+    @Override
     public void observe(Snapshot snapshot) throws IOException {
         // Until etcd has responded, an adopted HAProxy is left as it is.
         ClusterView view = snapshot.view();
@@ -69,6 +74,13 @@ public final class TopologyFeature implements Feature, ClientPorts.ProxyPorts {
         String problem = routing.problem();
         if (problem != null) {
             diagnosis.fail("HAProxy", problem, "correct the cause; the agent keeps trying");
+        }
+        String pooledProblem = routing.pooledProblem();
+        if (problem == null && pooledProblem != null) {
+            diagnosis.warn(
+                    "HAProxy for the poolers",
+                    pooledProblem,
+                    "set tamada.routing.pooled_port to the first of two free ports");
         }
         Snapshot snapshot = context.snapshot();
         ClusterView view = snapshot == null ? null : snapshot.view();

@@ -322,7 +322,7 @@ class TopologyPlannerTest {
                                 new NodeReport(
                                         false,
                                         true,
-                                        new NodeReport.ProxyReport(1, 2, 3, count, 2, 0),
+                                        new NodeReport.ProxyReport(1, 2, 3, count, 2, 0, 0),
                                         null,
                                         false));
 
