@@ -4,9 +4,9 @@ import io.tamada.chaos.cluster.Await;
 import io.tamada.chaos.cluster.LabApplication;
 import io.tamada.chaos.cluster.LabApplication.LabDriver;
 import io.tamada.chaos.cluster.MachineLab;
-import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -15,21 +15,26 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.StringJoiner;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /// Measures the time from the power failure of a machine until applications commit again.
 final class ApplicationRecovery {
 
-    /// The options of `tamada setup`.
-    private static final Map<String, String> SETUPS =
-            Map.of(
-                    "virtual-ip", "--fast-failover --virtual-ip " + MachineLab.VIRTUAL_IP + "/24",
-                    "fast-failover", "--fast-failover",
-                    "default", "");
+    /// A machine stays off for at least this long, so that a late interruption is noticed too.
+    private static final Duration OUTAGE = Duration.ofSeconds(8);
 
-    /// etcd's leader leaves the machine of a new primary after ten seconds.
-    private static final Duration SETTLING = Duration.ofSeconds(15);
+    /// An agent that has just started takes much processor time from the other machines. That
+    /// matters most where the interruption is shortest.
+    private static final Duration SETTLING = Duration.ofSeconds(30);
+
+    private static final Duration WARM_UP = Duration.ofSeconds(3);
+
+    /// A machine returns after this time even if an application is still waiting for it.
+    private static final Duration LIMIT = Duration.ofSeconds(40);
 
     private enum Victim {
         PRIMARY,
@@ -38,75 +43,139 @@ final class ApplicationRecovery {
     }
 
     private final MachineLab lab;
-    private final String options;
+    private final LabCluster cluster;
 
-    private ApplicationRecovery(MachineLab lab, String options) {
+    private ApplicationRecovery(MachineLab lab, LabCluster cluster) {
         this.lab = lab;
-        this.options = options;
+        this.cluster = cluster;
     }
 
-    static void run(String setup, int rounds) {
-        String options = SETUPS.get(setup);
-        if (options == null) {
-            throw new IllegalArgumentException("unknown setup " + setup);
-        }
-        try (var lab = new MachineLab()) {
-            new ApplicationRecovery(lab, options).measure(rounds);
-        } catch (IOException failure) {
-            throw new UncheckedIOException(failure);
+    /// @param setups the names of the clusters, which are measured in turn.
+    static void run(List<String> setups, int rounds, Path patroni) {
+        for (String setup : setups) {
+            try (var lab = new MachineLab()) {
+                System.out.println("Measuring the setup " + setup + ".");
+                new ApplicationRecovery(lab, cluster(setup, lab, patroni)).measure(rounds);
+            } catch (IOException failure) {
+                throw new UncheckedIOException(failure);
+            }
         }
     }
 
-    private boolean hasAddress() {
-        return options.contains("--virtual-ip");
+    private static LabCluster cluster(String setup, MachineLab lab, Path patroni) {
+        return switch (setup) {
+            case "virtual-ip" ->
+                    new TamadaLabCluster(
+                            lab, "--fast-failover --virtual-ip " + MachineLab.VIRTUAL_IP + "/24");
+            case "fast-failover" -> new TamadaLabCluster(lab, "--fast-failover");
+            case "default" -> new TamadaLabCluster(lab, "");
+            case "patroni" -> new PatroniLabCluster(lab, patroni);
+            default ->
+                    throw new IllegalArgumentException(
+                            "found %s, expected virtual-ip, fast-failover, default or patroni"
+                                    .formatted(setup));
+        };
     }
 
     private void measure(int rounds) throws IOException {
-        lab.createCluster(options);
-        settle();
-        lab.tamada(1, "db psql shop -- -c 'CREATE TABLE sale (id uuid)'");
+        cluster.create();
+        cluster.awaitReady();
+        cluster.query("CREATE TABLE sale (id uuid)");
         Map<LabDriver, LabApplication> applications = new EnumMap<>(LabDriver.class);
         for (LabDriver driver : LabDriver.values()) {
-            applications.put(driver, new LabApplication(lab, driver));
+            applications.put(
+                    driver, new LabApplication(lab, driver, cluster.printedFor(driver.label())));
         }
+        Set<Victim> victims =
+                EnumSet.range(
+                        Victim.PRIMARY, lab.holders().isEmpty() ? Victim.STANDBY : Victim.HOLDER);
         SortedMap<String, List<Duration>> times = new TreeMap<>();
-        for (int round = 0; round < rounds; round++) {
-            for (Victim victim :
-                    hasAddress()
-                            ? EnumSet.allOf(Victim.class)
-                            : EnumSet.range(Victim.PRIMARY, Victim.STANDBY)) {
-                applications.values().forEach(it -> it.awaitCommitAfter(System.nanoTime()));
+        long bootedAt = System.nanoTime();
+        for (int round = 1; round <= rounds; round++) {
+            for (Victim victim : victims) {
+                // Ten logins a second take much of a processor, and only one target needs them.
+                Map<LabDriver, LabApplication> running = new EnumMap<>(applications);
+                if (victim != Victim.HOLDER) {
+                    running.remove(LabDriver.PSYCOPG_NEW_CONNECTIONS);
+                }
+                applications.forEach((driver, it) -> it.setRunning(running.containsKey(driver)));
+                cluster.awaitReady();
+                if (victim == Victim.PRIMARY) {
+                    pauseUntil(
+                            bootedAt,
+                            victims.contains(Victim.HOLDER) ? SETTLING : SETTLING.dividedBy(2));
+                    cluster.awaitFastestFailover();
+                }
+                pauseUntil(System.nanoTime(), WARM_UP);
+                long readyAt = System.nanoTime();
+                running.values().forEach(it -> it.awaitCommitAfter(readyAt));
                 int node = choose(victim);
                 long failedAt = lab.powerOff(node);
-                applications.forEach(
-                        (driver, application) ->
-                                times.computeIfAbsent(
-                                                victim + " | " + driver, _ -> new ArrayList<>())
-                                        .add(application.awaitCommitAfter(failedAt)));
+                pauseUntil(failedAt, OUTAGE);
+                long observedAt = System.nanoTime();
+                var line =
+                        new StringJoiner(", ", "%d, %s n%d: ".formatted(round, victim, node), "");
+                for (var application : running.values()) {
+                    while (!application.hasCommittedAfter(observedAt)
+                            && System.nanoTime() - failedAt < LIMIT.toNanos()) {
+                        Await.pause(Duration.ofMillis(250));
+                    }
+                }
+                for (var entry : running.entrySet()) {
+                    LabApplication application = entry.getValue();
+                    boolean hasRecovered = application.hasCommittedAfter(observedAt);
+                    Duration time =
+                            hasRecovered ? application.longestInterruptionAfter(failedAt) : LIMIT;
+                    times.computeIfAbsent(victim + " | " + entry.getKey(), _ -> new ArrayList<>())
+                            .add(time);
+                    line.add(entry.getKey() + " " + seconds(time));
+                }
+                System.out.println(line.toString().toLowerCase(Locale.ROOT));
                 lab.powerOn(node);
-                settle();
+                cluster.boot(node);
+                bootedAt = System.nanoTime();
             }
         }
+        cluster.awaitReady();
+        print(times);
+        applications.values().forEach(LabApplication::stop);
+        Set<String> stored = cluster.query("TABLE sale").lines().collect(Collectors.toSet());
+        List<String> rows = applications.values().stream().flatMap(LabApplication::rows).toList();
+        long lost = rows.stream().filter(row -> !stored.contains(row)).count();
+        if (lost > 0) {
+            throw new AssertionError(lost + " acknowledged rows are lost");
+        }
+        System.out.printf("None of %d acknowledged rows is lost.%n", rows.size());
+    }
+
+    private static void pauseUntil(long startNanos, Duration length) {
+        Await.pause(
+                Duration.ofNanos(Math.max(0, startNanos + length.toNanos() - System.nanoTime())));
+    }
+
+    private static String seconds(Duration time) {
+        return time.compareTo(LIMIT) >= 0
+                ? "over %d s".formatted(LIMIT.toSeconds())
+                : String.format(Locale.ROOT, "%.2f s", time.toMillis() / 1000.0);
+    }
+
+    private static void print(SortedMap<String, List<Duration>> times) {
         System.out.println("| machine | driver | median | maximum |\n|---|---|--:|--:|");
         times.forEach(
                 (row, all) -> {
                     Collections.sort(all);
+                    Duration median =
+                            all.get(all.size() / 2)
+                                    .plus(all.get((all.size() - 1) / 2))
+                                    .dividedBy(2);
                     System.out.printf(
-                            Locale.ROOT,
-                            "| %s | %.1f s | %.1f s |%n",
-                            row.toLowerCase(Locale.ROOT),
-                            all.get(all.size() / 2).toMillis() / 1000.0,
-                            all.getLast().toMillis() / 1000.0);
+                            "| %s | %s | %s |%n",
+                            row.toLowerCase(Locale.ROOT), seconds(median), seconds(all.getLast()));
                 });
-        long lost = applications.values().stream().mapToLong(it -> it.stopAndCountLost(lab)).sum();
-        if (lost > 0) {
-            throw new AssertionError(lost + " acknowledged rows are lost");
-        }
-        System.out.println("No acknowledged row is lost.");
     }
 
     private int choose(Victim victim) {
-        int primary = lab.primary();
+        int primary = cluster.primary();
         List<Integer> holders = lab.holders();
         return switch (victim) {
             case PRIMARY -> primary;
@@ -117,27 +186,5 @@ final class ApplicationRecovery {
                             .findFirst()
                             .orElseThrow();
         };
-    }
-
-    /// A holder that has become the primary keeps the address, so it is moved as an operator would.
-    private void settle() {
-        lab.await(
-                "both standbys to be listed",
-                () -> lab.get(1, "cluster").split("quorum_standby", -1).length == 3);
-        if (hasAddress() && lab.holders().contains(lab.primary())) {
-            int other = lab.primary() % MachineLab.NODES.size() + 1;
-            lab.tamada(1, "edit-config --force -s tamada.virtual_ip_node=n" + other);
-            lab.await("the address to move", () -> lab.holders().equals(List.of(other)));
-            lab.tamada(1, "edit-config --force -s tamada.virtual_ip_node=");
-        }
-        Await.pause(SETTLING);
-        if (options.contains("--fast-failover")) {
-            lab.await(
-                    "fast failover to be armed",
-                    () ->
-                            ApiJson.parse(lab.get(1, "cluster"))
-                                    .at("/fast_failover/armed")
-                                    .asBoolean());
-        }
     }
 }

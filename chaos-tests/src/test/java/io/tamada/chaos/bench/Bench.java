@@ -23,7 +23,7 @@ public final class Bench {
                     + "             [--baseline LAUNCHER] [--idle yes|no]\n"
                     + "             [--patroni EXECUTABLE] [--fast-failover yes|no]\n"
                     + "       bench --pooling tamada|patroni SWITCHOVERS RESTARTS_AND_DEATHS\n"
-                    + "       bench --application virtual-ip|fast-failover|default ROUNDS\n"
+                    + "       bench --application virtual-ip|fast-failover|default|patroni[,...] ROUNDS [PATRONI]\n"
                     + "       bench --backups GIGABYTES ROUNDS\n"
                     + "       bench --idle-load asynchronous|heartbeats\n"
                     + "       bench --needless-takeovers MINUTES\n"
@@ -108,8 +108,11 @@ public final class Bench {
             ClusterSpeed.run(arguments.length == 1 ? 3 : Integer.parseInt(arguments[1]));
             return;
         }
-        if (arguments.length == 3 && arguments[0].equals("--application")) {
-            ApplicationRecovery.run(arguments[1], Integer.parseInt(arguments[2]));
+        if (arguments.length >= 3 && arguments[0].equals("--application")) {
+            ApplicationRecovery.run(
+                    List.of(arguments[1].split(",", -1)),
+                    Integer.parseInt(arguments[2]),
+                    arguments.length > 3 ? Path.of(arguments[3]) : AgentProgram.patroniPath());
             return;
         }
         if (arguments.length == 2 && arguments[0].equals("--idle-load")) {

@@ -9,13 +9,13 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
-import java.util.Set;
 import java.util.UUID;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
-/// An application that has only what `tamada db url --for` prints. It inserts twenty rows a second,
-/// and tries again after any error. For each commit, it prints the row and two readings of the
-/// monotonic clock.
+/// An application that has only what `tamada db url --for` prints. It inserts up to twenty rows a
+/// second, and tries again after any error. For each commit, it prints the row and two readings of
+/// the monotonic clock.
 public final class LabApplication {
 
     public enum LabDriver {
@@ -30,19 +30,29 @@ public final class LabApplication {
         LabDriver(String label) {
             this.label = label;
         }
+
+        /// Returns the value for `--for`.
+        public String label() {
+            return label;
+        }
     }
 
     private static final String PSYCOPG =
             """
             import sys, time, uuid, psycopg
+            printed = open(sys.argv[1]).read().strip()
+            if printed.startswith("postgresql:"):
+                connect = lambda **options: psycopg.connect(printed, prepare_threshold=None, **options)
+            else:
+                exec(printed)
             while True:
                 try:
-                    with psycopg.connect(open(sys.argv[1]).read().strip(), autocommit=True, prepare_threshold=None) as connection:
+                    with connect(autocommit=True) as connection:
                         for _ in range(int(sys.argv[2])):
                             row, sent = uuid.uuid4(), time.monotonic_ns()
                             connection.execute("INSERT INTO sale VALUES (%s)", [row])
                             print(row, sent, time.monotonic_ns(), flush=True)
-                            time.sleep(0.05)
+                            time.sleep(float(sys.argv[3]))
                 except psycopg.Error:
                     time.sleep(0.05)
             """;
@@ -107,15 +117,15 @@ public final class LabApplication {
     private final Launched process;
 
     /// The table `sale (id uuid)` must exist. node-postgres is taken from `NODE_PATH`.
-    public LabApplication(MachineLab lab, LabDriver driver) throws IOException {
+    public LabApplication(MachineLab lab, LabDriver driver, String urlOrCode) throws IOException {
         Path printed = lab.place().resolve(driver + "-printed.mjs");
-        Files.writeString(printed, lab.tamada(1, "db url shop --for " + driver.label));
+        Files.writeString(printed, urlOrCode);
         Path program = lab.place().resolve(driver + ".mjs");
         String python = "exec /usr/bin/python3 %s %s ".formatted(program, printed);
         String line =
                 switch (driver) {
-                    case PSYCOPG -> python + Integer.MAX_VALUE;
-                    case PSYCOPG_NEW_CONNECTIONS -> python + 1;
+                    case PSYCOPG -> python + Integer.MAX_VALUE + " 0.05";
+                    case PSYCOPG_NEW_CONNECTIONS -> python + "1 0.1";
                     case ASYNCPG -> python;
                     case NODE_POSTGRES ->
                             "ln -sfn \"$NODE_PATH\" node_modules; exec node %s %s"
@@ -158,37 +168,54 @@ public final class LabApplication {
         }
     }
 
-    /// Returns the time from an instant until the first commit that was sent after it.
-    public Duration awaitCommitAfter(long nanos) {
-        return Await.value(
-                "a commit",
-                MachineLab.TIMEOUT,
-                () -> {
-                    Await.pause(Duration.ofMillis(500));
-                    return COMMIT.matcher(process.output())
-                            .results()
-                            .filter(it -> Long.parseLong(it.group(2)) - nanos > 0)
-                            .findFirst()
-                            .<Await.Seen<Duration>>map(
-                                    it ->
-                                            new Await.Seen.Yes<>(
-                                                    Duration.ofNanos(
-                                                            Long.parseLong(it.group(3)) - nanos)))
-                            .orElseGet(() -> new Await.Seen.NotYet<>(process.tail(5)));
-                });
+    /// Waits for a commit that was sent after an instant.
+    public void awaitCommitAfter(long nanos) {
+        var _ =
+                Await.until(
+                        "a commit",
+                        MachineLab.TIMEOUT,
+                        () -> {
+                            Await.pause(Duration.ofMillis(200));
+                            return hasCommittedAfter(nanos);
+                        },
+                        () -> process.tail(5));
     }
 
-    /// Stops the application, and returns the number of acknowledged rows that the table lacks.
-    public long stopAndCountLost(MachineLab lab) {
-        process.kill();
-        Set<String> stored =
-                Set.copyOf(
-                        lab.tamada(1, "db psql shop --direct -- -XAtc 'TABLE sale'")
-                                .lines()
-                                .toList());
-        return COMMIT.matcher(process.output())
+    public boolean hasCommittedAfter(long nanos) {
+        return commitsAfter(nanos, process.tail(20) + "\n").length > 0;
+    }
+
+    /// Returns the time from an instant until the first commit that was sent after it, or the
+    /// longest time between two later commits if that is longer.
+    public Duration longestInterruptionAfter(long nanos) {
+        long previous = nanos;
+        long longest = 0;
+        for (long commit : commitsAfter(nanos, process.output())) {
+            longest = Math.max(longest, commit - previous);
+            previous = commit;
+        }
+        return Duration.ofNanos(longest);
+    }
+
+    private static long[] commitsAfter(long nanos, String output) {
+        return COMMIT.matcher(output)
                 .results()
-                .filter(it -> !stored.contains(it.group(1)))
-                .count();
+                .filter(it -> Long.parseLong(it.group(2)) - nanos > 0)
+                .mapToLong(it -> Long.parseLong(it.group(3)))
+                .toArray();
+    }
+
+    /// Suspends the application, or lets it continue.
+    public void setRunning(boolean runs) {
+        (runs ? TestSignal.CONT : TestSignal.STOP).to(process.pid());
+    }
+
+    public void stop() {
+        process.kill();
+    }
+
+    /// Returns the rows that were acknowledged.
+    public Stream<String> rows() {
+        return COMMIT.matcher(process.output()).results().map(it -> it.group(1));
     }
 }

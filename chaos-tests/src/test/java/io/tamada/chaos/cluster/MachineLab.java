@@ -187,11 +187,16 @@ public final class MachineLab implements AutoCloseable {
                 .toList();
     }
 
-    /// Returns the value of [System#nanoTime] at which the machine had stopped answering.
+    /// Returns the value of [System#nanoTime] just before the machine stopped answering.
     public long powerOff(int node) {
-        run(APPLICATION, "ip link set v%d nomaster".formatted(node));
+        // The search for processes would take processor time from the failover.
+        List<ProcessHandle> known =
+                processes(node, "").stream()
+                        .flatMap(pid -> ProcessHandle.of(pid).stream())
+                        .toList();
         long nanos = System.nanoTime();
-        kill(node);
+        run(APPLICATION, "ip link set v%d nomaster".formatted(node));
+        known.forEach(ProcessHandle::destroyForcibly);
         return nanos;
     }
 
@@ -201,10 +206,11 @@ public final class MachineLab implements AutoCloseable {
         }
     }
 
+    /// Connects a machine that was powered off. No program runs on it.
     public void powerOn(int node) {
+        kill(node);
         run(node, "ip address flush dev eth0 dynamic");
         run(APPLICATION, "ip link set v%d master lan".formatted(node));
-        startAgent(node);
     }
 
     @Override
