@@ -53,6 +53,7 @@ record PoolRoute(
                 release.preparesStatements() && !release.noticesDeallocation()
                         ? DISCARD_ALL.replace(" DEALLOCATE ALL;", "")
                         : DISCARD_ALL;
+        // The query fits into PgBouncer's 506 bytes only without the optional spaces.
         return "SET statement_timeout=0;SET transaction_isolation='read committed';%s;%s%s"
                 .formatted(DumpGuard.CALL, reset, target.primary() ? "" : ";" + READ_ONLY)
                 .replace("; ", ";");
