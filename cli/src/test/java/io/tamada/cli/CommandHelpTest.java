@@ -75,7 +75,7 @@ class CommandHelpTest {
                             .results()
                             .map(word -> word.group().replaceAll("['\"]", ""))
                             .toArray(String[]::new);
-            assertThat(CommandLines.all().parseArgs(words).asCommandLineList())
+            assertThat(command.root().commandLine().parseArgs(words).asCommandLineList())
                     .as(example)
                     .extracting(parsed -> parsed.getCommandSpec().qualifiedName())
                     .contains(command.qualifiedName());
@@ -99,7 +99,7 @@ class CommandHelpTest {
         words.removeFirst();
         words.add("--help");
 
-        assertThat(output(CommandLines.all(), words.toArray(String[]::new)))
+        assertThat(output(command.root().commandLine(), words.toArray(String[]::new)))
                 .contains("Usage: " + command.qualifiedName(), "Examples:");
     }
 

@@ -11,6 +11,8 @@ public final class Await {
     private static final Duration POLL_INTERVAL =
             Duration.ofMillis(Long.getLong("tamada.poll.millis", 20));
 
+    private static final Duration MAX_POLL_INTERVAL = Duration.ofMillis(500);
+
     private Await() {}
 
     /// What one look has found: the value looked for, or why it is not there yet.
@@ -25,6 +27,7 @@ public final class Await {
     public static <T> T value(String what, Duration timeout, Supplier<Seen<T>> look) {
         long started = System.nanoTime();
         while (true) {
+            long lookStarted = System.nanoTime();
             Seen<T> seen = look.get();
             if (seen instanceof Seen.Yes<T>(T value)) {
                 return value;
@@ -35,8 +38,20 @@ public final class Await {
                         "waited %.1f s for %s; the last look found: %s"
                                 .formatted(timeout.toMillis() / 1000.0, what, because));
             }
-            pause(POLL_INTERVAL);
+            long now = System.nanoTime();
+            pause(pollInterval(now - started, now - lookStarted));
         }
+    }
+
+    /// Polling takes processor time from the servers that a test waits for. The interval therefore
+    /// grows with the time waited, unless the check is cheap or the run measures with this class.
+    private static Duration pollInterval(long waitedNanos, long checkNanos) {
+        if (Boolean.getBoolean("tamada.bench") || Boolean.getBoolean("tamada.faults")) {
+            return POLL_INTERVAL;
+        }
+        long grown =
+                Math.min(Math.min(waitedNanos / 10, checkNanos * 10), MAX_POLL_INTERVAL.toNanos());
+        return Duration.ofNanos(Math.max(POLL_INTERVAL.toNanos(), grown));
     }
 
     /// @return how long it took.

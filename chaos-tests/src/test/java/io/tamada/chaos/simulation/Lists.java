@@ -7,6 +7,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// What people have written down beside the tests: a word on each line, then its story.
 final class Lists {
@@ -21,12 +22,24 @@ final class Lists {
         return firstWords("unreached-rules.txt").stream().map(RuleId::valueOf).toList();
     }
 
+    static @Nullable Long seedThatShowed(Mutation mutation) {
+        return entries("mutation-seeds.txt").stream()
+                .filter(words -> Mutation.valueOf(words.getFirst()) == mutation)
+                .map(words -> Long.valueOf(words.get(1)))
+                .findFirst()
+                .orElse(null);
+    }
+
     private static List<String> firstWords(String file) {
+        return entries(file).stream().map(List::getFirst).toList();
+    }
+
+    private static List<List<String>> entries(String file) {
         try (InputStream lines = Objects.requireNonNull(Lists.class.getResourceAsStream(file))) {
             return new String(lines.readAllBytes(), StandardCharsets.UTF_8)
                     .lines()
                     .filter(line -> !line.isBlank() && !line.startsWith("#"))
-                    .map(line -> line.split("\\s+", 2)[0])
+                    .map(line -> List.of(line.split("\\s+", 2)))
                     .toList();
         } catch (IOException broken) {
             throw new UncheckedIOException(broken);

@@ -80,19 +80,29 @@ final class SimulationTest {
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
     @Tag("slow")
     void aMistakeIsFound(Mutation mutation) throws InterruptedException {
+        Simulation.Manner manner = Simulation.Manner.with(mutation);
+        Long known = Lists.seedThatShowed(mutation);
+        if (known != null && shows(Simulation.run(known, manner), mutation)) {
+            return;
+        }
         Set<Violation.Kind> found = EnumSet.noneOf(Violation.Kind.class);
         for (long from = 1; from <= SEEDS_FOR_A_MISTAKE; from += SEEDS_AT_A_TIME) {
-            Sweep sweep = Sweep.run(from, SEEDS_AT_A_TIME, Simulation.Manner.with(mutation));
-            for (Simulation.Result failure : sweep.failures()) {
+            for (Simulation.Result failure : Sweep.run(from, SEEDS_AT_A_TIME, manner).failures()) {
+                if (shows(failure, mutation)) {
+                    System.out.printf("For mutation-seeds.txt: %s %d%n", mutation, failure.seed());
+                    return;
+                }
                 found.add(Objects.requireNonNull(failure.violation()).kind());
-            }
-            if (mutation.symptoms().stream().anyMatch(found::contains)) {
-                return;
             }
         }
         assertThat(found)
                 .as("what the checkers say of %s", mutation)
                 .containsAnyElementsOf(mutation.symptoms());
+    }
+
+    private static boolean shows(Simulation.Result result, Mutation mutation) {
+        Violation violation = result.violation();
+        return violation != null && mutation.symptoms().contains(violation.kind());
     }
 
     @ParameterizedTest
