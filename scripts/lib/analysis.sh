@@ -2,24 +2,18 @@
 # Runs Error Prone, NullAway and the Enforcer in the background. Requires maven.sh.
 #
 # Error Prone makes the compiler several times slower, and uses one core. It therefore compiles a second copy of the
-# classes, in each module's target/analysis, while other checks or tests run.
+# classes, in each module's target/analysis, while the other checks run.
 
 analysis=
 
-# Usage: start_analysis [WRAPPER...]
 # The program must have been built, because two Maven processes must not download the same plugin at the same time.
 start_analysis() {
     say "running Error Prone, NullAway and the Enforcer in the background"
-    (cd "$root" && JAVA_HOME=$java_home exec "$@" mvn --batch-mode -Dstyle.color=never --fail-at-end \
-        test-compile -Panalysis >"$root/.build/analysis.log" 2>&1 9>&-) &
+    # Each module loads Error Prone again, so Java's optimizing compiler would cost more time than it saves.
+    (cd "$root" && JAVA_HOME=$java_home MAVEN_OPTS="-XX:TieredStopAtLevel=1 ${MAVEN_OPTS:-}" \
+        exec mvn --batch-mode -Dstyle.color=never --fail-at-end test-compile -Panalysis \
+        >"$root/.build/analysis.log" 2>&1 9>&-) &
     analysis=$!
-}
-
-# Starts the analysis at the lowest priority, so that it does not delay the servers of a test.
-# Where Linux schedules each session as a group (see "autogroup" in sched(7)), nice has no effect on other sessions,
-# such as those of the servers. The analysis therefore gets a session of its own, whose priority is lowered as well.
-start_idle_analysis() {
-    start_analysis setsid nice -n 19 sh -c '{ echo 19 >/proc/self/autogroup; } 2>/dev/null; exec "$@"' sh
 }
 
 # Waits for the analysis. If it has failed, this function prints its errors and fails too.

@@ -21,6 +21,14 @@ count_tests() {
         }'
 }
 
+# Prints the test classes that took longest, if they took at least ten seconds.
+print_slowest() {
+    for reports in $(module_paths target/surefire-reports); do
+        find "$root/$reports" -name 'TEST-*.xml' -exec grep -h '<testsuite ' {} +
+    done | sed -n 's/.* name="[^"]*\.\([^".]*\)" time="\([0-9]*\).*/\2 \1/p' | sort -rn |
+        awk 'NR <= 10 && $1 >= 10 { if (NR == 1) print "The slowest test classes:"; printf "%5d s  %s\n", $1, $2 }'
+}
+
 # Runs `mvn test` with the given arguments, and sets `totals`.
 run_tests() {
     need_maven
@@ -37,6 +45,7 @@ run_tests() {
     fi
     # Maven's output may end in the middle of a line.
     echo
+    print_slowest
     unlock
 }
 

@@ -23,8 +23,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LauncherStagesTest {
 
     private static final String REAL_TOOLS =
-            "sh awk cat chmod cksum cp dirname find flock grep head id ln mkdir mv nice readlink rm"
-                    + " sed setsid sort tee tr xargs";
+            "sh awk cat chmod chrt cksum cp date dirname find flock grep head id ln mkdir mv readlink"
+                    + " rm sed setsid sort tee tr xargs";
     private static final String FAKE_TOOLS =
             "gcc etcd etcdctl haproxy patronictl pgbouncer prometheus curl pgbackrest";
 
@@ -72,7 +72,7 @@ class LauncherStagesTest {
                 *" test "*)
                     mkdir -p $reports
                     rclone version >"$HOME/rclone-of-tests" 2>&1
-                    echo '<testsuite tests="3" errors="0" skipped="1" failures="0">' >$reports/TEST-a.xml
+                    echo '<testsuite name="io.tamada.NewTest" time="12.5" tests="3" errors="0" skipped="1" failures="0">' >$reports/TEST-a.xml
                 esac
                 case " $* " in *" $FAILING "*) echo "[ERROR] a finding" && exit 1 ;; esac""");
     }
@@ -136,29 +136,37 @@ class LauncherStagesTest {
         for (String once : List.of("package", "-Panalysis", "spotless:check")) {
             assertThat(mavenCallsWith(once)).hasSize(1);
         }
-        assertThat(ci.closingLine())
-                .startsWith("CI passed: [quick] 2 passed, 0 failed, 1 skipped")
+        assertThat(ci.output()).contains("The slowest test classes:\n   12 s  NewTest\n");
+        assertThat(ci.closingLine().replaceAll(", \\d+ s]", ", N s]"))
+                .startsWith("CI passed: [quick, N s] 2 passed, 0 failed, 1 skipped")
                 .contains(
-                        "[check] static checks completed",
+                        "[check, N s] static checks completed",
                         "Node (npm) is not installed",
-                        "[slow] 2 passed",
+                        "[slow, N s] 2 passed",
                         "skipped the S3 tests",
-                        "[analysis] no findings",
                         "Docker is not running");
     }
 
     @ParameterizedTest
-    @CsvSource({"test, the tests", "spotless:check, the format check", "shellcheck, shellcheck"})
-    void aPartThatFailsEndsCiAndIsNamedInTheClosingLine(String failing, String part)
+    @CsvSource({
+        "test, quick, the tests",
+        "-Dgroups=slow, slow, the tests",
+        "spotless:check, check, the format check",
+        "shellcheck, check, shellcheck"
+    })
+    void aPartThatFailsEndsCiAndIsNamedInTheClosingLine(String failing, String stage, String part)
             throws Exception {
         StageRun ci = run(".ci/run", failing);
 
         assertThat(ci.code()).isEqualTo(1);
-        assertThat(ci.closingLine()).startsWith("CI failed:").contains("FAILED: " + part);
-        assertThat(mavenCallsWith("-Dgroups=slow")).isEmpty();
+        assertThat(ci.closingLine()).startsWith("CI failed:");
+        assertThat(ci.closingLine().substring(ci.closingLine().lastIndexOf('[')))
+                .as("the last stage")
+                .startsWith("[" + stage)
+                .contains("FAILED: " + part);
     }
 
-    /// In CI, the analysis runs concurrently with the slow stage.
+    /// In CI, the analysis runs concurrently with the later stages.
     @ParameterizedTest
     @ValueSource(strings = {".ci/run", ".ci/run --slow", "./tamada check"})
     void aFindingOfTheStaticAnalysisIsAFailure(String command) throws Exception {
@@ -168,7 +176,7 @@ class LauncherStagesTest {
         assertThat(result.output()).contains("[ERROR] a finding");
         assertThat(result.closingLine())
                 .contains("FAILED: the static analysis")
-                .doesNotContain("CI passed", "[shipped]");
+                .doesNotContain("CI passed");
     }
 
     @ParameterizedTest
