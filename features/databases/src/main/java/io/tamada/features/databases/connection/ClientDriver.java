@@ -130,24 +130,40 @@ public enum ClientDriver {
     /// Returns what the user of [#urlOrExample] has to know.
     public List<String> notes(ConnectionDocument document, String variable) {
         List<String> notes = new ArrayList<>();
-        if ((this == JDBC || this == NODE_POSTGRES) && !isDirect(document, variable)) {
-            notes.add(
-                    "%s ends every query that takes longer than %d s, because the driver has no other way to notice a machine that has lost power. Set it a little above your longest query."
-                            .formatted(
-                                    this == JDBC ? "socketTimeout" : "query_timeout",
-                                    RESPONSE_TIMEOUT_SECONDS));
-        }
-        if (this == NODE_POSTGRES && url(document, variable) != null) {
-            notes.add(
-                    "Also pass keepAlive: true and keepAliveInitialDelayMillis: 1000, so that the driver notices at once when the address moves.");
-        }
-        boolean isPsycopgUrl = this == PSYCOPG && url(document, variable) != null;
-        if ((isPsycopgUrl || this == NODE_POSTGRES) && mayBePooled(document, variable)) {
-            notes.add(
-                    this == PSYCOPG
-                            ? "With PgBouncer before 1.21, also pass prepare_threshold=None to psycopg 3."
-                            : "With PgBouncer before 1.21, give no query a name.");
+        boolean hasTimeout = !isDirect(document, variable);
+        boolean isPooled = mayBePooled(document, variable);
+        boolean isUrl = url(document, variable) != null;
+        switch (this) {
+            case JDBC -> {
+                if (hasTimeout) {
+                    notes.add(timeoutNote("socketTimeout"));
+                }
+            }
+            case NODE_POSTGRES -> {
+                if (hasTimeout) {
+                    notes.add(timeoutNote("query_timeout"));
+                }
+                if (isUrl) {
+                    notes.add(
+                            "Also pass keepAlive: true and keepAliveInitialDelayMillis: 1000, so that the driver notices at once when the address moves.");
+                }
+                if (isPooled) {
+                    notes.add("With PgBouncer before 1.21, give no query a name.");
+                }
+            }
+            case PSYCOPG -> {
+                if (isUrl && isPooled) {
+                    notes.add(
+                            "With PgBouncer before 1.21, also pass prepare_threshold=None to psycopg 3.");
+                }
+            }
+            case LIBPQ, ASYNCPG, PGX -> {}
         }
         return notes;
+    }
+
+    private static String timeoutNote(String parameter) {
+        return "%s ends every query that takes longer than %d s, because the driver has no other way to notice a machine that has lost power. Set it a little above your longest query."
+                .formatted(parameter, RESPONSE_TIMEOUT_SECONDS);
     }
 }

@@ -40,7 +40,7 @@ final class DriverCode {
               throw new Error("no server is available");
             }"""
                 .formatted(
-                        literals(url, ",\n  "),
+                        literals(url.singles(), ",\n  "),
                         queryTimeoutMillis,
                         url.needsPrimary() ? "!rows[0].standby" : "rows.length > 0");
     }
@@ -63,9 +63,7 @@ final class DriverCode {
                     except psycopg.OperationalError as error:
                         failure = error
                 raise failure"""
-                .formatted(
-                        urls.stream().map(ApiJson::text).collect(Collectors.joining(",\n    ")),
-                        options);
+                .formatted(literals(urls, ",\n    "), options);
     }
 
     static String asyncpg(
@@ -101,7 +99,7 @@ final class DriverCode {
                     await connection.close()
                 raise failure"""
                 .formatted(
-                        literals(url, ",\n    "),
+                        literals(url.singles(), ",\n    "),
                         cachedStatements,
                         tcpTimeoutMillis,
                         needsPrimary
@@ -109,7 +107,7 @@ final class DriverCode {
                                 : "not connection.is_closed()");
     }
 
-    private static String literals(LibpqUrl url, String separator) {
-        return url.singles().stream().map(ApiJson::text).collect(Collectors.joining(separator));
+    private static String literals(List<String> urls, String separator) {
+        return urls.stream().map(ApiJson::text).collect(Collectors.joining(separator));
     }
 }

@@ -151,8 +151,16 @@ public final class TopologySettings {
     /// Whether the dynamic configuration asks this node to run HAProxy.
     public static boolean runsProxy(SettingValues values, String node) {
         List<String> nodes = values.find(ROUTING_NODES);
-        return values.get(ClusterSettings.ROUTING_ENABLED)
-                && (nodes == null || nodes.isEmpty() || nodes.contains(node));
+        return runsProxyEverywhere(values)
+                || (values.get(ClusterSettings.ROUTING_ENABLED)
+                        && nodes != null
+                        && nodes.contains(node));
+    }
+
+    /// Whether the dynamic configuration asks every node to run HAProxy, including future ones.
+    public static boolean runsProxyEverywhere(SettingValues values) {
+        List<String> nodes = values.find(ROUTING_NODES);
+        return values.get(ClusterSettings.ROUTING_ENABLED) && (nodes == null || nodes.isEmpty());
     }
 
     /// Returns zero if the node has no such port. Only one cluster on a machine can have the usual

@@ -49,8 +49,7 @@ final class NodeRouting {
 
     void apply(SettingValues values) throws IOException {
         boolean wanted = TopologySettings.runsProxy(values, context.settings().name().value());
-        // Only a cluster that names no nodes wants HAProxy on a node without a name.
-        isWantedEverywhere = permanent != null || TopologySettings.runsProxy(values, "");
+        isWantedEverywhere = permanent != null || TopologySettings.runsProxyEverywhere(values);
         boolean mayBeRunning =
                 !hasLookedForLeftover && Files.exists(directory.resolve("haproxy.cfg"));
         hasLookedForLeftover = true;
