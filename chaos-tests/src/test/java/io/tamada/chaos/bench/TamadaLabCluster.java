@@ -40,6 +40,13 @@ record TamadaLabCluster(MachineLab lab, String options) implements LabCluster {
         lab.await(
                 "both standbys to be listed",
                 () -> lab.get(1, "cluster").split("quorum_standby", -1).length == 3);
+        // A node that returns starts its standby before its etcd member. Until then, the failure of
+        // another machine would be a double failure.
+        lab.await(
+                "all etcd members to run",
+                () ->
+                        MachineLab.NODES.stream()
+                                .noneMatch(it -> lab.run(it, "ss -Hltn sport :2479").isBlank()));
         if (lab.holders().contains(primary())) {
             int other = primary() % MachineLab.NODES.size() + 1;
             lab.tamada(1, "edit-config --force -s tamada.virtual_ip_node=n" + other);

@@ -101,6 +101,14 @@ class VirtualIpTest {
         String poolers = url;
         url = poolers.replace(":6432/", ":5032/");
         assertUndisturbedBy(() -> lab.tamada(1, "switchover --force --leader n2 --candidate n1"));
+        // HAProxy must not close sessions because the primary's agent answers slowly.
+        url = direct;
+        assertUndisturbedBy(
+                () -> {
+                    signal(TestSignal.STOP, AGENT, List.of(1));
+                    Await.pause(Duration.ofSeconds(2));
+                    signal(TestSignal.CONT, AGENT, List.of(1));
+                });
         url = poolers;
         assertUndisturbedBy(
                 () -> {
@@ -144,6 +152,15 @@ class VirtualIpTest {
 
         var _ = lab.powerOff(3);
         lab.await("the address to move", () -> lab.holders().equals(List.of(2)));
+        awaitCommit();
+
+        // A cluster without a primary keeps its address, so that clients do not wait for a timeout.
+        lab.tamada(1, "pause --wait");
+        lab.run(1, "setpriv --reuid postgres pg_ctl -D $PWD/n1/main stop");
+        Await.pause(Duration.ofSeconds(10));
+        assertThat(lab.primary()).isZero();
+        assertThat(lab.holders()).containsExactly(2);
+        lab.tamada(1, "resume");
         awaitCommit();
 
         // The address of the application's machine is in use, so no node may take it.
