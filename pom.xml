@@ -52,8 +52,6 @@
     <revision>0.1.0</revision>
     <!-- Whether two test classes run at a time. For chaos-tests, only the slow stage enables this. -->
     <tests.side.by.side>false</tests.side.by.side>
-    <component.tests.at.a.time>2</component.tests.at.a.time>
-    <tests.at.a.time>${component.tests.at.a.time}</tests.at.a.time>
     <!-- Short test runs end before the optimizing compiler has paid for itself. -->
     <tests.jit.level>1</tests.jit.level>
     <maven.compiler.source>25</maven.compiler.source>
@@ -337,8 +335,8 @@
                 junit.jupiter.execution.parallel.enabled=${tests.side.by.side}
                 junit.jupiter.execution.parallel.mode.classes.default=concurrent
                 junit.jupiter.execution.parallel.config.strategy=fixed
-                junit.jupiter.execution.parallel.config.fixed.parallelism=${tests.at.a.time}
-                junit.jupiter.execution.parallel.config.fixed.max-pool-size=${tests.at.a.time}
+                junit.jupiter.execution.parallel.config.fixed.parallelism=2
+                junit.jupiter.execution.parallel.config.fixed.max-pool-size=2
               </configurationParameters>
             </properties>
             <argLine>-XX:TieredStopAtLevel=${tests.jit.level} -XX:+UseSerialGC -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED --add-exports java.base/jdk.internal.vm=ALL-UNNAMED</argLine>

@@ -14,8 +14,6 @@
   <properties>
     <!-- The simulator runs long enough to need the optimizing compiler. -->
     <tests.jit.level>4</tests.jit.level>
-    <!-- More than two clusters at once would overload two processors. -->
-    <tests.at.a.time>2</tests.at.a.time>
     <!-- The simulator's coroutines stand on a package that java.base does not export, and
          javac takes no further exports under a fixed release (docs/internals/adr/0005). -->
     <maven.compiler.release/>
