@@ -3,11 +3,15 @@
 
 dashboard_test_tools="postgresql etcd etcdctl haproxy pgbouncer chromium npm"
 
-# Prints the totals of Surefire's reports. It fails if a test failed or if none ran.
-count_tests() {
+print_reports() {
     for reports in $(module_paths target/surefire-reports); do
         find "$root/$reports" -name 'TEST-*.xml' -exec cat {} +
-    done | awk '
+    done
+}
+
+# Prints the totals of Surefire's reports. It fails if a test failed or if none ran.
+count_tests() {
+    print_reports | awk '
         function number(name, m) {
             if (match($0, " " name "=\"[0-9]+\"") == 0) return 0
             m = substr($0, RSTART, RLENGTH); gsub(/[^0-9]/, "", m); return m + 0
@@ -23,9 +27,7 @@ count_tests() {
 
 # Prints the test classes that took longest, if they took at least ten seconds.
 print_slowest() {
-    for reports in $(module_paths target/surefire-reports); do
-        find "$root/$reports" -name 'TEST-*.xml' -exec grep -h '<testsuite ' {} +
-    done | sed -n 's/.* name="[^"]*\.\([^".]*\)" time="\([0-9]*\).*/\2 \1/p' | sort -rn |
+    print_reports | sed -n 's/.*<testsuite\b.* name="[^"]*\.\([^".]*\)" time="\([0-9]*\).*/\2 \1/p' | sort -rn |
         awk 'NR <= 10 && $1 >= 10 { if (NR == 1) print "The slowest test classes:"; printf "%5d s  %s\n", $1, $2 }'
 }
 

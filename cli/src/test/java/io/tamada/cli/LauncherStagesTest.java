@@ -164,6 +164,7 @@ class LauncherStagesTest {
                 .as("the last stage")
                 .startsWith("[" + stage)
                 .contains("FAILED: " + part);
+        assertThat(mavenCallsWith("-Dgroups=slow")).hasSize(stage.equals("quick") ? 0 : 1);
     }
 
     /// In CI, the analysis runs concurrently with the later stages.
