@@ -178,8 +178,17 @@ public final class EtcdServer implements AutoCloseable {
     }
 
     /// SIGSTOP: the server keeps its connections and answers nothing.
+    ///
+    /// Linux delivers the signal to one thread. The others go on answering until that thread has
+    /// run, so this waits until every thread has stopped.
     public void freeze() {
-        signal("STOP");
+        String pid = signal("STOP");
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
+        while (!run("ps", "-L", "-o", "state=", "-p", pid).matches("(T\\s*)+")) {
+            if (System.nanoTime() - end > 0) {
+                throw new IllegalStateException("etcd has not stopped");
+            }
+        }
     }
 
     public void thaw() {
@@ -206,12 +215,15 @@ public final class EtcdServer implements AutoCloseable {
         }
     }
 
-    private void signal(String signal) {
+    /// Sends a signal to the server, and returns its process ID.
+    private String signal(String signal) {
         Process running = process;
         if (running == null) {
             throw new IllegalStateException("etcd does not run");
         }
-        run("kill", "-" + signal, Long.toString(running.pid()));
+        String pid = Long.toString(running.pid());
+        run("kill", "-" + signal, pid);
+        return pid;
     }
 
     /// Runs etcdctl against this server and answers what it printed.

@@ -57,7 +57,14 @@ final class EtcdReplacedTest {
             assertThat(etcd.endpointCount()).isEqualTo(2);
 
             long leaving = former.id();
-            until(() -> cluster.remove(leaving, TIMEOUT));
+            // A member that removes itself can stop before it answers, so the list decides.
+            until(
+                    () -> {
+                        EtcdResult<Members> removed = cluster.remove(leaving, TIMEOUT);
+                        return removed instanceof EtcdResult.Done
+                                ? removed
+                                : onlyMember(cluster, id);
+                    });
             old.kill();
             woken.drainPermits();
             until(
@@ -100,6 +107,14 @@ final class EtcdReplacedTest {
         } finally {
             server.close();
         }
+    }
+
+    private static EtcdResult<Members> onlyMember(EtcdCluster cluster, long id) {
+        EtcdResult<Members> listed = cluster.members(TIMEOUT);
+        return listed instanceof EtcdResult.Done<Members>(Members found)
+                        && !found.members().stream().allMatch(member -> member.id() == id)
+                ? new EtcdResult.Refused<>("the members are " + found.members())
+                : listed;
     }
 
     private static EtcdResult<Boolean> refused() {
