@@ -1,5 +1,7 @@
 package io.tamada.command;
 
+import io.tamada.core.text.Quoting;
+
 /// Quotes values for command lines that are printed for the user to paste into a POSIX shell.
 public final class ShellWord {
 
@@ -8,8 +10,6 @@ public final class ShellWord {
     /// Returns the value as one word of a shell, in quotes only if it needs them.
     public static String of(Object value) {
         String text = value.toString();
-        return text.matches("[A-Za-z0-9_@%+:,./-]+")
-                ? text
-                : "'" + text.replace("'", "'\\''") + "'";
+        return text.matches("[A-Za-z0-9_@%+:,./-]+") ? text : Quoting.shellWord(text);
     }
 }

@@ -1,5 +1,6 @@
 package io.tamada.config;
 
+import io.tamada.core.text.Quoting;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -108,6 +109,6 @@ public final class YamlText {
                         && !text.contains(" #")
                         && !text.endsWith(":")
                         && !text.matches(".*[,\\[\\]{}].*");
-        return plain ? text : "'" + text.replace("'", "''") + "'";
+        return plain ? text : Quoting.standardString(text);
     }
 }

@@ -5,6 +5,7 @@ import io.tamada.config.SettingTrees;
 import io.tamada.config.YamlText;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.net.HostPort;
+import io.tamada.core.text.Quoting;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -165,7 +166,7 @@ final class PatroniFile {
     /// Quotes the words of a command that the agent runs.
     static String commandLine(Object... words) {
         return Stream.of(words)
-                .map(word -> "'" + word.toString().replace("'", "'\\''") + "'")
+                .map(word -> Quoting.shellWord(word.toString()))
                 .collect(Collectors.joining(" "));
     }
 }

@@ -7,6 +7,7 @@ import io.tamada.config.PostgresqlSettings;
 import io.tamada.config.SettingsResult;
 import io.tamada.config.mapping.SettingsMapping;
 import io.tamada.core.net.HostPort;
+import io.tamada.core.text.Quoting;
 import io.tamada.dcs.grpc.EtcdConnection;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.dcs.kv.EtcdKv.RangeResult;
@@ -101,7 +102,7 @@ final class NodeChecks {
                     votes.voters() >= 3
                             ? "start the unreachable etcd members"
                                     + (votes.ofNodes()
-                                            ? ", or remove a lost node with tamada leave NAME and add a new one"
+                                            ? ", or remove a lost node with tamada node remove NAME and add a new one"
                                             : "")
                             : votes.ofNodes()
                                     ? "run three nodes; a new node becomes a voting etcd member within seconds of joining"
@@ -155,7 +156,7 @@ final class NodeChecks {
                 "does not answer: " + reason,
                 managedEtcd
                         ? "start the node at that address or, if it is permanently lost, remove it"
-                                + " with tamada leave NAME"
+                                + " with tamada node remove NAME"
                         : "start that etcd member, or remove it from etcd3.hosts or from the DNS records of etcd3.srv");
     }
 
@@ -214,7 +215,7 @@ final class NodeChecks {
                     about,
                     PemFiles.certificates(file),
                     now,
-                    "renew the certificate, and load it with tamada reload or SIGHUP");
+                    "renew the certificate, and load it with tamada config reload or SIGHUP");
         } catch (TlsFileException unreadable) {
             diagnosis.fail(
                     about,
@@ -285,7 +286,7 @@ final class NodeChecks {
                 server.port(),
                 login,
                 null,
-                RIGHTS + " '" + name.replace("'", "''") + "'")) {
+                RIGHTS + " " + Quoting.escapeString(name))) {
             case MemberQuery.QueryResult.Rows(_, var rows) ->
                     rights(about, use, rows.isEmpty() ? null : rows.getFirst());
             case MemberQuery.QueryResult.Failed(String state, String message) ->

@@ -4,6 +4,7 @@ import io.tamada.command.DistributionServers;
 import io.tamada.command.Systemctl;
 import io.tamada.command.WatchOptions;
 import io.tamada.config.Secret;
+import io.tamada.core.text.Quoting;
 import io.tamada.platform.os.PosixKill;
 import io.tamada.platform.os.UnixUser;
 import io.tamada.platform.process.ShortCommand;
@@ -72,9 +73,12 @@ record LocalServer(
             SET log_min_error_statement TO log; SET pg_stat_statements.track_utility TO off;
             SET password_encryption TO 'scram-sha-256'; SET standard_conforming_strings TO on;
             SELECT 'CREATE ROLE %1$s' WHERE to_regrole('%1$s') IS NULL \\gexec
-            ALTER ROLE %1$s LOGIN %2$s PASSWORD '%3$s';
+            ALTER ROLE %1$s LOGIN %2$s PASSWORD %3$s;
             """
-                                .formatted(name, attribute, password.reveal().replace("'", "''")));
+                                .formatted(
+                                        name,
+                                        attribute,
+                                        Quoting.standardString(password.reveal())));
     }
 
     private String query(String sql) throws IOException {

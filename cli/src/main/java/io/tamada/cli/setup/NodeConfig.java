@@ -6,6 +6,7 @@ import io.tamada.config.NodePoolerSettings;
 import io.tamada.config.Secret;
 import io.tamada.config.SettingTrees;
 import io.tamada.core.net.HostPort;
+import io.tamada.core.text.Quoting;
 import io.tamada.dcs.codec.TlsNames;
 import io.tamada.platform.os.VirtualIp;
 import io.tamada.postgres.RunningServer;
@@ -145,7 +146,7 @@ final class NodeConfig {
     /// PostgreSQL splits a list of directories at commas that are not in double quotes.
     private static String listItem(Path directory) {
         String text = directory.toString();
-        return text.contains(",") ? '"' + text.replace("\"", "\"\"") + '"' : text;
+        return text.contains(",") ? Quoting.identifier(text) : text;
     }
 
     private static Map<String, Object> postgresql(NodePlan plan, Path binDirectory, Path sockets) {

@@ -1,5 +1,6 @@
 package io.tamada.core.postgres;
 
+import io.tamada.core.text.Quoting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -96,7 +97,7 @@ public record StandbyNames(int count, List<String> names) {
         }
         List<String> quoted = new ArrayList<>();
         for (String name : names) {
-            quoted.add(name.equals(ANYBODY) ? name : '"' + name.replace("\"", "\"\"") + '"');
+            quoted.add(name.equals(ANYBODY) ? name : Quoting.identifier(name));
         }
         String list = String.join(",", quoted);
         if (count < names.size()) {

@@ -1,4 +1,4 @@
-/// Compares names that users type, in order to suggest the intended name after a spelling mistake.
+/// Quotes text, and suggests the intended name after a spelling mistake.
 @NullMarked
 package io.tamada.core.text;
 

@@ -2,6 +2,7 @@ package io.tamada.postgres.config;
 
 import io.tamada.core.cluster.ClusterConfig.PostgresSection;
 import io.tamada.core.postgres.ClientAdmission;
+import io.tamada.core.text.Quoting;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.postgres.settings.InstanceSettings;
 import java.io.IOException;
@@ -125,7 +126,7 @@ public final class AccessFiles {
         String rest = end < 0 ? text : text.substring(end + ADMITTED_END.length() + 1);
         String lines = "";
         if (role != null) {
-            String name = quotedName(role);
+            String name = Quoting.identifier(role);
             lines =
                     ADMITTED
                             + "\nlocal all "
@@ -174,7 +175,7 @@ public final class AccessFiles {
             lines.add("host replication " + replication + " all " + method);
             lines.add(
                     "host "
-                            + quotedName(settings.localAccess().database())
+                            + Quoting.identifier(settings.localAccess().database())
                             + " "
                             + role(settings.roles().forRewind())
                             + ","
@@ -206,10 +207,6 @@ public final class AccessFiles {
     }
 
     private static String role(InstanceSettings.DatabaseRole role) {
-        return quotedName(role.name());
-    }
-
-    static String quotedName(String name) {
-        return '"' + name.replace("\"", "\"\"") + '"';
+        return Quoting.identifier(role.name());
     }
 }

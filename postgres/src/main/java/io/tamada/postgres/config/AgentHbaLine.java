@@ -1,5 +1,6 @@
 package io.tamada.postgres.config;
 
+import io.tamada.core.text.Quoting;
 import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
 
 /// The line of `pg_hba.conf` by which the agent comes into its own server whatever the others say.
@@ -20,7 +21,7 @@ public final class AgentHbaLine {
                 ? ""
                 : "# the agent's own way in, from an address that nobody else uses\n"
                         + "host all,replication "
-                        + AccessFiles.quotedName(superuser.name())
+                        + Quoting.identifier(superuser.name())
                         + " "
                         + ADDRESS
                         + "/32 md5\n";

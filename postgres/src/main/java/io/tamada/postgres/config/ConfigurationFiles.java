@@ -3,6 +3,7 @@ package io.tamada.postgres.config;
 import io.tamada.core.cluster.ClusterConfig.PostgresSection;
 import io.tamada.core.postgres.ClientAdmission;
 import io.tamada.core.postgres.Upstream;
+import io.tamada.core.text.Quoting;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.postgres.settings.InstanceSettings;
 import java.io.IOException;
@@ -133,7 +134,7 @@ public final class ConfigurationFiles {
             line(text, "archive_command", ManagedArchiveCommand.NONE);
         }
         text.append("include ")
-                .append(quoted(customConf == null ? BASE : customConf))
+                .append(Quoting.parameterValue(customConf == null ? BASE : customConf))
                 .append("\n\n");
         for (Map.Entry<String, String> parameter : overriding.entrySet()) {
             line(text, parameter.getKey(), parameter.getValue());
@@ -190,18 +191,7 @@ public final class ConfigurationFiles {
     }
 
     private static void line(StringBuilder text, String name, String value) {
-        text.append(name).append(" = ").append(quoted(value)).append('\n');
-    }
-
-    /// A value that goes over several lines is written with escapes: the server reads a quoted
-    /// value to the end of its line only.
-    static String quoted(String value) {
-        return "'"
-                + value.replace("\\", "\\\\")
-                        .replace("'", "''")
-                        .replace("\n", "\\n")
-                        .replace("\r", "\\r")
-                + "'";
+        text.append(name).append(" = ").append(Quoting.parameterValue(value)).append('\n');
     }
 
     /// What the file that is there says; null when it says nothing.

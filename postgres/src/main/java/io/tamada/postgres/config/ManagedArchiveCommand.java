@@ -1,5 +1,6 @@
 package io.tamada.postgres.config;
 
+import io.tamada.core.text.Quoting;
 import java.nio.file.Path;
 import java.util.Set;
 
@@ -32,7 +33,7 @@ public final class ManagedArchiveCommand {
 
     /// Returns the path as one word of an `archive_command` or a `restore_command`.
     public static String quoted(Path script) {
-        return "'" + script.toString().replace("'", "'\\''").replace("%", "%%") + "'";
+        return Quoting.shellWord(script.toString()).replace("%", "%%");
     }
 
     /// Whether the command archives nothing, so that replacing it loses nothing.

@@ -1,5 +1,6 @@
 package io.tamada.postgres.config;
 
+import io.tamada.core.text.Quoting;
 import io.tamada.platform.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -64,6 +65,6 @@ public final class ParameterFiles {
 
     /// Returns the line of a configuration file that sets a parameter.
     public static String line(String name, String value) {
-        return name + " = " + ConfigurationFiles.quoted(value);
+        return name + " = " + Quoting.parameterValue(value);
     }
 }

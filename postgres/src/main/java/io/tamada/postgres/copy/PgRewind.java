@@ -6,6 +6,7 @@ import io.tamada.core.postgres.ControlState;
 import io.tamada.core.postgres.DataDirectory;
 import io.tamada.core.postgres.RecoveryProgress;
 import io.tamada.core.postgres.Upstream;
+import io.tamada.core.text.Quoting;
 import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
 import io.tamada.platform.files.DurableFiles;
@@ -215,8 +216,8 @@ public final class PgRewind {
                 || Files.exists(file)) {
             return null;
         }
-        String main = instance.configuration().files().main().toString().replace("'", "''");
-        DurableFiles.replace(file, "include '" + main + "'\n");
+        String main = instance.configuration().files().main().toString();
+        DurableFiles.replace(file, "include " + Quoting.parameterValue(main) + "\n");
         return file;
     }
 

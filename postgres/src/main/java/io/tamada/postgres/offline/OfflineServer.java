@@ -1,5 +1,6 @@
 package io.tamada.postgres.offline;
 
+import io.tamada.core.text.Quoting;
 import io.tamada.platform.os.UnixUser;
 import io.tamada.platform.process.CleanEnvironment;
 import io.tamada.platform.process.ShortCommand;
@@ -118,10 +119,10 @@ public record OfflineServer(
     public static List<String> provideRole(String name, String attribute, String password) {
         String role = SqlSession.identifier(name);
         String create =
-                "BEGIN IF NOT EXISTS (SELECT FROM pg_catalog.pg_roles WHERE rolname = '%s') THEN CREATE ROLE %s; END IF; END"
-                        .formatted(name.replace("'", "''"), role);
+                "BEGIN IF NOT EXISTS (SELECT FROM pg_catalog.pg_roles WHERE rolname = %s) THEN CREATE ROLE %s; END IF; END"
+                        .formatted(Quoting.standardString(name), role);
         return List.of(
-                "DO '%s'".formatted(create.replace("'", "''")),
+                "DO " + Quoting.standardString(create),
                 "ALTER ROLE %s LOGIN %s PASSWORD '%s'"
                         .formatted(role, attribute, SqlSession.scramVerifier(password)));
     }

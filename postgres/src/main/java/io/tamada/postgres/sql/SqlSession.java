@@ -1,6 +1,7 @@
 package io.tamada.postgres.sql;
 
 import io.tamada.core.postgres.Upstream;
+import io.tamada.core.text.Quoting;
 import io.tamada.postgres.config.RewindPrivileges;
 import io.tamada.postgres.operation.RoleProvision;
 import io.tamada.postgres.server.Sessions;
@@ -126,12 +127,12 @@ public final class SqlSession implements AutoCloseable {
 
     /// Quotes a name for a statement.
     public static String identifier(String name) {
-        return '"' + name.replace("\"", "\"\"") + '"';
+        return Quoting.identifier(name);
     }
 
     /// Quotes text for a statement, whatever the value of `standard_conforming_strings` is.
     public static String literal(String text) {
-        return "E'" + text.replace("\\", "\\\\").replace("'", "''") + "'";
+        return Quoting.escapeString(text);
     }
 
     public void execute(String sql) throws SqlFailure {

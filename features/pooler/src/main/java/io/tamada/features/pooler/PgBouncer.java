@@ -1,6 +1,7 @@
 package io.tamada.features.pooler;
 
 import io.tamada.core.postgres.Upstream;
+import io.tamada.core.text.Quoting;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.os.FileFailure;
 import io.tamada.platform.os.PosixKill;
@@ -232,7 +233,7 @@ final class PgBouncer implements SupervisedProgram, PoolerProcess {
         if (!isPaused()) {
             try {
                 finishLogins();
-                var _ = console.query("RECONNECT " + quoted(database));
+                var _ = console.query("RECONNECT " + Quoting.identifier(database));
             } finally {
                 applyLimits();
             }
@@ -248,10 +249,6 @@ final class PgBouncer implements SupervisedProgram, PoolerProcess {
                 resumeKilledDatabases();
             }
         }
-    }
-
-    private static String quoted(String name) {
-        return '"' + name.replace("\"", "\"\"") + '"';
     }
 
     @Override
@@ -339,7 +336,7 @@ final class PgBouncer implements SupervisedProgram, PoolerProcess {
 
     private void killDatabase(String database) throws IOException {
         killedDatabases.add(database);
-        console.execute("KILL " + quoted(database));
+        console.execute("KILL " + Quoting.identifier(database));
     }
 
     private void resumeKilledDatabases() throws IOException {
@@ -350,7 +347,7 @@ final class PgBouncer implements SupervisedProgram, PoolerProcess {
             mayHaveInheritedPauses = false;
         }
         for (String database : List.copyOf(killedDatabases)) {
-            console.execute("RESUME " + quoted(database));
+            console.execute("RESUME " + Quoting.identifier(database));
             killedDatabases.remove(database);
         }
     }

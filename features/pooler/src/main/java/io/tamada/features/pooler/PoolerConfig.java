@@ -2,6 +2,7 @@ package io.tamada.features.pooler;
 
 import io.tamada.core.cluster.ClusterPoolingSettings;
 import io.tamada.core.postgres.Upstream;
+import io.tamada.core.text.Quoting;
 import io.tamada.postgres.pooler.ClientRules;
 import io.tamada.postgres.pooler.PooledServer;
 import io.tamada.postgres.pooler.PoolerRole;
@@ -90,12 +91,13 @@ record PoolerConfig(
                         """
             ; The agent writes this file; `tamada pooling` changes it.
             [databases]
-            %sconnect_query='%s'
+            %sconnect_query=%s
             [pgbouncer]
             """
                                 .formatted(
                                         pointingAt(route.target().server()),
-                                        route.connectQuery(server.slots()).replace("'", "''")));
+                                        Quoting.standardString(
+                                                route.connectQuery(server.slots()))));
         all.forEach((key, value) -> text.append(key).append(" = ").append(value).append('\n'));
         // Before 1.21, passwords are looked up in the database of each client. At this limit
         // PgBouncer closes the idle lookup connection of another database.
@@ -160,7 +162,7 @@ record PoolerConfig(
         } else if (!settings.resetsSessions()) {
             warnings.add(
                     "the session state of one client, such as the search path of pg_dump, can reach"
-                            + " other clients: run tamada pooling --reset-sessions");
+                            + " other clients: run tamada config pooling --reset-sessions");
         }
         warnings.addAll(release.limitations(settings.mode()));
         long perPool = (long) settings.poolSize() + settings.reserve();

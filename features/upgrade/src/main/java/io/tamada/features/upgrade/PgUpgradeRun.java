@@ -2,6 +2,7 @@ package io.tamada.features.upgrade;
 
 import io.tamada.core.postgres.ControlData;
 import io.tamada.core.postgres.Upstream;
+import io.tamada.core.text.Quoting;
 import io.tamada.core.wal.Timeline;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.os.PosixKill;
@@ -117,11 +118,7 @@ final class PgUpgradeRun {
                 .forEach(
                         (name, value) ->
                                 parameters.append(
-                                        "%s = '%s'\n"
-                                                .formatted(
-                                                        name,
-                                                        value.replace("\\", "\\\\")
-                                                                .replace("'", "''"))));
+                                        name + " = " + Quoting.parameterValue(value) + "\n"));
         DurableFiles.replace(fresh.resolve(PARAMETERS), parameters.toString());
         DurableFiles.replace(fresh.resolve(OWNER), source.owner());
         ExtensionOwners.record(site);
