@@ -1,4 +1,4 @@
-# Runs .ci/run for every pull request and for every push to main.
+# Runs the stages of .ci/run as parallel jobs, for every pull request and for every push to main.
 name: CI
 
 on:
@@ -14,9 +14,14 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
-  ci:
+  stage:
+    name: ${{ matrix.command }}
     runs-on: ubuntu-24.04
     timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        command: [test, test --slow, test --shipped, check]
     steps:
       - uses: actions/checkout@v4
         with:
@@ -25,7 +30,17 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
+      # The tests install Helm, rclone and further versions of PostgreSQL with it.
+      - uses: mamba-org/setup-micromamba@v2
       # Without this image, the tests of the packages and of the container image are skipped.
       - run: docker pull debian:trixie-slim
       # The tests run as root, because they install packages and start servers as the user postgres.
-      - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" .ci/run
+      - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" ./tamada ${{ matrix.command }}
+
+  # A rule for protected branches can require this one job.
+  ci:
+    if: always()
+    needs: stage
+    runs-on: ubuntu-24.04
+    steps:
+      - run: test "${{ needs.stage.result }}" = success

@@ -1,0 +1,35 @@
+# Runs the parts of .ci/complete every night, except for the one that needs a Kubernetes cluster.
+name: Nightly
+
+on:
+  schedule:
+    - cron: "17 1 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  part:
+    name: ${{ matrix.part }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 360
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [check, thorough, faults, shipped, versions]
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 25
+      # The tests install Helm, rclone and further versions of PostgreSQL with it.
+      - uses: mamba-org/setup-micromamba@v2
+      # Without this image, the tests of the packages and of the container image are skipped.
+      - run: docker pull debian:trixie-slim
+      - run: sudo git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      # The tests run as root, because they install packages and start servers as the user postgres.
+      - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" .ci/complete ${{ matrix.part }}
