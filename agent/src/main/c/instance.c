@@ -18,7 +18,7 @@
 
 #define DELETED " (deleted)"
 
-/* More processes than this are found and signalled as well, and counted anew at each look. */
+/* More processes than this are found and signalled as well, and counted again at each check. */
 #define REMEMBERED 8192
 
 struct directory_entry { /* linux_dirent64, see getdents64(2) */

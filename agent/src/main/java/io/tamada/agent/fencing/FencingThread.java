@@ -51,7 +51,7 @@ public final class FencingThread {
         this.time = time;
         this.paused = paused;
         this.known = FencingWatch.atStart(graceAtStart);
-        this.thread = Thread.ofPlatform().name("deadman").daemon(true).unstarted(this::watch);
+        this.thread = Thread.ofPlatform().name("fencing").daemon(true).unstarted(this::watch);
     }
 
     public void start() {

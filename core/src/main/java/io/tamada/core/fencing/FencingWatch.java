@@ -5,8 +5,8 @@ import io.tamada.core.time.Monotonic;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// What the deadman inside the agent knows between two looks, and what it concludes from the next
-/// one. Immutable: a look gives the verdict and the watch to go on with.
+/// The state of the agent's fencing thread between two checks. It is immutable: a check returns the
+/// verdict and the next state.
 ///
 /// A primary under a lease is told to quit at `quitBy` and killed from `killBy` on. A primary
 /// without one gets a short grace, in which the loop may take the lease back or stop it in order;
@@ -39,7 +39,7 @@ public record FencingWatch(
         return new FencingWatch(graceAtStart, null, null, false);
     }
 
-    /// In maintenance nothing is fenced, and afterwards the grace begins anew.
+    /// In maintenance nothing is fenced, and afterwards the grace period starts again.
     public FencingWatch paused() {
         return atStart(graceAtStart);
     }

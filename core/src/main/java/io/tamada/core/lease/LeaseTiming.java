@@ -62,14 +62,14 @@ public record LeaseTiming(Duration ttl, Duration loopWait, Duration retryTimeout
         return mayWriteUntil.minus(stopBudget());
     }
 
-    /// When deadman and guard send SIGQUIT to the postmaster, whatever the loop is doing: a
-    /// quarter of the stop budget after `demoteBy`.
+    /// When the fencing thread and the guard send SIGQUIT to the postmaster, whatever the loop is
+    /// doing: a quarter of the stop budget after `demoteBy`.
     public Monotonic quitBy(Monotonic mayWriteUntil) {
         return demoteBy(mayWriteUntil).plus(DurationFraction.of(stopBudget(), 4));
     }
 
-    /// When deadman and guard send SIGKILL to every process of the instance: half-way through
-    /// the stop budget.
+    /// When the fencing thread and the guard send SIGKILL to every process of the instance:
+    /// half-way through the stop budget.
     public Monotonic killBy(Monotonic mayWriteUntil) {
         return demoteBy(mayWriteUntil).plus(DurationFraction.half(stopBudget()));
     }

@@ -4,7 +4,7 @@ import io.tamada.core.time.Monotonic;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// The one place that holds `mayWriteUntil`. The loop writes it; the loop, the deadman and
+/// The one place that holds `mayWriteUntil`. The loop writes it; the loop, the fencing thread and
 /// `/primary` read it and nothing else. Safe for use by many threads without a lock.
 public final class WriteDeadline {
 

@@ -1,6 +1,6 @@
 package io.tamada.core.member;
 
-/// The rungs of the way back, in the order in which they are climbed.
+/// The rejoin stages, in the order in which a member tries them.
 public enum RejoinStep {
     /// Starting as a standby, and streaming from the upstream.
     STREAM,

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// matter. Time in which nobody watched (a machine asleep, etcd silent) does not count.
 public final class AbsenceWatch {
 
-    /// Longer without a look, and the counting begins anew.
+    /// After a longer time without a check, the count starts again.
     private static final Duration MAX_GAP = Duration.ofMinutes(5);
 
     /// A source has to have left a node out so often, in good answers, and lately.

@@ -12,7 +12,7 @@ import java.util.List;
 ///     wall clock; the evidence for removing one comes from a majority of such records. A node that
 ///     names itself has lost its etcd member's data, and asks for a new member.
 /// @param writtenAtEpochMillis when it was last written, by its own wall clock; a node writes it
-///     anew at least every {@link #FRESH_SECONDS}.
+///     again at least every {@link #FRESH_SECONDS}.
 public record NodeRecord(
         NodeId id,
         MemberName name,
@@ -29,7 +29,7 @@ public record NodeRecord(
         unreachable = List.copyOf(unreachable);
     }
 
-    /// Whether its etcd member's data are lost: the member has to be removed and made anew.
+    /// Whether its etcd member's data are lost: the member has to be removed and added again.
     public boolean hasLostItsMember() {
         return unreachable.stream().anyMatch(other -> other.id().equals(id));
     }

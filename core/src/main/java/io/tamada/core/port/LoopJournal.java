@@ -18,7 +18,7 @@ public interface LoopJournal {
     /// @param wanted what the dynamic configuration asks for.
     void timingChanged(LeaseTiming effective, ClusterConfig wanted);
 
-    /// What the rungs outside the agent lack has changed.
+    /// Records a change in which of the fencing layers outside the agent are missing.
     ///
     /// @param missing what a primary here runs, or would run, without; null when nothing is.
     void fencing(@Nullable String missing);

@@ -7,7 +7,7 @@ import java.util.List;
 /// The sources that list where nodes are: HTTP, a static list, DNS.
 public interface NodeDiscovery {
 
-    /// Asks every source anew, side by side, past any cache; returns one answer for each within the
-    /// timeout. A source that does not answer in time is {@link DiscoveryResult.Unusable}.
+    /// Queries all sources concurrently, without any cache, and returns one answer for each within
+    /// the timeout. A source that does not answer in time is {@link DiscoveryResult.Unusable}.
     List<DiscoveryResult> discover(Duration timeout);
 }

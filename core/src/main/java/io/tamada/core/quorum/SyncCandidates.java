@@ -169,7 +169,7 @@ public final class SyncCandidates {
                 }
             }
         }
-        // A standby cannot stream anew while its former connection holds its slot.
+        // A standby cannot stream again while its former connection holds its slot.
         SlotState slot = status.slot(SlotName.of(name));
         boolean isStranger = streaming > 1 && slot != null && slot.active();
         return addresses.size() > 1 || isStranger || (count > 1 && connections > 1);

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /// database takes, it is not late while bytes move; and what does not move is late, however short
 /// it has been at it.
 ///
-/// @param subject what is watched; another subject begins anew.
+/// @param subject what is watched; another subject restarts the watch.
 /// @param reading the largest number it has shown.
 /// @param movedAt when that number last grew, or the watch began.
 public record ProgressWatch(String subject, long reading, Monotonic movedAt) {

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param progress of what is under way; null when nothing is watched.
 /// @param lag null while the lag is within the limit.
-/// @param stalls how often in a row an operation of this rung was called off because it did not get
-///     on.
+/// @param stalls how often in a row an operation of this rejoin stage was canceled because it
+///     made no progress.
 /// @param unrecoverable why this directory will never stream; null when it may.
 /// @param rewindsExhaustedOn the leader's timeline against which rewinding was given up; or null.
 /// @param copies the new copies, one after the other, of which none has streamed yet.

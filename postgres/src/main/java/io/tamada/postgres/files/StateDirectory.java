@@ -116,7 +116,7 @@ public final class StateDirectory {
                         + boot());
     }
 
-    /// What tells whether the machine has been started anew since, and has lost what was not on
+    /// What tells whether the machine has been rebooted since, and has lost what was not on
     /// the disk.
     private static String boot() throws IOException {
         return "boot=" + DurableFiles.readOrNull(Path.of("/proc/sys/kernel/random/boot_id"));

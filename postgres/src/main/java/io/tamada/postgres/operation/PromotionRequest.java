@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Remembers which run of the server has been asked to leave recovery. The request stays with it:
 /// it may follow at any time, also when the promotion was given up, when a stop of the server has
-/// failed since, and when the agent has been started anew. Hence the file.
+/// failed since, and when the agent has been restarted. Hence the file.
 public final class PromotionRequest {
 
     private final StateDirectory state;

@@ -22,7 +22,7 @@ final class ReplicationSlotFiles {
         this.slots = dataDirectory.resolve("pg_replslot");
     }
 
-    /// Makes a slot, or makes it anew; on disk when this returns.
+    /// Creates or recreates a slot. The slot is on disk when this method returns.
     void put(String name, byte[] state) throws IOException {
         Path slot = slots.resolve(name);
         Path unfinished = slots.resolve(name + ".tmp");

@@ -83,7 +83,7 @@ public final class HttpServer implements AutoCloseable {
     }
 
     /// Stops listening and closes every connection. The context closes the listening sockets
-    /// some time after its own end; whoever starts anew needs their ports at once.
+    /// some time after its own end; a restarted server needs their ports at once.
     @Override
     public void close() {
         for (Channel listener : parts.listeners()) {

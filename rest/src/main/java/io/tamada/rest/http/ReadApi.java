@@ -146,7 +146,7 @@ public final class ReadApi {
                 && snapshot.decision().rule() != RuleId.GATE_SHUT;
     }
 
-    /// Lets the server be asked anew.
+    /// Requests a new query of the server.
     ///
     /// @return the moment from which on a reading is new enough.
     public Monotonic demandReading() {
