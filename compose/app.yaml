@@ -3,7 +3,7 @@
 #
 #   alias dc='docker compose -f compose/three-node.yaml -f compose/app.yaml'
 #   dc up --build --detach
-#   dc exec -T node1 tamada edit-config --force -s 'tamada.client_address=[node1:6432, node2:6432, node3:6432]'
+#   dc exec -T node1 tamada config edit --yes -s 'tamada.client_address=[node1:6432, node2:6432, node3:6432]'
 #   dc exec -T node1 tamada db attach shop --app web > compose/app/web.env
 #   dc logs --follow app
 #

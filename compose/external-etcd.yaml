@@ -38,7 +38,7 @@ x-proxy: &proxy
     - sh
     - -c
     - >-
-      tamada haproxy-config --resolve --bind 0.0.0.0 --write-port 5000 --read-port 5001
+      tamada config haproxy --resolve --bind 0.0.0.0 --write-port 5000 --read-port 5001
       --runtime-socket /tmp/haproxy.sock
       --member postgres-1=postgres-1:5432,8008 --member postgres-2=postgres-2:5432,8008
       --member postgres-3=postgres-3:5432,8008 > /tmp/haproxy.cfg && exec haproxy -db -f /tmp/haproxy.cfg

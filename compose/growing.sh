@@ -1,5 +1,5 @@
 #!/bin/sh
-# Runs the cluster of growing.yaml on the Docker host. See docs/how-to/provisioners.md.
+# Runs the cluster of growing.yaml on the Docker host. See docs/how-to/grow-and-shrink.md.
 #
 #   growing.sh serve          carries out the requests of the nodes to add, stop or remove a node
 #   growing.sh delete NAME    deletes the data of a node that a rollback has stopped

@@ -140,7 +140,7 @@ async function checkMetrics() {
 }
 
 async function checkQueries() {
-  const steps = [{ description: "Load the library.", command: "tamada edit-config -p shared_preload_libraries=x" }];
+  const steps = [{ description: "Load the library.", command: "tamada config edit -p shared_preload_libraries=x" }];
   responses = {
     "/v1/queries/heaviest": [200, { member: "db1", queries: [], setup: { reason: "It is not loaded.", steps } }],
     "/v1/logs": ({ url }) => [200, { ...LOG, entries: [{ level: "info", text: decodeURIComponent(url) }] }],

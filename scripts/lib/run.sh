@@ -1,13 +1,16 @@
 # shellcheck shell=sh
 # Starts the program that was built. Requires java.sh.
 
+# Succeeds if the arguments run an agent. The subcommands of `node` do not.
+is_service() {
+    case $1+${2:--} in agent+* | node+-*) ;; *) return 1 ;; esac
+}
+
 # Replaces this shell with Java. It uses the directory behind the link target/dist, so that a later build does not
 # take files away from a running agent.
 run() {
     real=$(readlink -f "$dist")
-    case $1 in
-    agent | node) if [ "$(id -u)" = 0 ] && ! open_to_all "$real"; then use_readable_copy; fi ;;
-    esac
+    if is_service "$@" && [ "$(id -u)" = 0 ] && ! open_to_all "$real"; then use_readable_copy; fi
     # Two arenas are enough for glibc. Further arenas grow over time and are never released.
     export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}"
     # Java encodes file names as the locale says, so it needs a UTF-8 locale. It restores the user's locale for
@@ -17,7 +20,7 @@ run() {
     fi
     for jar in "$real"/lib/tamada-cli-*.jar; do :; done
     aot=$real/commands.aot
-    if [ "$1" = agent ] || [ "$1" = node ] || [ ! -r "$aot" ]; then aot=$real/tamada.aot; fi
+    if is_service "$@" || [ ! -r "$aot" ]; then aot=$real/tamada.aot; fi
     set -- "-Dtamada.launcher=$root/tamada" -cp "$jar" io.tamada.cli.Main "$@"
     if [ -r "$aot" ]; then set -- "-XX:AOTCache=$aot" "$@"; fi
     exec "$java_home/bin/java" "@$real/jvm.options" "$@"

@@ -18,7 +18,7 @@ if ! flock --nonblock 9; then
     flock 9
 fi
 
-# After `tamada leave`, the pod stays idle until the release is scaled down. A new pod always belongs to the cluster, and
+# After `tamada node remove`, the pod stays idle until the release is scaled down. A new pod always belongs to the cluster, and
 # so does a pod whose node was removed in its absence. The directory /run lasts as long as the pod.
 if [ ! -e /run/started ] || [ -e $volume/removed ]; then rm -f $volume/leave; fi
 : >/run/started

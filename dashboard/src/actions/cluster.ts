@@ -55,7 +55,7 @@ function switchover(cluster: Overview, member: Member, events: ClusterEvent[]): 
       ],
     ],
     interruption: `${primarySessions(cluster)} Writes pause until the new primary is promoted.${last ? ` In the last switchover, this took ${total(last)} ms after the old primary had stopped.` : ""}`,
-    command: ["switchover", "--leader", leader, "--candidate", member.name, "--force"],
+    command: ["switchover", "--leader", leader, "--candidate", member.name, "--yes"],
     request: { method: "POST", path: "/switchover", body: { leader, candidate: member.name } },
   };
 }
@@ -68,7 +68,7 @@ function restart(cluster: Overview, member: Member): Action {
       member.name === cluster.leader
         ? `${primarySessions(cluster)} Writes pause until PostgreSQL is running again.`
         : `Connections to ${member.name} are closed.${member.role === "replica" ? " Writes are not affected." : " Commits may wait for another standby."}`,
-    command: ["restart", "--member", member.name, "--force"],
+    command: ["restart", "--member", member.name, "--yes"],
     request: onMember(member.name, "/restart"),
   };
 }
@@ -78,7 +78,7 @@ function reload(_cluster: Overview, member: Member): Action {
     verb: "Reload",
     conditions: [answers(member)],
     interruption: "None. The agent and PostgreSQL reload their configuration files.",
-    command: ["reload", "--member", member.name, "--force"],
+    command: ["config", "reload", "--member", member.name, "--yes"],
     request: onMember(member.name, "/reload"),
   };
 }
@@ -88,7 +88,7 @@ function reinit(cluster: Overview, member: Member): Action {
     verb: "Reinitialize",
     conditions: [answers(member), leaderIsStable(cluster), anotherLeads(cluster, member)],
     interruption: `All data on ${member.name} is deleted and copied again. Until the copy is complete, ${member.name} serves no reads and cannot be promoted.`,
-    command: ["reinit", "--member", member.name, "--force"],
+    command: ["node", "reinit", "--member", member.name, "--yes"],
     request: onMember(member.name, "/reinitialize"),
     destructive: true,
     confirmation: ["the cluster's name", cluster.scope],
@@ -105,7 +105,7 @@ export function pause(cluster: Overview, minutes: number, reason: string): Actio
     verb: "Pause",
     conditions: [etcdAnswers(cluster)],
     interruption: "None. Automatic failover is disabled until the pause ends.",
-    command: ["pause", "--for", `${minutes}min`, ...(reason ? ["--reason", reason] : [])],
+    command: ["cluster", "pause", "--for", `${minutes}min`, ...(reason ? ["--reason", reason] : [])],
     outcome: "Done.",
     request: patchOf({ pause: true, tamada: { pause_until: until, pause_reason: reason || null } }),
   };
@@ -123,7 +123,7 @@ export function resume(cluster: Overview): Action {
       ],
     ],
     interruption: "None.",
-    command: ["resume"],
+    command: ["cluster", "resume"],
     outcome: "Done.",
     request: patchOf({ pause: null, tamada: { pause_until: null, pause_reason: null } }),
   };
@@ -138,7 +138,7 @@ export function configure(cluster: Overview, patch: Config, settings: string[], 
       [settings.length > 0, "At least one setting has changed.", "No setting has changed."],
     ],
     interruption: "None. No member is restarted automatically.",
-    command: ["edit-config", "--force", ...settings.flatMap((setting) => ["-s", setting])],
+    command: ["config", "edit", "--yes", ...settings.flatMap((setting) => ["-s", setting])],
     outcome: "Done.",
     request: patchOf(patch),
   };

@@ -1,4 +1,4 @@
-// Shows the Backups tab: the backups, the state of WAL archiving and the last proof.
+// Shows the Backups tab: the backups, the state of WAL archiving and the last test restore.
 
 import { useCallback } from "preact/hooks";
 import { ActionForm } from "../actions/form";
@@ -146,7 +146,7 @@ function Archiving({ overview, now }: BackupState) {
 function Proof({ overview: { proof }, now }: BackupState) {
   const ago = (at: string) => `${duration(now - Date.parse(at))} ago`;
   return (
-    <Card title="Last proof">
+    <Card title="Last test restore">
       <p>
         <Mark health={proof ? (proof.succeeded ? "good" : "critical") : "warning"} />{" "}
         {proof

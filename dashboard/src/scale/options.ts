@@ -122,8 +122,8 @@ export function commandOf(request: TopologyRequest, { leader }: Overview): strin
     keep: request.keep,
     grace: seconds(request.grace_seconds),
   }).flatMap(([flag, value]) => (value === undefined ? [] : [`--${flag}`, `${value}`]));
-  if (change === "rollback") return ["topology", "rollback"];
+  if (change === "rollback") return ["expand", "rollback"];
   // No command removes only the pooling of several nodes with a grace period.
-  if (change === "remove_pooling") return request.grace_seconds === 0 ? ["pooling", "off"] : [];
+  if (change === "remove_pooling") return request.grace_seconds === 0 ? ["config", "pooling", "off"] : [];
   return change === "shrink" ? [change, ...flags] : ["expand", change, ...(count ? [`${count}`] : []), ...flags];
 }

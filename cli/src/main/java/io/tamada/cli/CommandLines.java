@@ -1,41 +1,9 @@
 package io.tamada.cli;
 
 import io.tamada.agent.run.Version;
-import io.tamada.cli.change.ClusterRoleCommand;
-import io.tamada.cli.change.DrillCommand;
-import io.tamada.cli.change.EditConfigCommand;
-import io.tamada.cli.change.FlushCommand;
-import io.tamada.cli.change.LeaderCommand;
-import io.tamada.cli.change.PauseCommand;
-import io.tamada.cli.change.ReinitCommand;
-import io.tamada.cli.change.ReloadCommand;
-import io.tamada.cli.change.RemoveCommand;
-import io.tamada.cli.change.RestartCommand;
-import io.tamada.cli.doctor.DoctorCommand;
-import io.tamada.cli.explain.ExplainCommand;
-import io.tamada.cli.haproxy.HaproxyConfigCommand;
-import io.tamada.cli.locationapi.LocationApiCommand;
-import io.tamada.cli.node.LeaveCommand;
-import io.tamada.cli.node.NodeCommand;
-import io.tamada.cli.node.RecoverEtcdCommand;
-import io.tamada.cli.node.RestartAgentCommand;
-import io.tamada.cli.query.DsnCommand;
-import io.tamada.cli.query.QueryCommand;
-import io.tamada.cli.report.ReportCommand;
-import io.tamada.cli.setup.CaCertificateCommand;
-import io.tamada.cli.setup.GenerateConfigCommand;
-import io.tamada.cli.setup.JoinCommand;
-import io.tamada.cli.setup.NodeRestoreCommand;
 import io.tamada.cli.setup.SetupCommand;
-import io.tamada.cli.view.HistoryCommand;
-import io.tamada.cli.view.ListCommand;
-import io.tamada.cli.view.MembershipCommand;
-import io.tamada.cli.view.ShowConfigCommand;
-import io.tamada.cli.view.TopologyCommand;
 import io.tamada.command.CommandGroup;
-import io.tamada.command.HelpGroup;
-import io.tamada.command.RootCommand;
-import io.tamada.features.api.InstalledFeatures;
+import io.tamada.command.StandardOptions;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -43,9 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import picocli.CommandLine;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.HelpCommand;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -53,71 +20,8 @@ import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
-/// Assembles the command line from the built-in commands and those of the features.
+/// Builds and runs the command line, with the options and the checks that all commands share.
 public final class CommandLines {
-
-    /// Returns the built-in commands of a group, in the order in which `tamada --help` lists them.
-    ///
-    /// To add a command, add its class to one of these lists, and regenerate the reference page
-    /// with `./tamada test CommandsDocumentTest -Dtamada.commands.write=true`. A command is a
-    /// `Callable<Integer>` with picocli's `@Command`, and returns the exit code. The command of a
-    /// feature is not listed here: it selects its group with [HelpGroup].
-    private static List<Class<?>> builtIn(CommandGroup group) {
-        return switch (group) {
-            case SET_UP ->
-                    List.of(
-                            DemoCommand.class,
-                            SetupCommand.class,
-                            JoinCommand.class,
-                            CaCertificateCommand.class,
-                            GenerateConfigCommand.class,
-                            HaproxyConfigCommand.class);
-            case INSPECT ->
-                    List.of(
-                            ListCommand.class,
-                            TopologyCommand.class,
-                            HistoryCommand.class,
-                            DsnCommand.class,
-                            QueryCommand.class);
-            case DIAGNOSE ->
-                    List.of(DoctorCommand.class, ExplainCommand.class, ReportCommand.class);
-            case MAINTAIN ->
-                    List.of(
-                            LeaderCommand.SwitchoverCommand.class,
-                            LeaderCommand.FailoverCommand.class,
-                            RestartCommand.class,
-                            FlushCommand.class,
-                            PauseCommand.On.class,
-                            PauseCommand.Off.class,
-                            DrillCommand.class);
-            case DATABASES, BACKUP -> List.of();
-            case CONFIGURE ->
-                    List.of(
-                            ShowConfigCommand.class,
-                            EditConfigCommand.class,
-                            ValidateConfigCommand.class,
-                            ReloadCommand.class,
-                            ClusterRoleCommand.Demote.class,
-                            ClusterRoleCommand.Promote.class);
-            case NODES ->
-                    List.of(
-                            AgentCommand.class,
-                            NodeCommand.class,
-                            NodeRestoreCommand.class,
-                            RestartAgentCommand.class,
-                            MembershipCommand.class,
-                            ReinitCommand.class,
-                            LeaveCommand.class,
-                            RecoverEtcdCommand.class,
-                            RemoveCommand.class);
-            case OTHER ->
-                    List.of(
-                            LocationApiCommand.class,
-                            GenerateCompletionCommand.class,
-                            VersionCommand.class,
-                            HelpCommand.class);
-        };
-    }
 
     private static final Set<String> MAY_BE_EMPTY = Set.of("--delimiter", "--reason");
 
@@ -126,18 +30,9 @@ public final class CommandLines {
     private CommandLines() {}
 
     public static CommandLine all() {
-        CommandLine line = with(commands());
+        CommandLine line = with(CommandTree.all());
         describeHelp(line);
         return line;
-    }
-
-    private static List<Class<?>> commands() {
-        List<Class<?>> commands = new ArrayList<>();
-        for (CommandGroup group : CommandGroup.values()) {
-            commands.addAll(builtIn(group));
-        }
-        InstalledFeatures.providers().forEach(feature -> commands.addAll(feature.commands()));
-        return commands;
     }
 
     /// Returns a command line that has only the command that the arguments name, because picocli
@@ -149,19 +44,17 @@ public final class CommandLines {
             index += 2;
         }
         if (index < arguments.length && !arguments[index].equals("help")) {
-            for (Class<?> type : commands()) {
-                Command declared = type.getAnnotation(Command.class);
-                if (declared != null && declared.name().equals(arguments[index])) {
-                    return with(List.of(type));
-                }
+            String next = index + 1 < arguments.length ? arguments[index + 1] : "";
+            List<Class<?>> needed = CommandTree.neededFor(arguments[index], next);
+            if (!needed.isEmpty()) {
+                return with(needed);
             }
         }
         return all();
     }
 
     private static CommandLine with(List<Class<?>> commands) {
-        CommandLine line = new CommandLine(new RootCommand());
-        commands.forEach(line::addSubcommand);
+        CommandLine line = CommandTree.of(commands);
         addStandardOptions(line);
         line.setCaseInsensitiveEnumValuesAllowed(true);
         // A password, a reason or a path may start with @; it does not name a file of arguments.
@@ -174,6 +67,7 @@ public final class CommandLines {
         line.setExecutionStrategy(
                 given -> {
                     refuseEmpty(given);
+                    refuseMisplacedDryRun(given);
                     refuseVersionOfSetup(given);
                     refuseUnusedConfigFile(given);
                     return new CommandLine.RunLast().execute(given);
@@ -187,6 +81,7 @@ public final class CommandLines {
         if (!spec.mixinStandardHelpOptions() && !spec.helpCommand()) {
             spec.mixinStandardHelpOptions(true);
         }
+        StandardOptions.addTo(spec);
         spec.version("tamada " + Version.text());
         command.getSubcommands().values().forEach(CommandLines::addStandardOptions);
     }
@@ -210,7 +105,8 @@ public final class CommandLines {
     static Map<CommandGroup, List<CommandLine>> groups(CommandLine root) {
         Map<CommandGroup, List<CommandLine>> groups = new EnumMap<>(CommandGroup.class);
         for (CommandLine command : visibleSubcommands(root)) {
-            groups.computeIfAbsent(groupOf(command), _ -> new ArrayList<>()).add(command);
+            groups.computeIfAbsent(CommandTree.groupOf(command), _ -> new ArrayList<>())
+                    .add(command);
         }
         return groups;
     }
@@ -230,17 +126,6 @@ public final class CommandLines {
         return all;
     }
 
-    private static CommandGroup groupOf(CommandLine command) {
-        Class<?> type = command.getCommandSpec().userObject().getClass();
-        for (CommandGroup group : CommandGroup.values()) {
-            if (builtIn(group).contains(type)) {
-                return group;
-            }
-        }
-        HelpGroup selected = type.getAnnotation(HelpGroup.class);
-        return selected == null ? CommandGroup.OTHER : selected.value();
-    }
-
     /// Rejects empty values, which usually come from an unset variable in a script. Ignoring such a
     /// value could run a scheduled action immediately, or act on all members instead of one.
     private static void refuseEmpty(ParseResult given) {
@@ -255,6 +140,18 @@ public final class CommandLines {
                             "%s: found nothing, expected %s"
                                     .formatted(name(argument), argument.paramLabel()));
                 }
+            }
+        }
+    }
+
+    /// The subcommand would not see the option of its parent, and would change the cluster.
+    private static void refuseMisplacedDryRun(ParseResult given) {
+        for (ParseResult one = given; one.hasSubcommand(); one = one.subcommand()) {
+            if (one.hasMatchedOption("--dry-run")) {
+                throw new ParameterException(
+                        one.commandSpec().commandLine(),
+                        "--dry-run: found it before %s, expected it after that word"
+                                .formatted(one.subcommand().commandSpec().name()));
             }
         }
     }
@@ -287,7 +184,10 @@ public final class CommandLines {
                                                     given.matchedOption("-c").getValue())
                                     ? null
                                     : "--output FILE, which names the file that tamada setup writes";
-                    case "node" -> "no file, because tamada node reads only environment variables";
+                    case "node" ->
+                            command.hasSubcommand()
+                                    ? null
+                                    : "no file, because tamada node reads only environment variables";
                     default -> null;
                 };
         if (expected != null) {
@@ -304,6 +204,16 @@ public final class CommandLines {
 
     /// Runs one command line. A usage error is explained on standard error and gives exit code 2.
     public static int run(String... arguments) {
+        if (arguments.length > 2
+                && arguments[0].equals("help")
+                && Stream.of(arguments)
+                        .skip(1)
+                        .allMatch(word -> word.matches("(?!help)[a-z][a-z-]*"))) {
+            // picocli's own command describes only top-level commands.
+            return run(
+                    Stream.concat(Stream.of(arguments).skip(1), Stream.of("--help"))
+                            .toArray(String[]::new));
+        }
         CommandLine line = forArguments(arguments);
         if (arguments.length == 0) {
             line.usage(System.out);

@@ -12,7 +12,7 @@ final class CommandTraining {
                     "help",
                     "list",
                     "list --format json",
-                    "show-config",
+                    "config show",
                     "operation list",
                     "db list",
                     "backup list",

@@ -1,5 +1,6 @@
 package io.tamada.cli;
 
+import io.tamada.command.GroupedAs;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -8,6 +9,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /// Prints the script with which a shell completes commands and options.
+@GroupedAs(parent = "config", name = "completion")
 @Command(
         name = "generate-completion",
         description = {
@@ -15,7 +17,7 @@ import picocli.CommandLine.Parameters;
             "For bash, evaluate the output in ~/.bashrc. For zsh, save it as the file _tamada in a directory of $fpath."
         },
         footerHeading = "%nExamples:%n",
-        footer = {"  tamada generate-completion bash", "  tamada generate-completion zsh"})
+        footer = {"  tamada config completion bash", "  tamada config completion zsh"})
 final class GenerateCompletionCommand implements Callable<Integer> {
 
     private static final String PROGRAM = "tamada";

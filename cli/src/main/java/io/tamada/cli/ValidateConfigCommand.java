@@ -1,6 +1,7 @@
 package io.tamada.cli;
 
 import io.tamada.command.ExitCodes;
+import io.tamada.command.GroupedAs;
 import io.tamada.config.SettingsResult;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -9,6 +10,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /// Reads a configuration as the agent would, including the environment, and reports its errors.
+@GroupedAs(parent = "config", name = "validate")
 @Command(
         name = "validate-config",
         description = {
@@ -16,7 +18,7 @@ import picocli.CommandLine.Parameters;
             "The file is read as the agent would read it, including the PATRONI_* environment variables. The exit code is 2 if the configuration is invalid."
         },
         footerHeading = "%nExamples:%n",
-        footer = {"  tamada validate-config /etc/tamada/tamada.yml"})
+        footer = {"  tamada config validate /etc/tamada/tamada.yml"})
 final class ValidateConfigCommand implements Callable<Integer> {
 
     @Parameters(

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.agent.run.Version;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
+import io.tamada.command.DocumentFormatOption;
 import io.tamada.command.MemberApi;
 import io.tamada.command.MemberOption;
 import io.tamada.command.RoleChoice;
@@ -12,7 +13,9 @@ import io.tamada.config.DcsSettings;
 import io.tamada.core.member.Member;
 import io.tamada.rest.api.Unaudited;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -45,13 +48,35 @@ final class VersionCommand extends DcsCommand {
 
     @Mixin private MemberOption memberOption = new MemberOption();
 
+    @Mixin private DocumentFormatOption output = new DocumentFormatOption();
+
+    /// The output for a program.
+    ///
+    /// @param members the versions that each queried member reports, or the reason why it has not.
+    record VersionDocument(String tamada, String java, Map<String, String> members) {}
+
     @Override
     public void run(DcsOptions store) throws DcsOptions.CommandException {
-        print("tamada " + Version.text() + " (Java " + Runtime.version() + ")\n");
-        if (arguments.isEmpty() && !all && !memberOption.isGiven()) {
-            return;
+        Map<String, String> members = new LinkedHashMap<>();
+        printForPeople("tamada " + Version.text() + " (Java " + Runtime.version() + ")\n");
+        if (!arguments.isEmpty() || all || memberOption.isGiven()) {
+            printForPeople("\n");
+            query(store, members);
         }
-        print("\n");
+        print(
+                output.write(
+                        new VersionDocument(Version.text(), Runtime.version().toString(), members),
+                        ""));
+    }
+
+    private void printForPeople(String text) {
+        if (output.isForPeople()) {
+            print(text);
+        }
+    }
+
+    private void query(DcsOptions store, Map<String, String> members)
+            throws DcsOptions.CommandException {
         DcsSettings settings = store.settings();
         MemberApi api = new MemberApi(settings);
         String scope =
@@ -60,7 +85,9 @@ final class VersionCommand extends DcsCommand {
         List<String> wanted = memberOption.selected(arguments, view);
         for (Member member : RoleChoice.ANY.among(view)) {
             if (wanted.isEmpty() || wanted.contains(member.name().value())) {
-                print(member.name() + ": " + reportedVersion(api.get(member, "/patroni")) + "\n");
+                String versions = reportedVersion(api.get(member, "/patroni"));
+                members.put(member.name().value(), versions);
+                printForPeople(member.name() + ": " + versions + "\n");
             }
         }
     }

@@ -47,23 +47,24 @@ class ClusterSelectionTest {
     /// The commands that act on no existing cluster, or take its addresses or file as arguments.
     private static final Set<String> WITHOUT_CLUSTER =
             Set.of(
+                    "config",
+                    "config completion",
+                    "config generate",
+                    "config haproxy",
+                    "config validate",
                     "demo",
                     "explain",
-                    "generate-completion",
-                    "generate-config",
-                    "haproxy-config",
                     "help",
-                    "location-api",
-                    "validate-config");
+                    "node location-api");
 
     /// The arguments of the commands that would reject the generated ones, or would wait for an
     /// editor or an agent.
     private static final Map<String, String> ARGUMENTS =
             Map.of(
-                    "demote-cluster", "--host=127.0.0.1",
-                    "edit-config", "--force --set=ttl=40",
-                    "flush", "restart",
-                    "query", "--command=SELECT",
+                    "cluster demote", "--host=127.0.0.1",
+                    "config edit", "--yes --set=ttl=40",
+                    "cluster flush", "restart",
+                    "cluster query", "--command=SELECT",
                     "restore", "--in-place --at=2027-01-31T14:30:00Z",
                     "rotate secret", "--status",
                     "rotate show", "superuser",

@@ -117,9 +117,8 @@ class CommandHelpTest {
                 .containsSubsequence(
                         "\nSet up a cluster:",
                         "\n  setup ",
-                        "\nInspect a cluster:",
+                        "\nInspect a cluster and diagnose problems:",
                         "\n  list ",
-                        "\nDiagnose problems:",
                         "\n  doctor ",
                         "\nOther commands:",
                         "\n  version ");

@@ -223,9 +223,15 @@ class CommandLinesTest {
         Ran ran = run("generate-config", "--sample", file.toString());
 
         assertThat(ran.code()).isEqualTo(2);
-        assertThat(ran.err()).contains(file + " exists already").contains("--force");
+        assertThat(ran.err()).contains(file + " exists already").contains("--overwrite");
         assertThat(file).hasContent("scope: x\n");
         assertThat(run("generate-config", "--sample", "--force", file.toString()).code()).isZero();
+        assertThat(file).content().contains("etcd3");
+        Files.writeString(file, "scope: x\n");
+        assertThat(run("config", "generate", "--sample", "--yes", file.toString()).code())
+                .isEqualTo(2);
+        assertThat(run("config", "generate", "--sample", "--overwrite", file.toString()).code())
+                .isZero();
         assertThat(file).content().contains("etcd3");
     }
 }

@@ -43,8 +43,8 @@ class GenerateCompletionCommandTest {
     @Test
     void bashCompletesCommandsOptionsAndTheWordsThatAnOptionTakes() throws Exception {
         assertThat(completed("tamada sw").lines()).contains("switchover");
-        assertThat(completed("tamada edit-config --app").lines()).contains("--apply");
-        assertThat(completed("tamada dsn -r ''").lines())
+        assertThat(completed("tamada config edit --app").lines()).contains("--apply");
+        assertThat(completed("tamada cluster dsn -r ''").lines())
                 .contains("leader", "standby-leader", "any");
         assertThat(completed("tamada list -f ''").lines())
                 .contains("pretty", "json")

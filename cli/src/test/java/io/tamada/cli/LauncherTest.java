@@ -213,8 +213,12 @@ class LauncherTest {
         assertThat(ran.output())
                 .contains("./tamada test")
                 .endsWith("argument io.tamada.cli.Main\nargument help\n");
-        assertThat(CommandLines.all().getUsageMessage())
-                .contains(CommandLines.all().getSubcommands().keySet());
+        var program = CommandLines.all();
+        assertThat(program.getUsageMessage())
+                .contains(
+                        CommandLines.visibleSubcommands(program).stream()
+                                .map(command -> "\n  " + command.getCommandName() + " ")
+                                .toList());
     }
 
     /// This also fails if a command of the program has the name of one of the launcher's scripts.

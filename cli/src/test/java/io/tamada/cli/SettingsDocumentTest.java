@@ -57,7 +57,7 @@ class SettingsDocumentTest {
 
             An environment variable overrides the file. An empty variable is ignored. The column "takes effect" has these values:
 
-            - **reload**: after `tamada reload` or SIGHUP.
+            - **reload**: after `tamada config reload` or SIGHUP.
             - **restart**: after a restart of the agent. A reload logs that the change is pending.
             - **bootstrap**: when a new cluster is created.
             - **next command**: when a `tamada` command next reads the file.
@@ -69,7 +69,7 @@ class SettingsDocumentTest {
 
             ## The dynamic configuration
 
-            These settings are stored in etcd and apply to all members. Change them with `tamada edit-config` or `PATCH /config`.
+            These settings are stored in etcd and apply to all members. Change them with `tamada config edit` or `PATCH /config`.
             A change takes effect without a reload or a restart of the agents.
 
             A **protected** setting can be changed over the REST API only with a password or a client certificate. Every mapping

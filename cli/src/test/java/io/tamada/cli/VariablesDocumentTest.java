@@ -99,18 +99,18 @@ class VariablesDocumentTest {
             | `PATRONICTL_CONFIG_FILE` | commands with `--config-file` | The configuration file. It takes precedence over the default locations. |
             | `DCS_URL` | commands with `--dcs-url` | The address of etcd, as `HOST:PORT` or `etcd3://HOST:PORT/NAMESPACE`. It overrides the file. |
             | `TAMADA_URL` | commands with `--config-file` | The REST APIs of one or more members, separated by commas. The command then [uses a token](../how-to/accounts.md#use-a-token) instead of a file. |
-            | `TAMADA_TOKEN` | commands with `TAMADA_URL`, and `haproxy-config` | A token from `tamada access create`. |
+            | `TAMADA_TOKEN` | commands with `TAMADA_URL`, and `config haproxy` | A token from `tamada access create`. |
             | `TAMADA_CA_FILE` | commands with `TAMADA_URL` | The CA certificate that verifies the members. By default, the authorities of the Java runtime are used. |
             | `SUDO_USER` | commands that change the cluster | The user who is recorded as the author of a change. By default, it is the user who runs the command. |
             | `TAMADA_JOIN_TOKEN` | `setup` | A single-use token with which a joining node fetches the cluster secret. `tamada expand` prints it. |
             | `TAMADA_SECRET` | `setup` | The cluster secret. If it is not set, the first node generates a secret, and a joining node prompts for it. |
             | `TAMADA_BACKUP_S3_KEY`, `TAMADA_BACKUP_S3_SECRET`, `TAMADA_BACKUP_PASSPHRASE` | commands that are given a backup repository, such as `backup setup` | The S3 keys and the passphrase of the repository. If one is needed and not set, the command prompts for it. |
-            | `TAMADA_NEW_SECRET` | `ca-certificate --new-secret` | The cluster secret that is to replace the current one. If it is not set, the command prompts for it. |
+            | `TAMADA_NEW_SECRET` | `access ca-certificate --new-secret` | The cluster secret that is to replace the current one. If it is not set, the command prompts for it. |
             | `PATRONI_SUPERUSER_PASSWORD`, `PATRONI_REPLICATION_PASSWORD`, `PATRONI_RESTAPI_PASSWORD` | `setup` | The passwords, instead of `--superuser-password`, `--replication-password` and `--api-password`. |
-            | `EDITOR` | `edit-config` | The editor, with optional arguments. By default, the command uses `editor` or `vi`. |
-            | `NO_COLOR` | `edit-config` | If it is set, the difference between the configurations is printed without colors. |
-            | `PGUSER`, `PGPASSWORD`, `PGDATABASE`, `PGSSLMODE`, `PGSSLROOTCERT`, `PGSSLCERT`, `PGSSLKEY` | `query`, `generate-config` | Connection parameters, as in libpq. |
-            | `PGHOST`, `PGPORT` | `generate-config` | The address of the running server, as in libpq. |
+            | `EDITOR` | `config edit` | The editor, with optional arguments. By default, the command uses `editor` or `vi`. |
+            | `NO_COLOR` | `config edit` | If it is set, the difference between the configurations is printed without colors. |
+            | `PGUSER`, `PGPASSWORD`, `PGDATABASE`, `PGSSLMODE`, `PGSSLROOTCERT`, `PGSSLCERT`, `PGSSLKEY` | `cluster query`, `config generate` | Connection parameters, as in libpq. |
+            | `PGHOST`, `PGPORT` | `config generate` | The address of the running server, as in libpq. |
             | `TMPDIR` | `demo` | The directory in which the demo creates its files. |
             | `TERM` | `demo` | With the value `dumb`, the demo does not treat its output as a terminal. |
             """;
@@ -172,7 +172,7 @@ class VariablesDocumentTest {
             ### Settings of a new cluster
 
             These variables take effect only when a new cluster is bootstrapped. To change a running cluster, use
-            `tamada edit-config`.
+            `tamada config edit`.
 
             | variable | description | default |
             |---|---|---|
@@ -249,10 +249,10 @@ class VariablesDocumentTest {
             | variable | description |
             |---|---|
             | `PATH` | The directories in which Tamada searches for the executables of PostgreSQL, etcd, PgBouncer and pgBackRest. |
-            | `https_proxy`, `http_proxy`, `no_proxy` | The proxy for [webhooks](../how-to/webhooks.md). The uppercase names are used if the lowercase ones are not set. |
+            | `https_proxy`, `http_proxy`, `no_proxy` | The proxy for [webhooks](../how-to/monitoring.md#send-events-by-webhook-or-email). The uppercase names are used if the lowercase ones are not set. |
             | `NOTIFY_SOCKET` | The socket on which the agent reports its state to systemd. systemd sets this variable. |
             | `TAMADA_TMPDIR` | The directory for the temporary files of the packaged `tamada` executable. The default is `/tmp`. |
-            | `TAMADA_CLUSTER`, `TAMADA_JOIN_COMMAND` | The agent sets these variables for a [provisioner](../how-to/provisioners.md). |
+            | `TAMADA_CLUSTER`, `TAMADA_JOIN_COMMAND` | The agent sets these variables for a [provisioner](../how-to/grow-and-shrink.md#create-nodes-with-a-provisioner). |
             | `TAMADA_FILLS`, `TAMADA_LC_ALL`, `TAMADA_RELEASE_ORDER` | Tamada sets these variables for its own processes. Do not set them. |
 
             The agent does not pass `PATRONI_*` and `TAMADA_*` variables, libpq's variables such as `PGHOST`, or the secrets of

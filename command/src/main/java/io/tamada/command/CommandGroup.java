@@ -4,13 +4,12 @@ package io.tamada.command;
 /// which they are shown.
 public enum CommandGroup {
     SET_UP("Set up a cluster"),
-    INSPECT("Inspect a cluster"),
-    DIAGNOSE("Diagnose problems"),
-    MAINTAIN("Change the leader, restart and pause"),
+    DIAGNOSE("Inspect a cluster and diagnose problems"),
+    MAINTAIN("Change the leader, restart and upgrade"),
     DATABASES("Provide databases to applications"),
     BACKUP("Back up and restore"),
     CONFIGURE("Configure a cluster"),
-    NODES("Run and manage nodes"),
+    NODES("Run and manage nodes and clusters"),
     OTHER("Other commands");
 
     private final String heading;

@@ -17,8 +17,12 @@ public abstract class ControlCommand extends DcsCommand {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     @Option(
-            names = {"--force"},
+            names = {"-y", "--yes"},
             description = "Do not prompt for confirmation or for missing values.")
+    private boolean yes;
+
+    /// This is patronictl's option. It implies `--yes`, and for some commands an override too.
+    @Option(names = "--force", hidden = true)
     protected boolean force;
 
     /// The cluster that a command acts on, and the client for its members.
@@ -141,12 +145,15 @@ public abstract class ControlCommand extends DcsCommand {
         return String.join(", ", members.stream().map(member -> member.name().value()).toList());
     }
 
-    /// Prompts for confirmation unless `--force` is given, and aborts the command if it is
-    /// declined.
+    protected boolean prompts() {
+        return !yes && !force;
+    }
+
+    /// Prompts for confirmation unless `--yes` is given, and aborts the command if it is declined.
     ///
     /// @param no the error message for that case.
     protected void confirm(String question, String no) throws DcsOptions.CommandException {
-        if (!force && !dialogue().confirm(question)) {
+        if (prompts() && !dialogue().confirm(question)) {
             throw new DcsOptions.CommandException(1, no);
         }
     }

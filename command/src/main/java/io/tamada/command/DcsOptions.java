@@ -242,10 +242,11 @@ public final class DcsOptions {
     }
 
     /// Returns the agent's settings for a command that acts on the files of the local node. The
-    /// result is null if `-c` was not given and there is no agent's file, as in a container that is
-    /// still starting. A file that `-c` names must be valid, or another node could be addressed.
+    /// result is null if no file or cluster is named and there is no agent's file, as in a
+    /// container that is still starting. A file that `-c` names must be valid, or another node
+    /// could be addressed.
     public @Nullable AgentSettings localAgent() throws CommandException {
-        return file == null ? agent() : requireAgent();
+        return file == null && namedCluster == null ? agent() : requireAgent();
     }
 
     /// Returns the value of `-c`, or null if the option was not given.

@@ -8,13 +8,13 @@ public final class MajorityAdvice {
 
     /// The advice as a clause, for the hints of `doctor`.
     public static final String HINT =
-            "there is no automatic failover without a majority of the etcd voters; start the missing nodes, or make sure that they are powered off and run tamada recover-etcd on one remaining node";
+            "there is no automatic failover without a majority of the etcd voters; start the missing nodes, or make sure that they are powered off and run tamada node recover-etcd on one remaining node";
 
     private static final String TEXT =
             """
             This node cannot reach a majority of the etcd voters. Without a majority there is no automatic failover.
             If the nodes are running, etcd may only be overloaded or electing a leader, so try again first.
-            Start the missing nodes, or make sure that they are powered off and run on one remaining node: tamada recover-etcd
+            Start the missing nodes, or make sure that they are powered off and run on one remaining node: tamada node recover-etcd
             A node that is only unreachable may still accept writes; recovering etcd then causes a split brain.""";
 
     private MajorityAdvice() {}

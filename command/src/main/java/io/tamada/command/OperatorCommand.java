@@ -26,7 +26,8 @@ public abstract class OperatorCommand implements Callable<Integer> {
 
     /// Matches advice to run a command that acts on the default cluster unless it is given `-c`.
     private static final Pattern SUGGESTION =
-            Pattern.compile("(?:\\b(?:[Rr]un|with|[Ss]ee) |: |`)tamada (?!cluster )[a-z]");
+            Pattern.compile(
+                    "(?:\\b(?:[Rr]un|with|[Ss]ee) |: |`)tamada (?!cluster (?:create|fork|follow|unfollow|list|info|destroy)\\b)[a-z]");
 
     @Spec private @Nullable CommandSpec spec;
 
@@ -49,6 +50,9 @@ public abstract class OperatorCommand implements Callable<Integer> {
                 throw RemoteCluster.needsNode();
             }
             store.selectDedicated(namedCluster());
+            if (spec != null) {
+                StandardOptions.applyCluster(spec, store);
+            }
             runAudited(store);
             return CommandLine.ExitCode.OK;
         } catch (DcsOptions.CommandException failure) {
@@ -79,6 +83,11 @@ public abstract class OperatorCommand implements Callable<Integer> {
         }
     }
 
+    /// Returns false for a command that acts on no cluster, or that requires the name of one.
+    protected boolean acceptsClusterOption() {
+        return true;
+    }
+
     /// Omits the note about `-c`, for a command whose suggestions concern the host cluster.
     protected void omitClusterNote(DcsOptions options) {
         options.selected = null;
@@ -96,13 +105,14 @@ public abstract class OperatorCommand implements Callable<Integer> {
     protected @Nullable String namedCluster() {
         List<ArgSpec> arguments = new ArrayList<>();
         for (CommandSpec command = spec; command != null; command = command.parent()) {
-            arguments.addAll(command.args());
+            arguments.addAll(command.options());
+            arguments.addAll(command.positionalParameters());
         }
         for (ArgSpec argument : arguments) {
             List<String> values = argument.originalStringValues();
             boolean namesCluster =
                     argument instanceof OptionSpec option
-                            ? option.longestName().equals("--cluster")
+                            ? option.longestName().equals(StandardOptions.CLUSTER)
                                     && option.type() == String.class
                             : argument.paramLabel().startsWith("[CLUSTER")
                                     || (argument.paramLabel().equals("CLUSTER")

@@ -66,7 +66,7 @@ public final class RemoteCluster {
         if (!caFile.isEmpty() && !Files.isReadable(Path.of(caFile))) {
             throw new CommandException(
                     ExitCodes.BAD_CONFIGURATION,
-                    "%s: found no readable file at %.200s, expected what tamada ca-certificate prints on a node"
+                    "%s: found no readable file at %.200s, expected what tamada access ca-certificate prints on a node"
                             .formatted(CA_FILE, caFile));
         }
         var tls =
@@ -182,7 +182,7 @@ public final class RemoteCluster {
         boolean needsCa = settings.tls().caFile() == null && text.contains("certificat");
         return new ApiResult.Unanswered<>(
                 needsCa
-                        ? "%s\nSet %s to a file with the output of tamada ca-certificate."
+                        ? "%s\nSet %s to a file with the output of tamada access ca-certificate."
                                 .formatted(text, CA_FILE)
                         : text,
                 mayBeDone);

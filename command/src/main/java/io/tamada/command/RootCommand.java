@@ -8,7 +8,10 @@ import picocli.CommandLine.Mixin;
         name = "tamada",
         description = "A high-availability agent for PostgreSQL.",
         synopsisSubcommandLabel = "COMMAND",
-        footer = {"", "Run 'tamada help COMMAND' for the options and examples of a command."},
+        footer = {
+            "",
+            "Run 'tamada help COMMAND' for the subcommands, options and examples of a command. The commands of patronictl, such as edit-config, also work under their own names."
+        },
         mixinStandardHelpOptions = true)
 public final class RootCommand {
     @Mixin public final DcsOptions options = new DcsOptions();

@@ -31,7 +31,7 @@ final class BootstrapSchema {
                             """
                             Specifies the initial [dynamic
                             configuration](#the-dynamic-configuration) of a new cluster. To change
-                            the configuration later, use `tamada edit-config`.
+                            the configuration later, use `tamada config edit`.
                             """);
 
     static final SettingDefinition<String> POST_BOOTSTRAP =

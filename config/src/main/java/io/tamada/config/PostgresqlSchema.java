@@ -71,8 +71,9 @@ final class PostgresqlSchema {
                     .describedAs(
                             """
                             Specifies the directory that contains the PostgreSQL executables. By
-                            default, the agent searches `PATH`, and then uses the newest version
-                            that is installed from a package.
+                            default, the agent prefers the installed version that the data needs.
+                            Otherwise it searches `PATH`, and then uses the newest version that is
+                            installed from a package.
                             """);
 
     static final List<SettingDefinition<String>> BIN_NAMES =

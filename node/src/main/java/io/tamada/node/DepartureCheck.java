@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Checks every reading of the DCS for the removal of this machine by `tamada leave NAME`. To a
-/// removed machine the DCS appears unreachable, so that the machine neither registers nor takes the
-/// leader lock, and its agent shuts down. When a departed member's name is in use again, this class
-/// deletes the record of the departure.
+/// Checks every reading of the DCS for the removal of this machine by `tamada node remove NAME`. To
+/// a removed machine the DCS appears unreachable, so that the machine neither registers nor takes
+/// the leader lock, and its agent shuts down. When a departed member's name is in use again, this
+/// class deletes the record of the departure.
 public final class DepartureCheck {
 
     private static final Logger LOG = LoggerFactory.getLogger(DepartureCheck.class);

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The files in which a machine records that it no longer belongs to its cluster. The file `leave`
 /// keeps the agent from starting. The file `removed` records that the agent has already reported a
-/// removal by `tamada leave NAME`: if `leave` is missing after that, an operator wants it to
+/// removal by `tamada node remove NAME`: if `leave` is missing after that, an operator wants it to
 /// rejoin.
 public record DepartureFiles(Path directory) {
 

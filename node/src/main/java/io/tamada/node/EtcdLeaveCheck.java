@@ -71,7 +71,7 @@ final class EtcdLeaveCheck {
                 ? null
                 : ("without this node etcd would have no majority, because these"
                                 + " voting members are unreachable: %s. Start them, or remove those"
-                                + " that are permanently lost with: tamada leave NAME")
+                                + " that are permanently lost with: tamada node remove NAME")
                         .formatted(String.join(", ", silent));
     }
 

@@ -103,7 +103,7 @@ final class MajorityRecovery {
                         true,
                         "etcd now runs with this node as its only member. The other nodes rejoin"
                                 + " when they are started. When the cluster has a leader again,"
-                                + " remove each node that is permanently lost with: tamada leave NAME");
+                                + " remove each node that is permanently lost with: tamada node remove NAME");
             }
             Thread.sleep(POLL_INTERVAL);
         }

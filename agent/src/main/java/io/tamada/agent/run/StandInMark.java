@@ -8,9 +8,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
-/// A marker file next to the data directory which shows that `tamada restart-agent` is answering
-/// health checks on the agent's port. It is valid while that command holds a lock on it. The new
-/// agent removes it once its own API is running.
+/// A marker file next to the data directory which shows that `tamada node restart-agent` is
+/// answering health checks on the agent's port. It is valid while that command holds a lock on it.
+/// The new agent removes it once its own API is running.
 public record StandInMark(Path file) {
 
     public static StandInMark of(Path dataDirectory) {

@@ -51,6 +51,7 @@ class WordListTest {
                     word("outl(ive|ast)(s|d|ed)?", "survive, or exceed"),
                     word("(goes|go|went|going) on(?! to)", "continue"),
                     word("gets? on", "make progress"),
+                    word("(a|the|last) proofs?(?! [?&:])", "test restore"),
                     word("nobody leads", "the cluster has no leader"),
                     word("likewise", "a description that stands alone"));
 
@@ -96,6 +97,19 @@ class WordListTest {
             findings.addAll(findings(ROOT.relativize(file).toString(), Files.readString(file)));
         }
         assertThat(findings).isEmpty();
+    }
+
+    @Test
+    void theCommentsOfTheProgramAvoidTheWordsThatOnlyTamadaHasUsed() throws IOException {
+        Pattern word = Pattern.compile("(?i)//.*?(?<![\\w`]|@param )(rungs?|anew|deadman)\\b");
+        assertThat(word.matcher("/// The deadman looks.").find()).isTrue();
+        List<Path> found = new ArrayList<>();
+        for (Path file : SourceTree.files(".*/src/main/.*\\.java")) {
+            if (word.matcher(Files.readString(file)).find()) {
+                found.add(ROOT.relativize(file));
+            }
+        }
+        assertThat(found).isEmpty();
     }
 
     @Test

@@ -199,10 +199,10 @@ class AccountsTest {
         nodes.createCluster(3);
         create("otto", "operator");
         nodes.await(
-                "tamada -c db1.yml membership | grep -ci voter | grep -q '[3-9]'",
+                "tamada -c db1.yml node list | grep -ci voter | grep -q '[3-9]'",
                 Duration.ofMinutes(2));
         assertExit("otto", "reload --force --member db1", 0, "db1");
-        nodes.await("tamada -c db2.yml audit | grep -q 'POST /reload'");
+        nodes.await("tamada -c db2.yml access audit | grep -q 'POST /reload'");
         nodes.destroy(1);
         nodes.await("tamada -c db2.yml list | grep -q 'db[23].*Leader'", Duration.ofMinutes(2));
         assertExit("otto", "list", 0, "Leader");
@@ -215,7 +215,7 @@ class AccountsTest {
                 .isEqualTo("404");
         var _ = nodes.start("tamada agent " + nodes.file(3));
         nodes.await(
-                "tamada -c db2.yml audit >audit.txt && grep -q 'rotate show' audit.txt && grep -q 'DELETE /restart' audit.txt",
+                "tamada -c db2.yml access audit >audit.txt && grep -q 'rotate show' audit.txt && grep -q 'DELETE /restart' audit.txt",
                 Duration.ofMinutes(2));
     }
 }

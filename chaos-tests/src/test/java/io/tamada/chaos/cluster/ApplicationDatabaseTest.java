@@ -67,12 +67,12 @@ class ApplicationDatabaseTest {
         nodes.run(join + nodes.own(2));
         nodes.run(join + nodes.own(3));
         nodes.run(
-                "tamada -c db1.yml edit-config --force -s ttl=10 -s loop_wait=1 -s retry_timeout=4");
+                "tamada -c db1.yml config edit --force -s ttl=10 -s loop_wait=1 -s retry_timeout=4");
 
         // A standby passes the request on to the leader.
         String created = db(3, "create shop --extension pg_trgm");
         assertThat(created).contains("127.0.0.1:", ",127.0.0.3:", "sslmode=verify-full");
-        assertThat(nodes.place.resolve("notes")).content().contains("tamada ca-certificate");
+        assertThat(nodes.place.resolve("notes")).content().contains("tamada access ca-certificate");
         String directUrl = db(1, "url shop");
         String directJdbcUrl = db(1, "url shop --format jdbc");
         assertThat(jdbc(directJdbcUrl, "SELECT current_user = 'shop_owner'")).isEqualTo("t");
@@ -89,7 +89,7 @@ class ApplicationDatabaseTest {
                 .satisfies(it -> assertThat(it.code()).isEqualTo(2))
                 .satisfies(it -> assertThat(it.output()).contains("is a superuser"));
 
-        nodes.run("tamada -c db1.yml pooling on");
+        nodes.run("tamada -c db1.yml config pooling on");
         db(1, "attach shop --app web >web.env");
         assertThat(
                         nodes.attempt(
@@ -162,7 +162,7 @@ class ApplicationDatabaseTest {
     private void rotateSecret() {
         nodes.run("tamada -c db2.yml rotate secret");
         for (int node = 1; node <= 3; node++) {
-            nodes.run("tamada -c db%d.yml ca-certificate --publish".formatted(node));
+            nodes.run("tamada -c db%d.yml access ca-certificate --publish".formatted(node));
         }
         nodes.run("tamada -c db2.yml rotate secret --finish");
     }
@@ -184,10 +184,10 @@ class ApplicationDatabaseTest {
         Launched.giveToPostgres(repository);
         String join = nodes.first("").lastLine();
         nodes.run("tamada -c db1.yml backup setup --to " + repository);
-        nodes.run("tamada -c db1.yml edit-config --force -s 'tamada.databases=[{name: shop}]'");
+        nodes.run("tamada -c db1.yml config edit --force -s 'tamada.databases=[{name: shop}]'");
         nodes.await("tamada -c db1.yml db psql shop -- -c 'CREATE TABLE orders AS SELECT 7'");
         String url = db(1, "url shop");
-        nodes.run("tamada -c db1.yml edit-config --force -s tamada.databases=null");
+        nodes.run("tamada -c db1.yml config edit --force -s tamada.databases=null");
 
         nodes.await("tamada -c db1.yml db drop shop --now --force");
         assertThat(db(1, "list")).contains("has no databases");

@@ -142,6 +142,7 @@ class ChangeoverTest {
         nodes.assertRefused(2, "upgrade run --to 17 --changeover", 1, "public.keyless");
         nodes.assertRefused(
                 2, "upgrade run --to 17 --changeover --name 'No name'", 2, "name: found");
+        nodes.assertRefused(2, "upgrade run --to 17 --changeover --dry-run", 1, "not possible");
         nodes.assertRefused(2, "upgrade run --to 17 --plan small", 2, "expected --changeover");
         application.sql(
                 "ALTER TABLE keyless REPLICA IDENTITY FULL; ALTER TABLE volatile SET LOGGED; SELECT lo_unlink(4711)");

@@ -30,6 +30,7 @@ class DedicatedClusterTest {
         nodes.first("");
         nodes.allowClusters(1);
 
+        assertThat(nodes.tamada(1, "cluster create shop --dry-run")).contains("Plan:", "dry run");
         assertThat(nodes.tamada(1, "cluster create shop"))
                 .contains("is writable", "limits are not enforced");
         nodes.assertRefused(1, "cluster create shop", 2, "already exists");
@@ -38,6 +39,10 @@ class DedicatedClusterTest {
         nodes.tamada(1, "db create orders --cluster shop");
         assertThat(nodes.tamada(1, "db psql orders --cluster shop -- -XAtc 'SHOW shared_buffers'"))
                 .isEqualTo("256MB");
+        assertThat(nodes.tamada(1, "why --cluster shop -f json"))
+                .contains("\"cluster\" : \"shop\"");
+        assertThat(nodes.tamada(1, "cluster destroy shop --no-backup --dry-run"))
+                .contains("dry run");
         nodes.assertRefused(1, "cluster destroy shop --confirm other", 2, "Nothing was changed");
         nodes.assertRefused(1, "cluster destroy shop --confirm shop", 1, "no backup repository");
 

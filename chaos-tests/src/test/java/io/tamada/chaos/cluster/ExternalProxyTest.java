@@ -38,9 +38,9 @@ class ExternalProxyTest {
     @Test
     void aMemberThatTheProxyMissesIsReportedUntilTheProxyFollowsMembership() {
         SetupNodes.Result first = nodes.first("--superuser-password chosen");
-        nodes.run("tamada ca-certificate -c db1.yml >proxy-ca.pem");
+        nodes.run("tamada access ca-certificate -c db1.yml >proxy-ca.pem");
         String command =
-                "tamada haproxy-config --from https://127.0.0.1:%d --ca-file proxy-ca.pem --runtime-socket %s/admin.sock"
+                "tamada config haproxy --from https://127.0.0.1:%d --ca-file proxy-ca.pem --runtime-socket %s/admin.sock"
                         .formatted(nodes.api, nodes.place);
         nodes.run(
                 "%s --check-plain --bind 127.0.0.1 --write-port %d --read-port %d --statistics-port %d >%s"

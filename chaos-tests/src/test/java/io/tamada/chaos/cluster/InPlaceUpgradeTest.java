@@ -101,6 +101,7 @@ class InPlaceUpgradeTest {
         application.sql(
                 "CREATE EXTENSION intarray; ALTER DATABASE shop SET role = shop_owner; ALTER DATABASE shop SET exit_on_error = on");
 
+        assertThat(nodes.tamada(2, "upgrade run --to 17 --dry-run")).contains("Plan:", "dry run");
         assertThat(nodes.tamada(2, "upgrade run --to 17"))
                 .contains("db2 keeps the data of PostgreSQL 15");
 
@@ -111,6 +112,10 @@ class InPlaceUpgradeTest {
         WatchfulSchema.assertIntact(sql -> application.sql("SET LOCAL exit_on_error = off;" + sql));
         application.sql("DROP EXTENSION intarray");
         assertThat(nodes.data(2).resolve("PG_VERSION")).hasContent("17");
+        for (String ending : List.of("rollback", "confirm")) {
+            assertThat(nodes.tamada(1, "upgrade %s --confirm main --dry-run".formatted(ending)))
+                    .contains("Plan:", "dry run");
+        }
         nodes.assertRefused(1, "upgrade run --to 18", 1, "Run tamada upgrade confirm first");
         nodes.assertRefused(
                 1, "shrink --to 0 --plan", 1, "db2 cannot be removed while the upgrade");

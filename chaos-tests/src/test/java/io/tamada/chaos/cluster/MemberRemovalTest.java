@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// `tamada leave NAME` in a cluster with an external etcd.
+/// `tamada node remove NAME` in a cluster with an external etcd.
 @Tag("slow")
 class MemberRemovalTest {
 

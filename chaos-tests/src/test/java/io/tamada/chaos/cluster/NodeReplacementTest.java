@@ -50,7 +50,7 @@ class NodeReplacementTest {
         nodes.powerOff(2);
         nodes.add(4, "--join=" + TestMachines.host(1));
         nodes.await(4, IN_RECOVERY, "t");
-        assertThat(nodes.tamada(1, "doctor").output()).contains("tamada leave db2");
+        assertThat(nodes.tamada(1, "doctor").output()).contains("tamada node remove db2");
         assertThat(nodes.succeed(4, "leave", "db2")).contains("etcd has 3 voting members");
         nodes.await(1, SLOTS, "db3,db4");
         assertThat(nodes.succeed(3, "list")).doesNotContain("db2");

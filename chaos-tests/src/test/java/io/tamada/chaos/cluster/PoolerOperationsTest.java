@@ -100,7 +100,9 @@ class PoolerOperationsTest {
     private void poolingStaysOffWithoutPgBouncer() {
         assertThatThrownBy(() -> cluster.tamada("pooling", "on"))
                 .hasMessageContainingAll(
-                        "Pooling stays off", cluster.nodes().getLast().name() + ": ", "--force");
+                        "Pooling stays off",
+                        cluster.nodes().getLast().name() + ": ",
+                        "--skip-checks");
         assertThat(leader.rest("/config").body()).doesNotContain("pooling");
     }
 

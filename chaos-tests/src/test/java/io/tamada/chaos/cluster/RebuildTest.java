@@ -56,10 +56,10 @@ class RebuildTest {
         SetupNodes.Result first = nodes.run(setup("--ttl 20 --backup-to " + repository));
         assertThat(first.output()).contains("The cluster is backed up to " + repository);
         nodes.run(
-                "tamada edit-config -c db1.yml --force -p work_mem=7MB -s slots.db9.type=physical");
+                "tamada config edit -c db1.yml --force -p work_mem=7MB -s slots.db9.type=physical");
         nodes.await(nodes.psql(1, "SHOW work_mem") + " | grep 7MB");
         nodes.run("tamada backup create -c db1.yml");
-        nodes.run("tamada edit-config -c db1.yml --force -p max_connections=150");
+        nodes.run("tamada config edit -c db1.yml --force -p max_connections=150");
         nodes.await("tamada list -c db1.yml | grep max_connections");
         nodes.run("tamada restart -c db1.yml --force");
         String beforeDrop =

@@ -30,7 +30,7 @@ class SecretRotationTest {
 
     private void awaitThreeNodes() {
         nodes.await(
-                "[ $(tamada list -c db1.yml | grep -c streaming) = 2 ] && [ $(tamada membership -c db1.yml | grep -c ' voter ') = 3 ]");
+                "[ $(tamada list -c db1.yml | grep -c streaming) = 2 ] && [ $(tamada node list -c db1.yml | grep -c ' voter ') = 3 ]");
     }
 
     private String joinLine() {
@@ -121,7 +121,7 @@ class SecretRotationTest {
 
         String next = nodes.tamada(1, "rotate show secret");
         nodes.destroy(3);
-        nodes.await("tamada -c db1.yml leave db3");
+        nodes.await("tamada -c db1.yml node remove db3");
         assertThat(joinLine()).contains(next);
         nodes.run(joinLine() + nodes.own(3));
         awaitThreeNodes();

@@ -64,7 +64,7 @@ class SetupTest {
         createApplication(first, "@@home");
         nodes.run(psql("first.test", 1, nodes.postgres) + " && " + psql("db1", 1, nodes.postgres));
         assertThat(Files.getPosixFilePermissions(ca)).contains(PosixFilePermission.OTHERS_READ);
-        assertThat(ca).hasContent(nodes.run("tamada ca-certificate -c db1.yml").output());
+        assertThat(ca).hasContent(nodes.run("tamada access ca-certificate -c db1.yml").output());
 
         nodes.run(
                 ("PGPASSWORD=@@home psql -h 127.0.0.1 -p %d -U postgres"
@@ -79,7 +79,7 @@ class SetupTest {
                 .filter(pid -> Processes.title(pid).contains("io.tamada.cli.Main"))
                 .forEach(TestSignal.HUP::to);
         // The command logs in with the new password, so it succeeds once the agent has reloaded.
-        nodes.await("tamada reload -c db1.yml main --force");
+        nodes.await("tamada config reload -c db1.yml main --force");
 
         SetupNodes.Result outdated = nodes.attempt(first.lastLine() + " @@home" + nodes.own(2));
         assertThat(outdated.code()).as(outdated.output()).isEqualTo(2);
@@ -90,14 +90,14 @@ class SetupTest {
             assertThat(files).noneMatch(file -> file.toString().contains("db2"));
         }
 
-        nodes.run(nodes.run("tamada join-command -c db1.yml").lastLine() + nodes.own(2));
+        nodes.run(nodes.run("tamada node join-command -c db1.yml").lastLine() + nodes.own(2));
         nodes.await(
                 psql("first.test", 2, nodes.postgres) + " && " + psql("db2", 2, nodes.postgres));
 
         long postmaster = Processes.postmaster(nodes.data(1));
         assertThat(nodes.attempt(psql("proxy.test", 1, nodes.postgres)).output())
                 .contains("does not match host name");
-        nodes.run("tamada edit-config -c db1.yml --force -s 'tamada.tls_names=[proxy.test]'");
+        nodes.run("tamada config edit -c db1.yml --force -s 'tamada.tls_names=[proxy.test]'");
         for (int node : List.of(1, 2)) {
             nodes.await(psql("proxy.test", node, nodes.postgres));
             nodes.await(psql("proxy.test", node, nodes.pooler));
@@ -113,7 +113,7 @@ class SetupTest {
         SetupNodes.Result first = nodes.first("--synchronous on --superuser-password chosen");
         assertThat(first.output())
                 .contains("Replication is synchronous:", "synchronous_mode=false");
-        assertThat(nodes.run("tamada show-config -c db1.yml").output())
+        assertThat(nodes.run("tamada config show -c db1.yml").output())
                 .contains("synchronous_mode: true");
         createApplication(first, "chosen");
 
@@ -148,13 +148,13 @@ class SetupTest {
         for (int node : List.of(2, 3)) {
             nodes.run(first.lastLine() + " chosen" + nodes.own(node));
         }
-        String allVote = "[ $(tamada membership -c db1.yml | grep -c ' voter ') = 3 ]";
+        String allVote = "[ $(tamada node list -c db1.yml | grep -c ' voter ') = 3 ]";
         nodes.await(allVote);
         Path old = Files.copy(ca, ca.resolveSibling("old.pem"));
 
         String secret = "a-new-secret-of-the-cluster";
         nodes.run(
-                "TAMADA_NEW_SECRET=%s tamada ca-certificate -c db1.yml --new-secret --publish"
+                "TAMADA_NEW_SECRET=%s tamada access ca-certificate -c db1.yml --new-secret --publish"
                         .formatted(secret));
         nodes.run(psql("db1", 1, nodes.postgres, "CREATE TABLE kept AS SELECT 42"));
         connectWithJdbc();

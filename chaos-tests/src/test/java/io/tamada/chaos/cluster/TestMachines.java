@@ -156,7 +156,7 @@ final class TestMachines implements AutoCloseable {
                 () -> query(node, sql) + tails());
     }
 
-    /// Waits until `tamada membership` lists exactly these nodes, each as "NAME ROLE".
+    /// Waits until `tamada node list` lists exactly these nodes, each as "NAME ROLE".
     void awaitMembership(int node, String... expected) {
         Await.until(
                 "the nodes " + List.of(expected),

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// HAProxy with the configuration that `./tamada haproxy-config` renders.
+/// HAProxy with the configuration that `./tamada config haproxy` renders.
 public final class TestProxy {
 
     private final Launched process;

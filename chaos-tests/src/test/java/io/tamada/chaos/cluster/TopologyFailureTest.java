@@ -167,7 +167,7 @@ class TopologyFailureTest {
                 .contains(checkpoint.path("snapshot_id").asText("absent"));
         AddressWriter writer = cluster.writer("direct", nodes.postgres);
         assertThat(cluster.tamada("expand rollback --yes --no-backup"))
-                .contains("The cluster is at stage 0.");
+                .contains("The cluster is at stage 0 (a single server).");
         cluster.finish(writer);
         assertThat(nodes.data(2).resolve("PG_VERSION")).exists();
         assertThat(cluster.tamada("show-config"))
@@ -207,7 +207,7 @@ class TopologyFailureTest {
         assertThat(change.exitWithin(ProvisionedNodes.TIMEOUT)).as(change.output()).isZero();
         System.out.println(change.output());
         assertThat(change.output())
-                .contains("has succeeded. The cluster is at stage %d.".formatted(stage));
+                .contains("has succeeded. The cluster is at stage %d (".formatted(stage));
     }
 
     @Test
@@ -244,7 +244,7 @@ class TopologyFailureTest {
 
         // The lost node leaves first, and the provisioner of a remaining node deletes it.
         assertThat(nodes.operate(2, "shrink --to 0 --yes", ProvisionedNodes.TIMEOUT))
-                .contains("The cluster is at stage 0.");
+                .contains("The cluster is at stage 0 (a single server).");
         assertThat(cluster.provisionerCalls()).endsWith("remove db1", "remove db2");
     }
 }

@@ -133,7 +133,7 @@ class TopologyJourneyTest {
                         command("shrink", "reduce read capacity"),
                         command("shrink --grace 8s", "may cause connection issues", ", until 20")));
 
-        nodes.await("tamada -c db1.yml pooling | grep 'Pooling is off'");
+        nodes.await("tamada -c db1.yml config pooling | grep 'Pooling is off'");
         assertThat(cluster.tamada("events --cluster"))
                 .contains("Enable high availability (stage 2 to 3)");
     }
@@ -193,7 +193,7 @@ class TopologyJourneyTest {
         assertThat(graphql(stage, "null").path("code").asText()).isEqualTo("graphql_disabled");
         cluster.tamada(
                 "edit-config --force -s tamada.topology.graphql=true -s tamada.prices.pooler=3 -s tamada.failback.hold_down=10");
-        nodes.await("tamada -c db1.yml show-config | grep graphql");
+        nodes.await("tamada -c db1.yml config show | grep graphql");
 
         JsonNode pooling =
                 graphql(

@@ -141,7 +141,7 @@ class GrowingComposeTest {
 
     /// The first node leaves too, and must not come back with the next `up`.
     private void shrink() {
-        List<String> plan = growing("exec -T node3 tamada shrink --keep node3 --plan");
+        List<String> plan = growing("exec -T node3 tamada shrink --keep node3 --dry-run");
         Await.until(
                 "the restarted cluster to accept a shrink",
                 TIMEOUT,

@@ -32,7 +32,7 @@ class MachineReplacementTest {
         String join = Machines.setUp(db1, "tamada setup --synchronous on");
         Machines.setUp(db2, join);
         Machines.setUp(db3, join);
-        db3.await("tamada membership", THREE_VOTERS);
+        db3.await("tamada node list", THREE_VOTERS);
         db3.await("tamada list", "Sync Standby");
         db1.sql("CREATE ROLE app LOGIN PASSWORD 'app'");
         db1.sql("CREATE DATABASE app OWNER app");
@@ -42,7 +42,7 @@ class MachineReplacementTest {
                                 all.stream()
                                         .map(BareMachine::address)
                                         .collect(Collectors.joining(",")));
-        db4.run("echo '%s' >/ca.pem".formatted(db1.run("tamada ca-certificate")));
+        db4.run("echo '%s' >/ca.pem".formatted(db1.run("tamada access ca-certificate")));
         db4.run(psql + " -c 'CREATE TABLE ledger (id int)'; touch /acknowledged");
         db4.runInBackground(
                 "root",
@@ -54,12 +54,12 @@ class MachineReplacementTest {
 
         db1.powerOff();
         awaitNewWrites(db4);
-        Machines.setUp(db4, db2.run("tamada join-command").strip());
-        db3.await("tamada doctor", "tamada leave db1");
-        assertThat(db3.run("tamada leave db1")).contains("db1 has been removed");
-        db4.await("tamada membership", THREE_VOTERS);
+        Machines.setUp(db4, db2.run("tamada node join-command").strip());
+        db3.await("tamada doctor", "tamada node remove db1");
+        assertThat(db3.run("tamada node remove db1")).contains("db1 has been removed");
+        db4.await("tamada node list", THREE_VOTERS);
         db4.await("tamada doctor", Machines.HEALTHY_WITHOUT_BACKUPS);
-        assertThat(db4.run("tamada list; tamada membership")).doesNotContain("db1");
+        assertThat(db4.run("tamada list; tamada node list")).doesNotContain("db1");
         db4.await("tamada list", "Sync Standby");
 
         BareMachine leader = db2.sql("SELECT pg_is_in_recovery()").equals("f") ? db2 : db3;

@@ -155,7 +155,7 @@ class MovingInTest {
                     """
                 set -e; pg_dropcluster --stop $(ls /etc/postgresql) main
                 PATRONI_ETCD3_HOSTS=%s PATRONI_SUPERUSER_PASSWORD=a PATRONI_REPLICATION_PASSWORD=b \\
-                    tamada generate-config --sample >/etc/tamada/tamada.yml
+                    tamada config generate --sample >/etc/tamada/tamada.yml
                 systemctl daemon-reload; systemctl enable --now tamada
                 """
                             .formatted(etcd));
@@ -163,7 +163,7 @@ class MovingInTest {
         }
         first.await("tamada list", Machines.TWO_STREAM);
         first.run(
-                "tamada haproxy-config --from http://db1:8008 --write-port 5000 >/etc/haproxy/haproxy.cfg && systemctl restart haproxy");
+                "tamada config haproxy --from http://db1:8008 --write-port 5000 >/etc/haproxy/haproxy.cfg && systemctl restart haproxy");
 
         Machines.underWriter(
                 first,

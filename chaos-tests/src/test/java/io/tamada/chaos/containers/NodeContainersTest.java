@@ -227,7 +227,7 @@ class NodeContainersTest {
                 FOLLOWED,
                 () -> left.query("/primary").status() != 200,
                 () -> left.tail(20));
-        ExecResult recovered = left.run("sh", "-c", "yes | tamada recover-etcd");
+        ExecResult recovered = left.run("sh", "-c", "yes | tamada node recover-etcd");
         assertThat(recovered.getExitCode())
                 .as(recovered.getStdout() + recovered.getStderr() + left.tail(30))
                 .isZero();

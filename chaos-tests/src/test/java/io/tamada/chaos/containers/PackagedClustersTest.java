@@ -53,11 +53,11 @@ class PackagedClustersTest {
 
         // This machine has had the primary from which the follower streams.
         db1.powerOff();
-        db2.await("tamada leave db1", "has been removed");
-        Machines.setUp(db4, db2.run("tamada join-command").strip());
+        db2.await("tamada node remove db1", "has been removed");
+        Machines.setUp(db4, db2.run("tamada node join-command").strip());
         awaitAllClusters(db4, "db2, db3, db4");
-        db4.await("tamada -c shop membership", "(\\| voter .*){3}");
-        assertThat(db4.run("tamada -c shop membership")).doesNotContain("db1");
+        db4.await("tamada -c shop node list", "(\\| voter .*){3}");
+        assertThat(db4.run("tamada -c shop node list")).doesNotContain("db1");
         assertData(db4, 4);
 
         Machines.underWriter(db4, psqlOfBlog(db4), () -> unfollowAndDestroy(db4));

@@ -39,14 +39,14 @@ class PackagesTest {
                                 "SELECT count(*) FROM pg_stat_replication JOIN pg_stat_ssl USING (pid) WHERE ssl"))
                 .isEqualTo("2");
 
-        assertThat(first.peek("tamada pooling on")).contains("port 6432 is not free");
+        assertThat(first.peek("tamada config pooling on")).contains("port 6432 is not free");
         all.forEach(machine -> machine.run("systemctl disable --now pgbouncer"));
         first.sql("CREATE ROLE app LOGIN PASSWORD 'app'");
         first.sql("CREATE DATABASE app OWNER app");
-        first.await("tamada pooling", "(serving.*){6}");
+        first.await("tamada config pooling", "(serving.*){6}");
         String authority = "/var/lib/postgresql/tamada/shop.tamada/node/tls/authority.pem";
         last.run(
-                "tamada haproxy-config --from https://localhost:8008 --ca-file %s --check-plain --write-port 5000 --pooling 6000 >/etc/haproxy/haproxy.cfg && systemctl restart haproxy"
+                "tamada config haproxy --from https://localhost:8008 --ca-file %s --check-plain --write-port 5000 --pooling 6000 >/etc/haproxy/haproxy.cfg && systemctl restart haproxy"
                         .formatted(authority));
         String psql =
                 "psql 'host=localhost port=5000 user=postgres password=chosen sslmode=verify-full sslrootcert=%s'"
@@ -62,7 +62,7 @@ class PackagesTest {
                     first.await("tamada list", Machines.TWO_STREAM);
                     Machines.underWriter(last, psql, () -> all.reversed().forEach(this::upgrade));
                 });
-        assertThat(first.run("tamada show-config")).contains("ttl: 5\n", "retry_timeout: 2\n");
+        assertThat(first.run("tamada config show")).contains("ttl: 5\n", "retry_timeout: 2\n");
 
         first.powerOff();
         last.await(psql + " -c 'INSERT INTO beats VALUES (now())'", "INSERT 0 1");
@@ -93,7 +93,7 @@ class PackagesTest {
         proxy.run(
                 """
                 set -e; echo '%s' >/etc/haproxy/tamada-ca.pem
-                tamada haproxy-config %s --check-plain >/etc/haproxy/haproxy.cfg
+                tamada config haproxy %s --check-plain >/etc/haproxy/haproxy.cfg
                 systemctl restart haproxy
                 """
                         .formatted(
@@ -144,7 +144,7 @@ class PackagesTest {
                                                 one.run(
                                                         asUser(
                                                                 unpack
-                                                                        + "tamada/bin/tamada restart-agent"))));
+                                                                        + "tamada/bin/tamada node restart-agent"))));
 
         first.powerOff();
         all.getLast().await(asUser("tamada/bin/tamada list"), "db[23][^\n]*Leader");

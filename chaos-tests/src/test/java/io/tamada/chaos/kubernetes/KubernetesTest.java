@@ -44,7 +44,7 @@ class KubernetesTest {
                 .contains("no encryption");
         namespace.kubectl(
                 "exec db-0 -- sh -c",
-                "tamada ca-certificate >/tmp/ca && psql -l '%s'"
+                "tamada access ca-certificate >/tmp/ca && psql -l '%s'"
                         .formatted(url.replace("=require", "=verify-full&sslrootcert=/tmp/ca")));
         var writer = new ApplicationWriter(namespace);
 
@@ -119,7 +119,7 @@ class KubernetesTest {
     }
 
     private String awaitSetting(String line) {
-        String command = "exec db-0 -- tamada show-config";
+        String command = "exec db-0 -- tamada config show";
         TestNamespace.eventually(() -> assertThat(namespace.kubectl(command)).contains(line));
         return namespace.kubectl(command);
     }
@@ -164,7 +164,7 @@ class KubernetesTest {
                 1,
                 () -> {
                     for (String pod : List.of("db-2", "db-1")) {
-                        namespace.kubectl("exec " + pod + " -- tamada leave");
+                        namespace.kubectl("exec " + pod + " -- tamada node remove");
                         namespace.kubectl("wait --for=condition=Ready=false pod/" + pod);
                     }
                     update("replicas: 1");
@@ -180,7 +180,7 @@ class KubernetesTest {
         var writer = new ApplicationWriter(namespace);
 
         writer.survives("pooling turned on", 3, () -> update("pooling: {enabled: true}"));
-        assertThat(namespace.kubectl("exec db-0 -- tamada pooling")).contains("serving");
+        assertThat(namespace.kubectl("exec db-0 -- tamada config pooling")).contains("serving");
         writer.survives(
                 "leader deleted, with pooling",
                 3,

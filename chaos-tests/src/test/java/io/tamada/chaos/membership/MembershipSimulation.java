@@ -186,7 +186,8 @@ final class MembershipSimulation {
         world.primary = null;
     }
 
-    /// The operator runs `tamada leave NAME`. The machine may be switched on again afterwards.
+    /// The operator runs `tamada node remove NAME`. The machine may be switched on again
+    /// afterwards.
     private void removeByCommand(SimNode node) {
         go(world.between(10 * SECOND, 5 * MINUTE));
         world.fault(node + " is removed by the operator");

@@ -106,7 +106,7 @@ final class SimEtcdCluster {
         listed = null;
     }
 
-    /// What `tamada leave NAME` writes.
+    /// What `tamada node remove NAME` writes.
     void ban(NodeId node) {
         banned.add(node);
         records.computeIfPresent(node, (_, record) -> record.leaving());

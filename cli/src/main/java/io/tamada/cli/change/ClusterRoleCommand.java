@@ -2,6 +2,7 @@ package io.tamada.cli.change;
 
 import io.tamada.command.ControlCommand;
 import io.tamada.command.DcsOptions;
+import io.tamada.command.GroupedAs;
 import io.tamada.command.MemberApi;
 import io.tamada.command.TimeArgument;
 import io.tamada.command.WatchOptions;
@@ -40,6 +41,7 @@ public abstract class ClusterRoleCommand extends ControlCommand {
         this.wanted = wanted;
     }
 
+    @GroupedAs(parent = "cluster", name = "demote")
     @Command(
             name = "demote-cluster",
             description = {
@@ -47,7 +49,7 @@ public abstract class ClusterRoleCommand extends ControlCommand {
                 "The cluster becomes read-only and replicates from a remote server or a WAL archive. At least one of --host, --port and --restore-command is required."
             },
             footerHeading = "%nExamples:%n",
-            footer = {"  tamada demote-cluster --host 198.51.100.11 --port 5432"})
+            footer = {"  tamada cluster demote --host 198.51.100.11 --port 5432"})
     public static final class Demote extends ClusterRoleCommand {
 
         @Option(
@@ -95,6 +97,7 @@ public abstract class ClusterRoleCommand extends ControlCommand {
         }
     }
 
+    @GroupedAs(parent = "cluster", name = "promote")
     @Command(
             name = "promote-cluster",
             description = {
@@ -102,7 +105,7 @@ public abstract class ClusterRoleCommand extends ControlCommand {
                 "The cluster stops replicating from the remote server, and its standby leader becomes a primary."
             },
             footerHeading = "%nExamples:%n",
-            footer = {"  tamada promote-cluster"})
+            footer = {"  tamada cluster promote"})
     public static final class Promote extends ClusterRoleCommand {
 
         Promote() {

@@ -6,6 +6,7 @@ import io.tamada.command.ControlCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.ExitCodes;
+import io.tamada.command.GroupedAs;
 import io.tamada.command.MemberApi;
 import io.tamada.command.WatchOptions;
 import io.tamada.config.AgentSettings;
@@ -43,6 +44,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// Disrupts the leader while test clients write, and reports what these clients observed.
+@GroupedAs(parent = "cluster", name = "drill")
 @Command(
         name = "drill",
         description = {
@@ -51,8 +53,8 @@ import picocli.CommandLine.Parameters;
         },
         footerHeading = "%nExamples:%n",
         footer = {
-            "  tamada drill switchover",
-            "  tamada drill node --accept-loss --output drill.md"
+            "  tamada cluster drill switchover",
+            "  tamada cluster drill node --accept-loss --output drill.md"
         })
 public final class DrillCommand extends ControlCommand {
 

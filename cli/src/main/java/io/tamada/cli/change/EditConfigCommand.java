@@ -4,11 +4,13 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.cli.editor.Editor;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
+import io.tamada.command.GroupedAs;
 import io.tamada.command.MemberApi;
 import io.tamada.command.OperatorIdentity;
 import io.tamada.command.Prompter;
 import io.tamada.command.RemoteCluster;
 import io.tamada.command.UnifiedDiff;
+import io.tamada.command.YesOption;
 import io.tamada.config.DcsSettings;
 import io.tamada.core.cluster.ConfigChange.Author;
 import io.tamada.core.port.ClusterStore.WriteResult;
@@ -23,10 +25,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// Changes the dynamic configuration, by options, a file, or an editor.
+@GroupedAs(parent = "config", name = "edit")
 @Command(
         name = "edit-config",
         description = {
@@ -35,9 +39,9 @@ import picocli.CommandLine.Parameters;
         },
         footerHeading = "%nExamples:%n",
         footer = {
-            "  tamada edit-config",
-            "  tamada edit-config --pg work_mem=8MB",
-            "  tamada edit-config --set synchronous_mode=true --force"
+            "  tamada config edit",
+            "  tamada config edit --pg work_mem=8MB",
+            "  tamada config edit --set synchronous_mode=true --yes"
         })
 public final class EditConfigCommand extends DcsCommand {
 
@@ -82,10 +86,7 @@ public final class EditConfigCommand extends DcsCommand {
                     "Replace the whole configuration with a YAML file. Use - for standard input.")
     private @Nullable String replacement;
 
-    @Option(
-            names = {"--force"},
-            description = "Do not prompt for confirmation.")
-    private boolean force;
+    @Mixin private YesOption.YesOrForceOption yes = new YesOption.YesOrForceOption();
 
     /// The new configuration.
     ///
@@ -132,9 +133,9 @@ public final class EditConfigCommand extends DcsCommand {
             retention.messages().forEach(message -> print(message + "\n"));
         }
         boolean piped = STANDARD_INPUT.equals(applied) || STANDARD_INPUT.equals(replacement);
-        if (piped && !force) {
+        if (piped && !yes.isGiven()) {
             print("Use --force option to apply changes\n");
-        } else if (force || dialogue().confirm("Apply these changes?")) {
+        } else if (yes.confirms(this, "Apply these changes?")) {
             write(settings, name, edit, stored.revision());
             print("Configuration changed\n");
         }

@@ -3,6 +3,7 @@ package io.tamada.cli.change;
 import io.tamada.command.ControlCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.ExitCodes;
+import io.tamada.command.GroupedAs;
 import io.tamada.command.MemberApi;
 import io.tamada.command.MemberOption;
 import io.tamada.command.RoleChoice;
@@ -22,6 +23,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /// Cancels scheduled restarts or a scheduled switchover.
+@GroupedAs(parent = "cluster", name = "flush")
 @Command(
         name = "flush",
         description = {
@@ -29,7 +31,10 @@ import picocli.CommandLine.Spec;
             "This also cancels a restart or switchover that is waiting for long transactions to finish."
         },
         footerHeading = "%nExamples:%n",
-        footer = {"  tamada flush switchover", "  tamada flush restart --member db2"})
+        footer = {
+            "  tamada cluster flush switchover",
+            "  tamada cluster flush restart --member db2"
+        })
 public final class FlushCommand extends ControlCommand {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);

@@ -48,12 +48,12 @@ public abstract class LeaderCommand extends ControlCommand {
             name = "switchover",
             description = {
                 "Make a standby the leader, without losing commits.",
-                "The primary shuts down cleanly before the standby is promoted, and then rejoins as a standby. Without --force, the command prompts for the values that you do not give."
+                "The primary shuts down cleanly before the standby is promoted, and then rejoins as a standby. Without --yes, the command prompts for the values that you do not give."
             },
             footerHeading = "%nExamples:%n",
             footer = {
                 "  tamada switchover",
-                "  tamada switchover --candidate db2 --force",
+                "  tamada switchover --candidate db2 --yes",
                 "  tamada switchover --candidate db2 --scheduled '2027-01-31 03:00'"
             })
     public static final class SwitchoverCommand extends LeaderCommand {
@@ -93,7 +93,7 @@ public abstract class LeaderCommand extends ControlCommand {
                 boolean follows =
                         place.view().config() != null && place.view().config().standbyCluster();
                 from =
-                        force
+                        !prompts()
                                 ? from
                                 : dialogue().prompt(follows ? "Standby Leader" : "Primary", from);
             }
@@ -105,7 +105,7 @@ public abstract class LeaderCommand extends ControlCommand {
             String to = candidate(place, "switchover");
             ProxySurvey.warnAboutCandidate(place.settings(), place.view(), to, this::warn);
             String at = scheduled;
-            if (at == null && !force) {
+            if (at == null && prompts()) {
                 at =
                         dialogue()
                                 .prompt(
@@ -150,7 +150,7 @@ public abstract class LeaderCommand extends ControlCommand {
             name = "failover",
             description = {
                 "Promote a standby when the leader has failed.",
-                "Commits that the candidate has not received are lost. Without --force, the command refuses to run while the leader responds as a primary; use switchover in that case."
+                "Commits that the candidate has not received are lost. The command refuses to run while the leader responds as a primary; use switchover in that case."
             },
             footerHeading = "%nExamples:%n",
             footer = {"  tamada failover --candidate db2"})
@@ -161,6 +161,12 @@ public abstract class LeaderCommand extends ControlCommand {
                 description =
                         "Confirm that the former primary is off, so that a member that is missing from the failsafe key can be promoted. If it still runs, there will be two primaries.")
         private boolean formerPrimaryIsOff;
+
+        @Option(
+                names = "--skip-leader-check",
+                description =
+                        "Fail over even if the leader responds as a primary. Default: refuse.")
+        private boolean skipsLeaderCheck;
 
         @Override
         public void run(DcsOptions store) throws DcsOptions.CommandException {
@@ -173,12 +179,12 @@ public abstract class LeaderCommand extends ControlCommand {
             }
             Member wanted = place.member(to);
             Member leader = place.leader();
-            if (leader != null && !force) {
+            if (leader != null && !force && !skipsLeaderCheck) {
                 MemberApi.MemberApiResponse alive = place.api().get(leader, "/primary");
                 if (alive.isSuccess()) {
                     throw new DcsOptions.CommandException(
                             1,
-                            "%s is the leader and is healthy (%s/primary: %d); use tamada switchover, which loses no commits, or add --force"
+                            "%s is the leader and is healthy (%s/primary: %d); use tamada switchover, which loses no commits, or add --skip-leader-check"
                                     .formatted(
                                             leader.name(),
                                             leader.apiUrl().replaceFirst("/patroni$", ""),
@@ -247,7 +253,7 @@ public abstract class LeaderCommand extends ControlCommand {
         }
         String to = candidate;
         if (to == null) {
-            to = force ? "" : dialogue().prompt("Candidate " + quoted(others), "");
+            to = !prompts() ? "" : dialogue().prompt("Candidate " + quoted(others), "");
         }
         if (!to.isEmpty() && to.equals(now)) {
             throw new DcsOptions.CommandException(

@@ -3,6 +3,7 @@ package io.tamada.cli.change;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.command.ControlCommand;
 import io.tamada.command.DcsOptions;
+import io.tamada.command.GroupedAs;
 import io.tamada.command.MemberApi;
 import io.tamada.command.TimeArgument;
 import io.tamada.command.WatchOptions;
@@ -49,6 +50,7 @@ public abstract class PauseCommand extends ControlCommand {
         this.done = done;
     }
 
+    @GroupedAs(parent = "cluster", name = "pause")
     @Command(
             name = "pause",
             description = {
@@ -56,7 +58,10 @@ public abstract class PauseCommand extends ControlCommand {
                 "While the cluster is paused, the agents do not start, stop or promote PostgreSQL on their own. If it is already paused, --reason, --for and --until update the reason and the end of the pause."
             },
             footerHeading = "%nExamples:%n",
-            footer = {"  tamada pause --wait", "  tamada pause --reason 'kernel upgrade' --for 2h"})
+            footer = {
+                "  tamada cluster pause --wait",
+                "  tamada cluster pause --reason 'kernel upgrade' --for 2h"
+            })
     public static final class On extends PauseCommand {
 
         @Option(
@@ -75,14 +80,14 @@ public abstract class PauseCommand extends ControlCommand {
                     names = {"--until"},
                     paramLabel = "TIME",
                     description =
-                            "End the pause automatically at this time, such as '2027-01-31 06:00'. Default: pause until tamada resume.")
+                            "End the pause automatically at this time, such as '2027-01-31 06:00'. Default: pause until tamada cluster resume.")
             private @Nullable String until;
 
             @Option(
                     names = {"--for"},
                     paramLabel = "DURATION",
                     description =
-                            "End the pause automatically after this time, such as 90min or 2h. Default: pause until tamada resume.")
+                            "End the pause automatically after this time, such as 90min or 2h. Default: pause until tamada cluster resume.")
             private @Nullable String length;
         }
 
@@ -98,11 +103,12 @@ public abstract class PauseCommand extends ControlCommand {
         }
     }
 
+    @GroupedAs(parent = "cluster", name = "resume")
     @Command(
             name = "resume",
             description = "Leave maintenance mode and enable automatic failover.",
             footerHeading = "%nExamples:%n",
-            footer = {"  tamada resume --wait"})
+            footer = {"  tamada cluster resume --wait"})
     public static final class Off extends PauseCommand {
         Off() {
             super(false, "resumed");

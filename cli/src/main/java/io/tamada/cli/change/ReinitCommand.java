@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.command.ControlCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.ExitCodes;
+import io.tamada.command.GroupedAs;
 import io.tamada.command.MemberApi;
 import io.tamada.command.MemberOption;
 import io.tamada.command.RoleChoice;
@@ -19,16 +20,17 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// Re-clones standbys.
+@GroupedAs(parent = "node", name = "reinit")
 @Command(
         name = "reinit",
         description = {
             "Re-clone a standby, replacing its data directory.",
-            "If you name no member, the command prompts for one. With --force you must name the members."
+            "If you name no member, the command prompts for one. With --yes you must name the members."
         },
         footerHeading = "%nExamples:%n",
         footer = {
-            "  tamada reinit --member db2",
-            "  tamada reinit --member db2 --from-leader --wait --force"
+            "  tamada node reinit --member db2",
+            "  tamada node reinit --member db2 --from-leader --wait --yes"
         })
 public final class ReinitCommand extends ControlCommand {
 
@@ -57,6 +59,12 @@ public final class ReinitCommand extends ControlCommand {
 
     @Mixin private MemberOption memberOption = new MemberOption();
 
+    @Option(
+            names = "--cancel-running-task",
+            description =
+                    "Cancel a task that the member is running, such as a clone or a rewind. Default: prompt, or with --yes, fail.")
+    private boolean cancelsTask;
+
     @Override
     protected String memberOptionName() {
         return MemberOption.NAME;
@@ -68,10 +76,11 @@ public final class ReinitCommand extends ControlCommand {
         List<String> wanted = memberOption.selected(names, place.view());
         List<Member> members = members(place, RoleChoice.REPLICA, wanted);
         if (wanted.isEmpty()) {
-            if (force) {
+            if (!prompts()) {
                 throw new DcsOptions.CommandException(
                         ExitCodes.BAD_CONFIGURATION,
-                        "with --force, name the standbys to reinitialize: --member NAME");
+                        "with %s, name the standbys to reinitialize: --member NAME"
+                                .formatted(force ? "--force" : "--yes"));
             }
             String name =
                     dialogue()
@@ -100,7 +109,7 @@ public final class ReinitCommand extends ControlCommand {
     }
 
     private boolean begins(ClusterContext place, Member member) throws DcsOptions.CommandException {
-        boolean forced = force;
+        boolean forced = force || cancelsTask;
         while (true) {
             String body = json(Map.of("force", forced, "from-leader", fromLeader));
             MemberApi.MemberApiResponse answer =
@@ -108,6 +117,7 @@ public final class ReinitCommand extends ControlCommand {
             boolean good = report("reinitialize", member, answer);
             if (good
                     || forced
+                    || !prompts()
                     || !answer.text().endsWith(UNDER_WAY)
                     || !dialogue().confirm("Do you want to cancel it and reinitialize anyway?")) {
                 return good;

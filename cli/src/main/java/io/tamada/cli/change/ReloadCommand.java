@@ -1,6 +1,7 @@
 package io.tamada.cli.change;
 
 import io.tamada.command.DcsOptions;
+import io.tamada.command.GroupedAs;
 import io.tamada.command.MemberApi;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.member.Member;
@@ -8,11 +9,12 @@ import java.util.List;
 import picocli.CommandLine.Command;
 
 /// Makes agents reload their configuration files.
+@GroupedAs(parent = "config", name = "reload")
 @Command(
         name = "reload",
         description = "Make the agents reload their configuration files.",
         footerHeading = "%nExamples:%n",
-        footer = {"  tamada reload", "  tamada reload --member db2 --force"})
+        footer = {"  tamada config reload", "  tamada config reload --member db2 --yes"})
 public final class ReloadCommand extends MembersCommand {
 
     @Override

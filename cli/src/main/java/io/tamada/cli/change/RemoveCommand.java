@@ -4,6 +4,7 @@ import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.ExitCodes;
 import io.tamada.command.FormatOption;
+import io.tamada.command.GroupedAs;
 import io.tamada.command.MemberRows;
 import io.tamada.command.NodeOnly;
 import io.tamada.config.DcsSettings;
@@ -18,6 +19,7 @@ import picocli.CommandLine.Parameters;
 /// Deletes the keys of a cluster from etcd.
 @Unaudited
 @NodeOnly
+@GroupedAs(parent = "cluster", name = "remove")
 @Command(
         name = "remove",
         description = {
@@ -25,7 +27,7 @@ import picocli.CommandLine.Parameters;
             "Stop the agents of the cluster first. The data directories of the members are not touched. The command prompts for the name of the cluster, for a confirmation phrase and, if there is a leader, for its name."
         },
         footerHeading = "%nExamples:%n",
-        footer = {"  tamada remove main"})
+        footer = {"  tamada cluster remove main"})
 public final class RemoveCommand extends DcsCommand {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -38,6 +40,11 @@ public final class RemoveCommand extends DcsCommand {
     private String scope = "";
 
     @Mixin private FormatOption output = new FormatOption();
+
+    @Override
+    protected boolean acceptsClusterOption() {
+        return false;
+    }
 
     @Override
     public void run(DcsOptions store) throws DcsOptions.CommandException {

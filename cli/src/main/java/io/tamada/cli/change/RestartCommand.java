@@ -7,6 +7,7 @@ import io.tamada.command.MemberApi;
 import io.tamada.command.RestartOrder;
 import io.tamada.command.TimeArgument;
 import io.tamada.core.member.Member;
+import io.tamada.features.operations.command.DryRunOption;
 import io.tamada.features.operations.command.NoWaitOption;
 import io.tamada.features.operations.command.OperationClient;
 import io.tamada.features.operations.model.PlanResult;
@@ -34,7 +35,7 @@ import picocli.CommandLine.Option;
         footer = {
             "  tamada restart --member db2",
             "  tamada restart --rolling --pending",
-            "  tamada restart --role replica --scheduled '2027-01-31 03:00' --force"
+            "  tamada restart --role replica --scheduled '2027-01-31 03:00' --yes"
         })
 public final class RestartCommand extends MembersCommand {
 
@@ -71,6 +72,12 @@ public final class RestartCommand extends MembersCommand {
     private @Nullable String scheduled;
 
     @Option(
+            names = "--replace-scheduled",
+            description =
+                    "With --scheduled, replace a restart that is already scheduled. Default: refuse.")
+    private boolean replacesScheduled;
+
+    @Option(
             names = {"--skip-start-check"},
             description =
                     "Restart even if a trial start shows that the server would not start again.")
@@ -86,6 +93,8 @@ public final class RestartCommand extends MembersCommand {
 
     @Mixin private NoWaitOption noWait = new NoWaitOption();
 
+    @Mixin private DryRunOption dryRun = new DryRunOption();
+
     @Override
     public void run(DcsOptions store) throws DcsOptions.CommandException {
         if (rolling) {
@@ -93,9 +102,10 @@ public final class RestartCommand extends MembersCommand {
             return;
         }
         refuseIf(!noWait.waits(), "--no-wait can be used only with --rolling");
+        refuseIf(dryRun.isGiven(), "--dry-run can be used only with --rolling");
         ClusterContext place = place(store);
         List<Member> members = new ArrayList<>(members(place));
-        if (scheduled == null && !force) {
+        if (scheduled == null && prompts()) {
             scheduled =
                     dialogue()
                             .prompt(
@@ -116,7 +126,7 @@ public final class RestartCommand extends MembersCommand {
             members.subList(1, members.size()).clear();
         }
         confirmAt(when, members);
-        if (version == null && !force) {
+        if (version == null && prompts()) {
             version =
                     dialogue()
                             .prompt(
@@ -160,9 +170,12 @@ public final class RestartCommand extends MembersCommand {
                                 stop.abortsTransactions(),
                                 skipsStartCheck)
                         .toJson();
+        PlanResult result = RollingRestartPlanner.plan(parameters, place.view());
+        if (dryRun.shows(this, result)) {
+            return;
+        }
         try (var client = new OperationClient(place.settings(), place.scope(), this::print)) {
-            PlanResult.Planned plan =
-                    client.present(RollingRestartPlanner.plan(parameters, place.view()));
+            PlanResult.Planned plan = client.present(result);
             if (plan != null) {
                 confirm("Are you sure you want to start this rolling restart?", "Aborted restart");
                 client.run(RollingRestartPlanner.KIND, parameters, plan, noWait);
@@ -217,7 +230,7 @@ public final class RestartCommand extends MembersCommand {
         MemberApi api = place.api().waitingLonger(stop.waitTime());
         boolean good = true;
         for (Member member : members) {
-            if (when != null && force && member.scheduledRestart() != null) {
+            if (when != null && (force || replacesScheduled) && member.scheduledRestart() != null) {
                 place.api().send(member, "DELETE", "/restart", "");
             }
             MemberApi.MemberApiResponse answer = api.send(member, "POST", "/restart", json(body));

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/// What `tamada edit-config` adds to a change of a retention period. An operator who applies a
+/// What `tamada config edit` adds to a change of a retention period. An operator who applies a
 /// short period with an unambiguous unit confirms it.
 ///
 /// @param document the new configuration, with the confirmations.

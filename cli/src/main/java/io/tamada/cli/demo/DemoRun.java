@@ -239,7 +239,7 @@ final class DemoRun {
         }
     }
 
-    /// Follows the changes that `tamada expand`, `tamada shrink` and `tamada leave` make.
+    /// Follows the changes that `tamada expand`, `tamada shrink` and `tamada node remove` make.
     private void followTopology() throws DemoFailure {
         int before = cluster.nodes().size();
         for (String message : cluster.supervise()) {
@@ -502,7 +502,7 @@ final class DemoRun {
                     "The writer connects through PgBouncer: psql %s%d/demo; read-only port %d"
                             .formatted(user, ports.pooled(), ports.pooled() + 1));
             screen.print(
-                    "A switchover does not interrupt it: tamada -c %s drill switchover"
+                    "A switchover does not interrupt it: tamada -c %s cluster drill switchover"
                             .formatted(cluster.configFile()));
         }
     }

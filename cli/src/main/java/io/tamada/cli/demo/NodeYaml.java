@@ -64,7 +64,7 @@ record NodeYaml(
             maximum_lag_on_failover: 1048576
             # A standby that is not on the cluster's timeline is not promoted either.
             check_timeline: true%23$s
-            # Whether PgBouncer runs on every node. `tamada pooling on` enables it later.
+            # Whether PgBouncer runs on every node. `tamada config pooling on` enables it later.
             tamada:
               pooling: {enabled: %14$b, default_pool_size: 8}
               fast_failover: %22$b

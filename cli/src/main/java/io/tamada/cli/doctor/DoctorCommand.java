@@ -5,6 +5,7 @@ import io.tamada.cli.view.EtcdVotes;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DistributionServers;
+import io.tamada.command.DocumentFormatOption;
 import io.tamada.command.LeaderChangeReader;
 import io.tamada.command.LeaderHistory;
 import io.tamada.command.MajorityAdvice;
@@ -40,6 +41,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// Runs all checks that are possible from this machine. The exit code is 1 if any check fails.
@@ -63,6 +65,11 @@ public final class DoctorCommand extends DcsCommand {
             description =
                     "Runtime socket of HAProxy, for checking that it routes writes to the leader. Default: skip this check.")
     private @Nullable Path proxy;
+
+    @Mixin private DocumentFormatOption output = new DocumentFormatOption();
+
+    /// The output for a program.
+    record DoctorDocument(String cluster, int failed, List<Diagnosis.DoctorFinding> findings) {}
 
     @Override
     public void run(DcsOptions store) throws DcsOptions.CommandException {
@@ -118,7 +125,9 @@ public final class DoctorCommand extends DcsCommand {
             withoutEtcd(store, diagnosis);
         }
         int failed = diagnosis.count(Diagnosis.Grade.FAIL);
-        print(diagnosis.text());
+        print(
+                output.write(
+                        new DoctorDocument(scope, failed, diagnosis.findings()), diagnosis.text()));
         if (failed > 0) {
             throw DcsOptions.CommandException.bare(
                     1, "%d of %d checks failed".formatted(failed, diagnosis.findings().size()));
@@ -146,7 +155,7 @@ public final class DoctorCommand extends DcsCommand {
                         about,
                         chain,
                         Instant.now(),
-                        "renew the certificate file on that member, and run tamada reload");
+                        "renew the certificate file on that member, and run tamada config reload");
             }
         } catch (IOException _) {
             // Another check reports an unreachable member.

@@ -63,7 +63,7 @@ final class MemberChecks {
             diagnosis.fail(
                     "dynamic configuration",
                     "is missing from etcd",
-                    "start an agent, which creates it; then change it with tamada edit-config");
+                    "start an agent, which creates it; then change it with tamada config edit");
             return;
         }
         List<String> wrong = new ArrayList<>(SettingsAsWritten.of(config.json()).errors());
@@ -73,7 +73,7 @@ final class MemberChecks {
                         diagnosis.warn(
                                 "dynamic configuration",
                                 error,
-                                "the setting does not take effect as written; correct it with tamada edit-config"));
+                                "the setting does not take effect as written; correct it with tamada config edit"));
         LeaseTiming timing =
                 config.timing(
                         view.members().stream().allMatch(Member::isTamada)
@@ -101,13 +101,13 @@ final class MemberChecks {
                                     timing.loopWait().toSeconds(),
                                     timing.retryTimeout().toSeconds()),
                     "ttl must be at least loop_wait + 2 * retry_timeout, and values below 20, 1"
-                            + " and 3 require that every member runs Tamada; change them with tamada edit-config");
+                            + " and 3 require that every member runs Tamada; change them with tamada config edit");
         }
         if (config.pause()) {
             diagnosis.warn(
                     "pause",
                     "the cluster is paused, so automatic failover is disabled",
-                    "run tamada resume to end the pause");
+                    "run tamada cluster resume to end the pause");
         }
     }
 
@@ -214,7 +214,7 @@ final class MemberChecks {
                                 diagnosis.warn(
                                         name,
                                         "its agent is stopped or cannot reach etcd (" + left + ")",
-                                        "start its agent, or read its log if it is running; if the member is permanently lost, run: tamada leave "
+                                        "start its agent, or read its log if it is running; if the member is permanently lost, run: tamada node remove "
                                                 + name));
     }
 

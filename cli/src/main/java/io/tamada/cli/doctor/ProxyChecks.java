@@ -73,7 +73,7 @@ final class ProxyChecks {
                                     leader == null
                                             ? "the cluster has no leader"
                                             : "the leader is " + leader),
-                    "compare its servers and health checks with the output of tamada haproxy-config");
+                    "compare its servers and health checks with the output of tamada config haproxy");
         }
     }
 

@@ -1,6 +1,7 @@
 package io.tamada.cli.explain;
 
 import io.tamada.cli.explain.RuleCatalog.DocumentedRule;
+import io.tamada.command.DocumentFormatOption;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -12,6 +13,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
@@ -40,13 +42,15 @@ public final class ExplainCommand implements Callable<Integer> {
                             + " and brackets are ignored. Default: list all codes.")
     private List<String> codes = new ArrayList<>();
 
+    @Mixin private DocumentFormatOption output = new DocumentFormatOption();
+
     /// Explains the known codes even if others are unknown. Any unknown code gives exit code 2.
     @Override
     public Integer call() {
         CommandLine command = Objects.requireNonNull(spec).commandLine();
         RuleCatalog catalog = new RuleCatalog();
         if (codes.isEmpty()) {
-            print(command.getOut(), list(catalog));
+            print(command.getOut(), output.write(catalog.all(), list(catalog)));
             return CommandLine.ExitCode.OK;
         }
         Set<DocumentedRule> rules = new LinkedHashSet<>();
@@ -61,7 +65,11 @@ public final class ExplainCommand implements Callable<Integer> {
         }
         print(
                 command.getOut(),
-                rules.stream().map(ExplainCommand::describe).collect(Collectors.joining("\n")));
+                output.write(
+                        List.copyOf(rules),
+                        rules.stream()
+                                .map(ExplainCommand::describe)
+                                .collect(Collectors.joining("\n"))));
         if (errors.isEmpty()) {
             return CommandLine.ExitCode.OK;
         }

@@ -2,6 +2,7 @@ package io.tamada.cli.haproxy;
 
 import io.tamada.cli.cluster.ClusterSource;
 import io.tamada.cli.cluster.ReportedCluster;
+import io.tamada.command.GroupedAs;
 import io.tamada.config.TextFile;
 import io.tamada.haproxy.HaproxyConfig;
 import io.tamada.haproxy.HaproxyRuntime;
@@ -31,6 +32,7 @@ import picocli.CommandLine.Spec;
 /// Prints a configuration for HAProxy, or updates the members of a running HAProxy. The exit code
 /// is 0 on success, 1 if the cluster or the proxy is unreachable or a reload is needed, and 2 for a
 /// usage error.
+@GroupedAs(parent = "config", name = "haproxy")
 @Command(
         name = "haproxy-config",
         description = {
@@ -40,9 +42,9 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {
-            "  tamada haproxy-config --from https://db1:8008 --ca-file ca.pem",
-            "  tamada haproxy-config --member db1=192.0.2.11:5432,8008",
-            "  tamada haproxy-config --from https://db1:8008 --ca-file ca.pem --apply"
+            "  tamada config haproxy --from https://db1:8008 --ca-file ca.pem",
+            "  tamada config haproxy --member db1=192.0.2.11:5432,8008",
+            "  tamada config haproxy --from https://db1:8008 --ca-file ca.pem --apply"
         })
 public final class HaproxyConfigCommand implements Callable<Integer> {
 
@@ -433,7 +435,7 @@ public final class HaproxyConfigCommand implements Callable<Integer> {
     }
 
     private void warn(@Nullable String text) {
-        command().getErr().println("tamada haproxy-config: " + text);
+        command().getErr().println("tamada config haproxy: " + text);
         command().getErr().flush();
     }
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class ProxyCoverage {
 
     public static final String ADVICE =
-            "add the member to the proxy (for HAProxy: tamada haproxy-config --apply), or run"
+            "add the member to the proxy (for HAProxy: tamada config haproxy --apply), or run"
                     + " tamada-haproxy.service on the proxy's machine to add members automatically";
 
     /// A client that does not identify itself as HAProxy counts as a proxy after this many checks.

@@ -1,5 +1,6 @@
 package io.tamada.cli.locationapi;
 
+import io.tamada.command.GroupedAs;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -15,6 +16,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /// Runs a location API in the foreground.
+@GroupedAs(parent = "node", name = "location-api")
 @Command(
         name = "location-api",
         description = {
@@ -26,8 +28,8 @@ import picocli.CommandLine.Option;
         },
         footerHeading = "%nExamples:%n",
         footer = {
-            "  tamada location-api --app main --resolve node",
-            "  tamada location-api --app main --hosts 192.0.2.11,192.0.2.12"
+            "  tamada node location-api --app main --resolve node",
+            "  tamada node location-api --app main --hosts 192.0.2.11,192.0.2.12"
         })
 public final class LocationApiCommand implements Callable<Integer> {
 

@@ -3,8 +3,10 @@ package io.tamada.cli.node;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.ExitCodes;
+import io.tamada.command.GroupedAs;
 import io.tamada.command.NodeOnly;
 import io.tamada.command.SingleMemberOption;
+import io.tamada.command.YesOption;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -12,6 +14,7 @@ import picocli.CommandLine.Parameters;
 
 /// Removes a node from its cluster permanently.
 @NodeOnly
+@GroupedAs(parent = "node", name = "remove")
 @Command(
         name = "leave",
         description = {
@@ -22,7 +25,7 @@ import picocli.CommandLine.Parameters;
                     + " command on any other node."
         },
         footerHeading = "%nExamples:%n",
-        footer = {"  tamada leave", "  tamada leave db2"})
+        footer = {"  tamada node remove", "  tamada node remove db2"})
 public final class LeaveCommand extends DcsCommand {
 
     private static final int NAME_LIMIT = 255;
@@ -35,11 +38,18 @@ public final class LeaveCommand extends DcsCommand {
 
     @Mixin private SingleMemberOption memberOption = new SingleMemberOption();
 
+    @Mixin private YesOption yes = new YesOption();
+
+    /// Asks the operator for confirmation, after the checks have passed.
+    interface RemovalPrompt {
+        void confirm(String node) throws DcsOptions.CommandException;
+    }
+
     @Override
     public void run(DcsOptions store) throws DcsOptions.CommandException {
         String name = memberOption.selected(argument);
         if (name == null) {
-            new LocalDeparture(store.localAgent(), this::printMessage).run();
+            new LocalDeparture(store.localAgent(), this::printMessage).run(this::confirm);
         } else if (name.isBlank() || name.length() > NAME_LIMIT) {
             // A script's unset variable must not remove the local node.
             throw new DcsOptions.CommandException(
@@ -47,8 +57,13 @@ public final class LeaveCommand extends DcsCommand {
                     "NAME: found %d characters, expected the name of a member, of 1 to %d characters"
                             .formatted(name.strip().length(), NAME_LIMIT));
         } else {
-            new MemberRemoval(store.settings(), this::printMessage).run(name.strip());
+            new MemberRemoval(store.settings(), this::printMessage)
+                    .run(name.strip(), this::confirm);
         }
+    }
+
+    private void confirm(String node) throws DcsOptions.CommandException {
+        yes.requireOnTerminal(this, "Remove %s from the cluster permanently?".formatted(node));
     }
 
     private void printMessage(String line) {

@@ -15,14 +15,15 @@ import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Implements `tamada leave` without a name: asks the node of this machine or container to leave.
+/// Implements `tamada node remove` without a name: asks the node of this machine or container to
+/// leave.
 ///
 /// @param agent null in a container, which has no configuration file of an agent.
 record LocalDeparture(@Nullable AgentSettings agent, Consumer<String> out) {
 
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(90);
 
-    void run() throws CommandException {
+    void run(LeaveCommand.RemovalPrompt prompt) throws CommandException {
         Path volume = NodeVolume.of(agent);
         if (!NodeVolume.hasNode(volume)
                 || !System.getenv().getOrDefault("ETCD_HOSTS", "").isBlank()) {
@@ -30,7 +31,7 @@ record LocalDeparture(@Nullable AgentSettings agent, Consumer<String> out) {
                     ExitCodes.BAD_CONFIGURATION,
                     ("found no node with managed etcd in %s. To remove a member that uses an"
                                     + " external etcd (etcd3 or ETCD_HOSTS), or a node of another"
-                                    + " machine, stop it and run: tamada leave NAME")
+                                    + " machine, stop it and run: tamada node remove NAME")
                             .formatted(volume));
         }
         OperatorRequest request = OperatorRequest.leave(volume);
@@ -39,6 +40,7 @@ record LocalDeparture(@Nullable AgentSettings agent, Consumer<String> out) {
             out.accept("This node has already left the cluster. " + rejoin);
             return;
         }
+        prompt.confirm("this node");
         try {
             String unit = unit();
             request.submit(/* forced= */ false);
@@ -80,7 +82,7 @@ record LocalDeparture(@Nullable AgentSettings agent, Consumer<String> out) {
             throw new CommandException(
                     1,
                     "the agent of this node is not running. Start it, or run on another node: tamada"
-                            + " leave "
+                            + " node remove "
                             + agent.name());
         }
         return Systemctl.unitLedBy(process.pid());

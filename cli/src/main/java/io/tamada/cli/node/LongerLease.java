@@ -64,7 +64,7 @@ final class LongerLease implements AutoCloseable {
             throw new CommandException(
                     1,
                     ("%s; the cluster keeps the increased ttl and retry_timeout until"
-                                    + " you run: tamada edit-config -s ttl=%d -s retry_timeout=%d")
+                                    + " you run: tamada config edit -s ttl=%d -s retry_timeout=%d")
                             .formatted(
                                     failure.getMessage(),
                                     usual.ttl().toSeconds(),

@@ -7,6 +7,7 @@ import io.tamada.command.EtcdMembershipReader;
 import io.tamada.command.ExitCodes;
 import io.tamada.command.LeaderHistory;
 import io.tamada.command.MemberApi;
+import io.tamada.command.Prompter;
 import io.tamada.command.WatchOptions;
 import io.tamada.config.DcsSettings;
 import io.tamada.config.mapping.SettingsMapping;
@@ -32,8 +33,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Implements `tamada leave NAME`. The command only records the removal in the DCS and waits: the
-/// node that manages the membership removes the etcd member, and the leader drops the slot.
+/// Implements `tamada node remove NAME`. The command only records the removal in the DCS and waits:
+/// the node that manages the membership removes the etcd member, and the leader drops the slot.
 final class MemberRemoval {
 
     private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(10);
@@ -57,13 +58,18 @@ final class MemberRemoval {
         this.out = out;
     }
 
-    void run(String typed) throws CommandException {
+    void run(String typed, LeaveCommand.RemovalPrompt prompt) throws CommandException {
         ClusterView view = view();
         try (EtcdConnection etcd = EtcdConnection.open(SettingsMapping.etcd(settings.etcd3()))) {
             RemovalResult result = check(typed, view, etcd);
             if (result instanceof RemovalResult.LeaseNotExpired(MemberName name)) {
                 requireUnneeded(name, view);
                 result = check(typed, awaitExpiry(name, view), etcd);
+            }
+            if (result instanceof RemovalResult.Allowed) {
+                prompt.confirm(typed);
+                // The node may have returned while the prompt was open.
+                result = Prompter.isTerminal() ? check(typed, view(), etcd) : result;
             }
             switch (result) {
                 case RemovalResult.Allowed allowed -> remove(allowed, etcd);
@@ -98,7 +104,7 @@ final class MemberRemoval {
                             failure.getMessage()
                                     + "\nA node can be removed only while a majority of the voting etcd"
                                     + " members is running. If the nodes manage etcd and that majority is"
-                                    + " permanently lost, run tamada recover-etcd first.");
+                                    + " permanently lost, run tamada node recover-etcd first.");
         }
     }
 
@@ -202,7 +208,7 @@ final class MemberRemoval {
                 throw new CommandException(
                         1,
                         ("the removal of %s is recorded, but has not finished yet. It continues in"
-                                        + " the background; tamada membership shows what it waits"
+                                        + " the background; tamada node list shows what it waits"
                                         + " for.")
                                 .formatted(name));
             }
@@ -230,14 +236,14 @@ final class MemberRemoval {
         ClusterConfig config = view.config() == null ? ClusterConfig.DEFAULTS : view.config();
         if (config.slots().permanent().containsKey(SlotName.of(name))) {
             return "Its replication slot is a permanent slot; delete it from 'slots' with tamada"
-                    + " edit-config.";
+                    + " config edit.";
         }
         if (leader != null && !leader.isTamada()) {
             return "The leader runs Patroni, which drops the replication slot after"
                     + " member_slots_ttl.";
         }
         return config.pause()
-                ? "The leader drops its replication slot after tamada resume."
+                ? "The leader drops its replication slot after tamada cluster resume."
                 : "The leader drops its replication slot.";
     }
 

@@ -10,8 +10,9 @@ import picocli.CommandLine.Option;
 @Command(
         name = "node",
         description = {
-            "Run a node with managed etcd in the foreground, as in a container.",
-            "The node consists of the agent, its etcd member and node discovery. All settings"
+            "List, add, remove and repair nodes, or run one in a container.",
+            "Without a subcommand, the command runs a node with managed etcd in the foreground."
+                    + " The node consists of the agent, its etcd member and node discovery. All settings"
                     + " come from environment variables. POSTGRES_SUPERUSER_PASSWORD and"
                     + " POSTGRES_REPLICATION_PASSWORD are required. APP_NAME names the cluster. Set"
                     + " LOCATIONS, LOCATION_DNS or LOCATION_API_URLS to find the other nodes;"
@@ -19,7 +20,7 @@ import picocli.CommandLine.Option;
                     + " are described in docs/reference/variables.md."
         },
         footerHeading = "%nExamples:%n",
-        footer = {"  tamada node"})
+        footer = {"  tamada node list", "  tamada node remove db2", "  tamada node"})
 public final class NodeCommand implements Callable<Integer> {
 
     @Option(

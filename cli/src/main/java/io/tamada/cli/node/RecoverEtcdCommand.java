@@ -4,6 +4,7 @@ import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.ExitCodes;
+import io.tamada.command.GroupedAs;
 import io.tamada.command.NodeOnly;
 import io.tamada.node.NodeVolume;
 import io.tamada.node.OperatorRequest;
@@ -19,6 +20,7 @@ import picocli.CommandLine.Option;
 
 /// Recovers etcd after a majority of its voting members is permanently lost.
 @NodeOnly
+@GroupedAs(parent = "node", name = "recover-etcd")
 @Command(
         name = "recover-etcd",
         description = {
@@ -29,23 +31,24 @@ import picocli.CommandLine.Option;
                     + " brain."
         },
         footerHeading = "%nExamples:%n",
-        footer = {"  tamada recover-etcd", "  tamada recover-etcd --yes"})
+        footer = {"  tamada node recover-etcd", "  tamada node recover-etcd --yes"})
 public final class RecoverEtcdCommand extends DcsCommand {
 
     @Option(
-            names = "--yes",
+            names = {"-y", "--yes"},
             description =
                     "Do not prompt for confirmation. All safety checks still apply."
                             + " Default: prompt.")
     private boolean yes;
 
     @Option(
-            names = "--force",
+            names = "--skip-majority-checks",
             description =
-                    "Do not prompt for confirmation, and skip two safety checks:"
-                            + " recover even if the running voting members could form a majority,"
-                            + " or if one of them has newer etcd data. To skip only the prompt,"
-                            + " use --yes. Default: off.")
+                    "Recover even if the running voting members could form a majority, or if one of them has newer etcd data. Default: refuse.")
+    private boolean skipsChecks;
+
+    /// This implies both of the other options.
+    @Option(names = "--force", hidden = true)
     private boolean force;
 
     @Override
@@ -63,7 +66,7 @@ public final class RecoverEtcdCommand extends DcsCommand {
             }
             OperatorRequest request = OperatorRequest.recoverEtcd(volume);
             request.forget();
-            request.submit(force);
+            request.submit(force || skipsChecks);
             OperatorRequest.OperatorResponse answer =
                     request.awaitResponse(OperatorRequest.RECOVERY_AWAITED);
             request.forget();

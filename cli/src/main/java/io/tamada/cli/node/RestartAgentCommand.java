@@ -5,6 +5,7 @@ import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.ExitCodes;
+import io.tamada.command.GroupedAs;
 import io.tamada.command.NodeOnly;
 import io.tamada.command.Systemctl;
 import io.tamada.config.AgentSettings;
@@ -22,6 +23,7 @@ import picocli.CommandLine.Option;
 
 /// Restarts the agent of this machine, for example after an upgrade.
 @NodeOnly
+@GroupedAs(parent = "node", name = "restart-agent")
 @Command(
         name = "restart-agent",
         description = {
@@ -30,7 +32,7 @@ import picocli.CommandLine.Option;
                     + " those through a proxy."
         },
         footerHeading = "%nExamples:%n",
-        footer = {"  tamada restart-agent"})
+        footer = {"  tamada node restart-agent"})
 public final class RestartAgentCommand extends DcsCommand {
 
     @Option(

@@ -75,7 +75,7 @@ public final class VoteSettling {
             while (etcd == null || !etcd.isSettled(leader(connection))) {
                 if (System.nanoTime() - deadline > 0
                         || !WatchOptions.slept(POLL_INTERVAL_SECONDS)) {
-                    out.accept("The etcd votes are still changing; see: tamada membership");
+                    out.accept("The etcd votes are still changing; see: tamada node list");
                     return new VoteWaitResult(etcd, /* timedOut= */ true);
                 }
                 etcd = EtcdMembershipReader.read(connection, settings);

@@ -2,6 +2,7 @@ package io.tamada.cli.query;
 
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
+import io.tamada.command.GroupedAs;
 import io.tamada.command.MemberRows;
 import io.tamada.command.RoleChoice;
 import io.tamada.config.DcsSettings;
@@ -15,6 +16,7 @@ import picocli.CommandLine.Parameters;
 
 /// Prints the address of a member's PostgreSQL server.
 @Unaudited
+@GroupedAs(parent = "cluster", name = "dsn")
 @Command(
         name = "dsn",
         description = {
@@ -22,7 +24,11 @@ import picocli.CommandLine.Parameters;
             "The output is a connection string for psql and other libpq clients. By default it is that of the leader."
         },
         footerHeading = "%nExamples:%n",
-        footer = {"  tamada dsn", "  tamada dsn --role replica", "  tamada dsn --member db2"})
+        footer = {
+            "  tamada cluster dsn",
+            "  tamada cluster dsn --role replica",
+            "  tamada cluster dsn --member db2"
+        })
 public final class DsnCommand extends DcsCommand {
 
     @Parameters(

@@ -1,6 +1,7 @@
 package io.tamada.cli.query;
 
 import io.tamada.command.DcsOptions;
+import io.tamada.command.GroupedAs;
 import io.tamada.command.MemberRows;
 import io.tamada.command.OperatorCommand;
 import io.tamada.command.OutputFormat;
@@ -27,6 +28,7 @@ import picocli.CommandLine.Parameters;
 /// Runs SQL on a member's server. As in patronictl, `-c` and `-d` mean the SQL command and the
 /// database here, so the short options that locate the cluster must precede the command's name.
 @Unaudited
+@GroupedAs(parent = "cluster", name = "query")
 @Command(
         name = "query",
         description = {
@@ -35,8 +37,8 @@ import picocli.CommandLine.Parameters;
         },
         footerHeading = "%nExamples:%n",
         footer = {
-            "  tamada query -U postgres --password --command 'SELECT now()'",
-            "  tamada query --member db2 -U postgres --file check.sql --format json"
+            "  tamada cluster query -U postgres --password --command 'SELECT now()'",
+            "  tamada cluster query --member db2 -U postgres --file check.sql --format json"
         })
 public final class QueryCommand extends OperatorCommand {
 

@@ -6,6 +6,7 @@ import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.ExitCodes;
+import io.tamada.command.GroupedAs;
 import io.tamada.command.MemberApi;
 import io.tamada.command.MembersWithoutDcs;
 import io.tamada.command.NodeOnly;
@@ -45,6 +46,7 @@ import picocli.CommandLine.Option;
 /// broken.
 @Unaudited
 @NodeOnly
+@GroupedAs(parent = "cluster", name = "report")
 @Command(
         name = "report",
         description = {
@@ -52,7 +54,7 @@ import picocli.CommandLine.Option;
             "The ZIP archive contains the configuration without secrets, the state of each member, the events, the journals, the versions and the last log lines. Logs may quote data, so read the archive before you share it."
         },
         footerHeading = "%nExamples:%n",
-        footer = {"  tamada report", "  tamada report --failover"})
+        footer = {"  tamada cluster report", "  tamada cluster report --failover"})
 public final class ReportCommand extends DcsCommand {
 
     @Option(

@@ -3,6 +3,7 @@ package io.tamada.cli.setup;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
+import io.tamada.command.GroupedAs;
 import io.tamada.command.NodeOnly;
 import io.tamada.command.Prompter;
 import io.tamada.config.AgentSettings;
@@ -23,11 +24,12 @@ import picocli.CommandLine.Option;
 /// Prints the CA certificate with which clients verify the nodes of a cluster.
 @Unaudited
 @NodeOnly
+@GroupedAs(parent = "access", name = "ca-certificate")
 @Command(
         name = "ca-certificate",
         description = "Print the CA certificate that clients need for sslmode=verify-full.",
         footerHeading = "%nExamples:%n",
-        footer = {"  tamada ca-certificate", "  tamada ca-certificate --publish"})
+        footer = {"  tamada access ca-certificate", "  tamada access ca-certificate --publish"})
 public final class CaCertificateCommand extends DcsCommand {
 
     private static final String NEW_SECRET_VARIABLE = "TAMADA_NEW_SECRET";
@@ -77,7 +79,7 @@ public final class CaCertificateCommand extends DcsCommand {
                     file.toString(),
                     "no readable file",
                     "the configuration file of a node; run this command on a node as root. After"
-                            + " `tamada ca-certificate --publish`, every user can print the certificate");
+                            + " `tamada access ca-certificate --publish`, every user can print the certificate");
         }
         return Files.readString(copy);
     }

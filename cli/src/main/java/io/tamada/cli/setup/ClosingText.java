@@ -82,7 +82,7 @@ record ClosingText(
                 shared != null
                         ? "Virtual IP:      %s (in the URLs that `%s` prints)"
                                 .formatted(shared.host(), service.command("db create NAME"))
-                        : "HAProxy:         %s haproxy-config --check-plain --from %s --ca-file %s"
+                        : "HAProxy:         %s config haproxy --check-plain --from %s --ca-file %s"
                                 .formatted(
                                         NodeService.program(),
                                         ShellWord.of("https://" + api),
@@ -103,7 +103,7 @@ record ClosingText(
             lines.add(
                     "PostgreSQL must be restarted once before another node can join. At"
                             + " a convenient time, run:");
-            lines.add("  " + service.command("restart --member " + plan.name() + " --force"));
+            lines.add("  " + service.command("restart --member " + plan.name() + " --yes"));
         }
         JoinLine join = new JoinLine(settings, service, /* showsPasswords= */ false);
         lines.add("");
@@ -118,7 +118,7 @@ record ClosingText(
                 ("To add a node, run the following command on the new machine. Keep"
                                 + " it private, because it\ncontains the cluster secret. `%s` prints"
                                 + " it again.")
-                        .formatted(service.command("join-command")));
+                        .formatted(service.command("node join-command")));
         lines.add("  " + join.text());
         return lines;
     }

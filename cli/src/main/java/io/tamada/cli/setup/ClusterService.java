@@ -70,7 +70,7 @@ public record ClusterService(AgentSettings host, DedicatedFiles files, @Nullable
         // The errors are not passed on. They could quote a file that the client may not read.
         AgentSettings host = DcsOptions.of(hostFile, null).agent();
         if (host == null) {
-            throw new IOException(hostFile + " is not valid; run tamada validate-config");
+            throw new IOException(hostFile + " is not valid; run tamada config validate");
         }
         UnixUser owner = NodeFile.isRoot() ? UnixUser.byName("postgres") : null;
         if (NodeFile.isRoot() && (owner == null || NodeService.of(hostFile).unit() == null)) {

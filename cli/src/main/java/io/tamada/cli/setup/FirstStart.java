@@ -106,7 +106,7 @@ record FirstStart(NodeService service, NodePlan plan, ProgressList progress) {
         } else {
             progress.end("incomplete");
             if (notes.isEmpty()) {
-                notes.add("The etcd membership could not be read; see: tamada membership");
+                notes.add("The etcd membership could not be read; see: tamada node list");
             }
         }
         return notes;

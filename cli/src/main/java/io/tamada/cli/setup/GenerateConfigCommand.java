@@ -2,6 +2,7 @@ package io.tamada.cli.setup;
 
 import io.tamada.cli.query.ConnectionString;
 import io.tamada.command.DcsOptions;
+import io.tamada.command.GroupedAs;
 import io.tamada.command.OperatorCommand;
 import io.tamada.config.SettingTrees;
 import io.tamada.config.SettingsReader;
@@ -25,6 +26,7 @@ import picocli.CommandLine.Parameters;
 
 /// Writes an initial configuration file.
 @Unaudited
+@GroupedAs(parent = "config", name = "generate")
 @Command(
         name = "generate-config",
         description = {
@@ -34,8 +36,8 @@ import picocli.CommandLine.Parameters;
         },
         footerHeading = "%nExamples:%n",
         footer = {
-            "  tamada generate-config --sample /etc/tamada/tamada.yml",
-            "  tamada generate-config --dsn postgresql://postgres@localhost db1.yml"
+            "  tamada config generate --sample /etc/tamada/tamada.yml",
+            "  tamada config generate --dsn postgresql://postgres@localhost db1.yml"
         })
 public final class GenerateConfigCommand extends OperatorCommand {
 
@@ -66,10 +68,13 @@ public final class GenerateConfigCommand extends OperatorCommand {
     private @Nullable Path file;
 
     @Option(
-            names = {"--force"},
+            names = "--overwrite",
             description =
                     "Replace FILE if it exists. The passwords in it are lost. Default:"
                             + " refuse to replace a file.")
+    private boolean overwrites;
+
+    @Option(names = "--force", hidden = true)
     private boolean force;
 
     private final SecureRandom random = new SecureRandom();
@@ -80,9 +85,14 @@ public final class GenerateConfigCommand extends OperatorCommand {
     }
 
     @Override
+    protected boolean acceptsClusterOption() {
+        return false;
+    }
+
+    @Override
     public void run(DcsOptions store) throws DcsOptions.CommandException {
         if (file != null) {
-            NodeFile.refuseToReplace(file, force);
+            NodeFile.refuseToReplace(file, overwrites || force);
         }
         List<String> notes = new ArrayList<>();
         Map<String, Object> config =

@@ -53,7 +53,7 @@ final class GeneratedConfig {
                             + " members in production.",
                     "bootstrap",
                     "Used only when the cluster is created. To change these settings"
-                            + " later, run `tamada edit-config`.",
+                            + " later, run `tamada config edit`.",
                     "postgresql",
                     "The passwords must be the same on all members.",
                     "tamada",

@@ -2,6 +2,7 @@ package io.tamada.cli.setup;
 
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
+import io.tamada.command.GroupedAs;
 import io.tamada.command.NodeOnly;
 import io.tamada.config.AgentSettings;
 import io.tamada.rest.api.RevealsPassword;
@@ -12,6 +13,7 @@ import picocli.CommandLine.Option;
 /// Prints the line that adds another machine to this node's cluster.
 @RevealsPassword
 @NodeOnly
+@GroupedAs(parent = "node", name = "join-command")
 @Command(
         name = "join-command",
         description = {
@@ -19,7 +21,7 @@ import picocli.CommandLine.Option;
             "The output contains the cluster secret and the current passwords."
         },
         footerHeading = "%nExamples:%n",
-        footer = {"  tamada join-command", "  tamada join-command --ask-passwords"})
+        footer = {"  tamada node join-command", "  tamada node join-command --ask-passwords"})
 public final class JoinCommand extends DcsCommand {
 
     @Option(

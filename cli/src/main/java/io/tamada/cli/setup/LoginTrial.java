@@ -56,7 +56,7 @@ record LoginTrial(RunningCluster cluster, CaCertificate ca, int major, Obstacles
                             .formatted(account.option, account.user(settings), account.setting));
         }
         text.append(
-                "Nothing was changed. `tamada join-command` on a running node prints a line with the current passwords.");
+                "Nothing was changed. `tamada node join-command` on a running node prints a line with the current passwords.");
         return new CommandException(ExitCodes.BAD_CONFIGURATION, text.toString());
     }
 

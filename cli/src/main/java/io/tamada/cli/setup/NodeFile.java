@@ -24,7 +24,7 @@ final class NodeFile {
                     ExitCodes.BAD_CONFIGURATION,
                     file
                             + " exists already and may hold the only copy of its passwords;"
-                            + " specify a new file, or use --force to replace it");
+                            + " specify a new file, or use --overwrite to replace it");
         }
     }
 

@@ -4,6 +4,7 @@ import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.ExitCodes;
+import io.tamada.command.GroupedAs;
 import io.tamada.command.NodeOnly;
 import io.tamada.config.AgentSettings;
 import io.tamada.features.backup.catalog.RestoreTarget;
@@ -32,6 +33,7 @@ import picocli.CommandLine.Command;
 /// Fills the data directory of a container from a backup. The restore uses a directory of its own,
 /// which becomes the data directory only when the recovery has succeeded.
 @NodeOnly
+@GroupedAs(parent = "node", name = "restore")
 @Command(
         name = "node-restore",
         description = {
@@ -39,7 +41,7 @@ import picocli.CommandLine.Command;
             "tamada node runs this command instead of initdb when it creates a cluster."
         },
         footerHeading = "%nExamples:%n",
-        footer = {"  tamada node-restore"})
+        footer = {"  tamada node restore"})
 public final class NodeRestoreCommand extends DcsCommand {
 
     /// The messages of a restore name the options of `tamada setup`.

@@ -40,7 +40,7 @@ final class ReplicationNotice {
             return List.of(
                     "Replication is asynchronous, so a failover can lose the most recent commits.",
                     "To use synchronous replication, with which every commit waits for a standby:",
-                    "  " + service.command("edit-config -s synchronous_mode=true"));
+                    "  " + service.command("config edit -s synchronous_mode=true"));
         }
         boolean isQuorum = synchronous.mode() == SynchronousMode.QUORUM;
         List<String> lines = new ArrayList<>();
@@ -57,7 +57,7 @@ final class ReplicationNotice {
         }
         lines.add(
                 "To use asynchronous replication, with which a failover can lose the most recent commits:");
-        lines.add("  " + service.command("edit-config -s synchronous_mode=false"));
+        lines.add("  " + service.command("config edit -s synchronous_mode=false"));
         return lines;
     }
 }

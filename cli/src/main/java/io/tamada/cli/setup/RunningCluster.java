@@ -70,7 +70,7 @@ record RunningCluster(HostPort api, JsonNode document, @Nullable ClusterConfig c
                     "--join",
                     "a node with another secret, or one that does not belong to the cluster "
                             + plan.cluster(),
-                    "the line that `tamada join-command` prints on that node");
+                    "the line that `tamada node join-command` prints on that node");
         }
     }
 
@@ -110,7 +110,7 @@ record RunningCluster(HostPort api, JsonNode document, @Nullable ClusterConfig c
             throw SetupPrompts.wrong(
                     ClusterAccount.RESTAPI.option,
                     "a password that the cluster rejects",
-                    "the line that `tamada join-command` prints on a running node");
+                    "the line that `tamada node join-command` prints on a running node");
         }
         JsonNode document =
                 answers.getFirst() instanceof WebRequests.WebResult.Responded(_, String body)
@@ -194,7 +194,7 @@ record RunningCluster(HostPort api, JsonNode document, @Nullable ClusterConfig c
             throw SetupPrompts.wrong(
                     "--etcd",
                     "a managed etcd, but the cluster uses an external one",
-                    "the line that `tamada join-command` prints on a node");
+                    "the line that `tamada node join-command` prints on a node");
         }
         // The node that was named may have no vote in etcd yet, and cannot add a node then.
         NodePlan joined =
@@ -215,19 +215,19 @@ record RunningCluster(HostPort api, JsonNode document, @Nullable ClusterConfig c
                     "a name that the cluster does not have",
                     "this option on the first node only; on a running node, add the name with: "
                             + service.command(
-                                    "edit-config -s "
+                                    "config edit -s "
                                             + ShellWord.of("tamada.tls_names=" + quotedList(all))));
         }
         VirtualIp shared = VirtualIpSetup.of(plan.options());
         if (shared != null && !config.tlsNames().contains(shared.host())) {
             obstacles.warn(
                     "--virtual-ip has no effect with --join; give the whole cluster the address with: "
-                            + service.command("edit-config -s tamada.virtual_ip=" + shared));
+                            + service.command("config edit -s tamada.virtual_ip=" + shared));
         }
         if (plan.pooling() && !config.pooling().enabled()) {
             obstacles.warn(
                     "--pooling has no effect with --join; enable pooling for the whole cluster with: "
-                            + service.command("pooling on"));
+                            + service.command("config pooling on"));
         }
         return joined.with()
                 .pooling(config.pooling().enabled())

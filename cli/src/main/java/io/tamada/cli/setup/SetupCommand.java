@@ -75,10 +75,13 @@ public final class SetupCommand extends OperatorCommand {
     private @Nullable Path output;
 
     @Option(
-            names = {"--force"},
+            names = "--overwrite",
             description =
                     "Replace the configuration file if it exists. Its cluster secret"
                             + " and passwords are lost. Default: refuse to replace it.")
+    private boolean overwrites;
+
+    @Option(names = "--force", hidden = true)
     private boolean force;
 
     @Override
@@ -106,7 +109,8 @@ public final class SetupCommand extends OperatorCommand {
                                 : PathCheck.checked("--output", output));
         refuseConflicts();
         if (patroni != null) {
-            new FromPatroni(this::printMessage, this::warn).run(patroni, service, force);
+            new FromPatroni(this::printMessage, this::warn)
+                    .run(patroni, service, overwrites || force);
             return;
         }
         refuseToReplace(service.file());
@@ -194,14 +198,14 @@ public final class SetupCommand extends OperatorCommand {
     }
 
     private void refuseToReplace(Path file) throws DcsOptions.CommandException {
-        if (!force && Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+        if (!overwrites && !force && Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
             Path other =
                     file.resolveSibling(
                             (options.cluster == null ? "NAME" : options.cluster) + ".yml");
             throw SetupPrompts.wrong(
                     "--output",
                     "that " + file + " already exists",
-                    "a new file. For a second cluster on this machine, use --output %s. With --force, the existing file is replaced, and its secret and passwords are lost"
+                    "a new file. For a second cluster on this machine, use --output %s. With --overwrite, the existing file is replaced, and its secret and passwords are lost"
                             .formatted(
                                     ShellWord.of(
                                             other.equals(file)

@@ -5,7 +5,7 @@ import io.tamada.features.api.JoinCommandSource;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// Gives the agent the parts of the line that `tamada join-command` prints.
+/// Gives the agent the parts of the line that `tamada node join-command` prints.
 public final class SetupJoinSource implements JoinCommandSource {
 
     @Override

@@ -172,7 +172,7 @@ final class SetupOptions {
             names = "--taken-over",
             description =
                     "With --join, states that the cluster was created by taking over an"
-                            + " existing server. `tamada join-command` adds this option when it"
+                            + " existing server. `tamada node join-command` adds this option when it"
                             + " is needed. Default: off.")
     boolean takenOver;
 

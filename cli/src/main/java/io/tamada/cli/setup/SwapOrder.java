@@ -73,7 +73,7 @@ final class SwapOrder {
         if (leads && members.size() > 1) {
             line(
                     text,
-                    tamada.command("switchover --leader " + self + " --force"),
+                    tamada.command("switchover --leader " + self + " --yes"),
                     "interrupts clients briefly");
         }
         if (tamada.unit() == null || patroni == null) {

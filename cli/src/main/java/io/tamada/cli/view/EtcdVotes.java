@@ -22,7 +22,7 @@ public record EtcdVotes(
     /// Describes the failures that a cluster of two nodes tolerates.
     public static final String TWO_NODES =
             "with two nodes, writes continue without the standby, but losing the primary requires"
-                    + " tamada recover-etcd on the standby";
+                    + " tamada node recover-etcd on the standby";
 
     public EtcdVotes {
         unreachable = List.copyOf(unreachable);
@@ -45,7 +45,7 @@ public record EtcdVotes(
 
     /// Returns the advice for an unreachable node.
     public static String remedy(String name) {
-        return "start it or, if it is permanently lost, run: tamada leave " + name;
+        return "start it or, if it is permanently lost, run: tamada node remove " + name;
     }
 
     public static String unreachableLine(String name) {

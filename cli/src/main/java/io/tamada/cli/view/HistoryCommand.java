@@ -3,6 +3,7 @@ package io.tamada.cli.view;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.FormatOption;
+import io.tamada.command.GroupedAs;
 import io.tamada.config.DcsSettings;
 import io.tamada.core.wal.TimelineHistory;
 import io.tamada.rest.api.Unaudited;
@@ -16,6 +17,7 @@ import picocli.CommandLine.Parameters;
 
 /// Shows the timeline history, which has an entry for each failover and switchover.
 @Unaudited
+@GroupedAs(parent = "cluster", name = "history")
 @Command(
         name = "history",
         description = {
@@ -23,7 +25,7 @@ import picocli.CommandLine.Parameters;
             "The reason comes from PostgreSQL's timeline history, and is \"no recovery target specified\" for every ordinary promotion. To see why the leader changed, run tamada why."
         },
         footerHeading = "%nExamples:%n",
-        footer = {"  tamada history", "  tamada history --format json"})
+        footer = {"  tamada cluster history", "  tamada cluster history --format json"})
 public final class HistoryCommand extends DcsCommand {
 
     @Parameters(

@@ -3,7 +3,9 @@ package io.tamada.cli.view;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
+import io.tamada.command.DocumentFormatOption;
 import io.tamada.command.ExitCodes;
+import io.tamada.command.GroupedAs;
 import io.tamada.command.MajorityAdvice;
 import io.tamada.command.MemberApi;
 import io.tamada.command.MembersWithoutDcs;
@@ -21,10 +23,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /// Shows the nodes with managed etcd, their etcd members, and the next planned membership change.
 @Unaudited
+@GroupedAs(parent = "node", name = "list")
 @Command(
         name = "membership",
         description = {
@@ -32,7 +36,7 @@ import picocli.CommandLine.Parameters;
             "The output also shows the next planned membership change and the reason for it. A node that runs with MEMBERSHIP_DRY_RUN=true reports its plan but does not carry it out."
         },
         footerHeading = "%nExamples:%n",
-        footer = {"  tamada membership", "  tamada membership plan"})
+        footer = {"  tamada node list", "  tamada node list plan"})
 public final class MembershipCommand extends DcsCommand {
 
     private static final String PLAN = "plan";
@@ -42,6 +46,13 @@ public final class MembershipCommand extends DcsCommand {
             paramLabel = PLAN,
             description = "Show only the planned change, without the table of nodes.")
     private @Nullable String part;
+
+    @Mixin private DocumentFormatOption output = new DocumentFormatOption();
+
+    /// The output for a program.
+    ///
+    /// @param reports the field `membership` of `GET /cluster`, for each member that has it.
+    record NodeListDocument(Map<String, JsonNode> reports, Set<String> unreachable) {}
 
     @Override
     public void run(DcsOptions store) throws DcsOptions.CommandException {
@@ -88,17 +99,19 @@ public final class MembershipCommand extends DcsCommand {
                                     + withoutReport
                                     + " is a reachable node with managed etcd");
         }
-        // Without a majority no node can be removed, so tamada leave is not advised then.
+        // Without a majority no node can be removed, so tamada node remove is not advised then.
         EtcdVotes votes = etcdFailure == null ? EtcdVotes.read(settings) : null;
         List<String> removable = votes == null ? List.of() : votes.unreachable();
         unreachable.addAll(removable);
         // A replacement that answers may have the name of the lost node.
         unreachable.removeAll(reported.keySet());
+        StringBuilder text = new StringBuilder();
         if (part == null) {
-            print(nodes(reported.firstEntry().getValue(), unreachable));
+            text.append(nodes(reported.firstEntry().getValue(), unreachable));
         }
-        print(plans(reported));
-        removable.forEach(name -> print(EtcdVotes.unreachableLine(name) + "\n"));
+        text.append(plans(reported));
+        removable.forEach(name -> text.append(EtcdVotes.unreachableLine(name)).append('\n'));
+        print(output.write(new NodeListDocument(reported, unreachable), text.toString()));
         for (String name : withoutReport) {
             warn(name + " does not answer, or is not a node with managed etcd");
         }

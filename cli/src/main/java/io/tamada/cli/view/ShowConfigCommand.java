@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.ExitCodes;
+import io.tamada.command.GroupedAs;
 import io.tamada.command.OutputFormat;
 import io.tamada.config.DcsSettings;
 import io.tamada.config.YamlText;
@@ -24,11 +25,12 @@ import picocli.CommandLine.Parameters;
 
 /// Shows the dynamic configuration or the history of its changes.
 @Unaudited
+@GroupedAs(parent = "config", name = "show")
 @Command(
         name = "show-config",
         description = "Show the dynamic configuration or its recent changes.",
         footerHeading = "%nExamples:%n",
-        footer = {"  tamada show-config", "  tamada show-config --history"})
+        footer = {"  tamada config show", "  tamada config show --history"})
 public final class ShowConfigCommand extends DcsCommand {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -50,7 +52,8 @@ public final class ShowConfigCommand extends DcsCommand {
             paramLabel = "FORMAT",
             converter = OutputFormat.FormatConverter.class,
             completionCandidates = OutputFormat.FormatCandidates.class,
-            description = "Output format of --history: ${COMPLETION-CANDIDATES}. Default: pretty.")
+            description =
+                    "Output format: pretty, json or yaml, and with --history also tsv. Default: pretty.")
     private @Nullable OutputFormat format;
 
     @Override
@@ -61,9 +64,9 @@ public final class ShowConfigCommand extends DcsCommand {
             showHistory(settings, name);
             return;
         }
-        if (format != null) {
+        if (format == OutputFormat.TSV) {
             throw new DcsOptions.CommandException(
-                    ExitCodes.BAD_CONFIGURATION, "--format can be used only with --history");
+                    ExitCodes.BAD_CONFIGURATION, "--format tsv can be used only with --history");
         }
         StoredConfig config = DcsOptions.read(settings, List.of(name)).getFirst().seen().config();
         if (config == null) {
@@ -74,7 +77,11 @@ public final class ShowConfigCommand extends DcsCommand {
                             + " has no configuration in etcd; check the name of the cluster");
         }
         try {
-            print(YamlText.block(new ObjectMapper().readValue(config.json(), Object.class)));
+            Object tree = new ObjectMapper().readValue(config.json(), Object.class);
+            print(
+                    format == OutputFormat.JSON
+                            ? OutputFormat.json(tree) + "\n"
+                            : YamlText.block(tree));
         } catch (JsonProcessingException malformed) {
             throw new DcsOptions.CommandException(
                     1,

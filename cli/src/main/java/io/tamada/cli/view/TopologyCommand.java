@@ -2,6 +2,7 @@ package io.tamada.cli.view;
 
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
+import io.tamada.command.GroupedAs;
 import io.tamada.command.MemberRows;
 import io.tamada.command.OutputFormat;
 import io.tamada.command.WatchOptions;
@@ -15,11 +16,12 @@ import picocli.CommandLine.Parameters;
 
 /// Shows the members as a replication tree.
 @Unaudited
+@GroupedAs(parent = "cluster", name = "topology")
 @Command(
         name = "topology",
         description = "Show which member replicates from which.",
         footerHeading = "%nExamples:%n",
-        footer = {"  tamada topology"})
+        footer = {"  tamada cluster topology"})
 public final class TopologyCommand extends DcsCommand {
 
     @Parameters(

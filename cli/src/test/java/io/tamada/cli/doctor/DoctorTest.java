@@ -314,13 +314,13 @@ class DoctorTest {
     @Test
     void anUnreachableNodeIsNamedWithTheCommandThatRemovesIt() {
         new NodeChecks(diagnosis).votes(new EtcdVotes(3, 2, true, List.of("db2"), false));
-        assertThat(diagnosis.text()).contains("tamada leave db2");
+        assertThat(diagnosis.text()).contains("tamada node remove db2");
     }
 
     @Test
     void twoNodesAreToldWhatLosingThePrimaryRequires() {
         new NodeChecks(diagnosis).votes(new EtcdVotes(1, 1, true, List.of(), true));
-        assertThat(diagnosis.text()).startsWith("WARN").contains("tamada recover-etcd");
+        assertThat(diagnosis.text()).startsWith("WARN").contains("tamada node recover-etcd");
     }
 
     @ParameterizedTest

@@ -160,7 +160,7 @@ final class HaproxyConfigCommandTest {
                         new Run(
                                 1,
                                 "",
-                                "tamada haproxy-config: %s/cluster answered 503\n"
+                                "tamada config haproxy: %s/cluster answered 503\n"
                                         .formatted(address)));
         rest.stop(0);
 

@@ -28,7 +28,7 @@ class FirstStartTest {
 
             assertThat(FirstStart.checkMembership(settings, new ProgressList(printed::append)))
                     .containsExactly(
-                            "The etcd membership could not be read; see: tamada membership");
+                            "The etcd membership could not be read; see: tamada node list");
         }
 
         assertThat(printed.toString()).isEqualTo("Checking the etcd membership ... incomplete\n");

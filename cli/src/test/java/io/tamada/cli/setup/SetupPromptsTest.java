@@ -179,7 +179,7 @@ class SetupPromptsTest {
                                         config(mode, strict).synchronous(),
                                         NodeService.of(NodeService.USUAL))))
                 .contains(description, "a failover can lose the most recent commits")
-                .endsWith("tamada edit-config -s synchronous_mode=" + value);
+                .endsWith("tamada config edit -s synchronous_mode=" + value);
     }
 
     @Test

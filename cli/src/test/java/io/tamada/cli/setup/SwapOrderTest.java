@@ -51,7 +51,7 @@ class SwapOrderTest {
                 .doesNotContain("systemctl");
         assertThat(text("a", "a", patroni("a"), tamada("b"), tamada("c")))
                 .containsSubsequence(
-                        "switchover --leader a --force",
+                        "switchover --leader a --yes",
                         "systemctl disable --now patroni",
                         "until a is streaming");
     }

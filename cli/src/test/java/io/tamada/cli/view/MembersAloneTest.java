@@ -156,8 +156,8 @@ class MembersAloneTest {
         run(command);
 
         assertThat(out + "\n" + errors)
-                .contains("no automatic failover", "powered off", "tamada recover-etcd")
-                .doesNotContain("tamada leave b");
+                .contains("no automatic failover", "powered off", "tamada node recover-etcd")
+                .doesNotContain("tamada node remove b");
     }
 
     @Test

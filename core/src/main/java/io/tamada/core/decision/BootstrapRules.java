@@ -68,7 +68,7 @@ final class BootstrapRules {
                 "its system identifier is %s, the cluster's is %s; nothing was changed. Move the"
                                 .formatted(own, cluster)
                         + " directory away, or use another scope; after pg_upgrade, first"
-                        + " remove the former cluster from etcd (tamada remove)");
+                        + " remove the former cluster from etcd (tamada cluster remove)");
     }
 
     /// Terminates the agent so that an operator investigates. A leader releases the leader lock

@@ -429,7 +429,7 @@ final class LeaderlessRules {
                     "its data directory is a backup with a recovery target"
                             + " (recovery_target), but the cluster exists, so it will follow the"
                             + " next leader. To recreate the cluster from that target, first"
-                            + " remove it from etcd (tamada remove)");
+                            + " remove it from etcd (tamada cluster remove)");
         }
         if (seen.postgres().task() instanceof ServerTask.Failed failed) {
             Duration left = Plans.backOffLeft(seen, failed);

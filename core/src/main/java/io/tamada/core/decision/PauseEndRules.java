@@ -98,7 +98,7 @@ final class PauseEndRules {
         }
         return ("there is no leader, and the agent of the last leader %s is unreachable, so its"
                         + " server may still accept writes; start that agent, or make sure that its"
-                        + " server is down and run tamada resume")
+                        + " server is down and run tamada cluster resume")
                 .formatted(last);
     }
 }

@@ -205,7 +205,7 @@ final class StandbyClusterRules {
                         RuleId.REWIND_NOT_ALLOWED,
                         ("this cluster and %s each had their own primary on timeline %s,"
                                         + " which pg_rewind cannot undo; stop the agents of this cluster,"
-                                        + " remove it from etcd (tamada remove), and start the agents"
+                                        + " remove it from etcd (tamada cluster remove), and start the agents"
                                         + " with empty data directories")
                                 .formatted(remote, timeline),
                         Plans.alive(seen, steps.toArray(Action[]::new)),

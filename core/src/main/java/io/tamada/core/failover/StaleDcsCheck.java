@@ -25,7 +25,7 @@ public enum StaleDcsCheck {
     WIPED,
 
     /// etcd shows no cluster, but its revision has not regressed. The cluster's keys were deleted,
-    /// for example by `tamada remove`.
+    /// for example by `tamada cluster remove`.
     REMOVED,
 
     /// etcd shows the cluster as it was before its newest timeline, or at a lower revision than

@@ -49,7 +49,7 @@ public final class AgentRestart {
                                 .quitBy(term.mayWriteUntil())
                                 .isBefore(now.plus(SUCCESSOR_NEEDS))
                 ? "the lease leaves the new agent too little time; use `tamada"
-                        + " restart-agent`, which extends the lease temporarily"
+                        + " node restart-agent`, which extends the lease temporarily"
                 : null;
     }
 

@@ -10,8 +10,9 @@ import io.tamada.core.time.Monotonic;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// Detects that `tamada recover-etcd` was run on this node's learner. A sole voting member is a
-/// majority by itself, so without this check it would run a second etcd cluster when it comes back.
+/// Detects that `tamada node recover-etcd` was run on this node's learner. A sole voting member is
+/// a majority by itself, so without this check it would run a second etcd cluster when it comes
+/// back.
 final class RecoveryWatch {
 
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(1);

@@ -633,7 +633,7 @@ public final class MembershipPlanner {
     }
 
     private static String leaveCommand(ObservedNode node) {
-        return "tamada leave " + named(node);
+        return "tamada node remove " + named(node);
     }
 
     private String ifLost(ObservedMember member) {

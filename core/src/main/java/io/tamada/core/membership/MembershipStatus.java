@@ -3,7 +3,7 @@ package io.tamada.core.membership;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What the membership loop knows after a turn: for `/cluster`, metrics, `tamada membership`, and
+/// What the membership loop knows after a turn: for `/cluster`, metrics, `tamada node list`, and
 /// for whoever connects to etcd.
 ///
 /// @param address ours, as others reach us.

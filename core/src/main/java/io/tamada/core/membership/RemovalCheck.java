@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/// Decides whether `tamada leave NAME` may remove a member in its absence.
+/// Decides whether `tamada node remove NAME` may remove a member in its absence.
 public final class RemovalCheck {
 
     public sealed interface RemovalResult {
@@ -123,7 +123,7 @@ public final class RemovalCheck {
                 name
                         + " still answers. "
                         + (managed
-                                ? "To remove a running node, run tamada leave, without a name, on"
+                                ? "To remove a running node, run tamada node remove, without a name, on"
                                         + " that node."
                                 : "Stop and disable its service first, then run this command"
                                         + " again."));

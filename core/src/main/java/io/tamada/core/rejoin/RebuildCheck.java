@@ -40,7 +40,7 @@ public final class RebuildCheck {
         }
         if (recoveryProgress.applyDelay().isPositive()) {
             return "it is a delayed standby (recovery_min_apply_delay), and a re-clone would"
-                    + " discard the earlier state of the data that it holds: run tamada reinit to"
+                    + " discard the earlier state of the data that it holds: run tamada node reinit to"
                     + " re-clone it";
         }
         boolean isAllowedAll =

@@ -102,7 +102,7 @@ class DelayedStandbyRulesTest {
         RecoveryProgress delayed = progress(Duration.ofHours(1), WAL_REMOVED);
         Decision running = RejoinRulesTest.thirsty(delayed, 9000).decide();
         assertThat(running.rule()).isEqualTo(RuleId.STANDBY_HELD_UP);
-        assertThat(running.because()).contains("delayed standby", "tamada reinit");
+        assertThat(running.because()).contains("delayed standby", "tamada node reinit");
 
         Decision stopped =
                 Scene.rejoining()

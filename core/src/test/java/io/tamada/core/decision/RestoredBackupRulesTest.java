@@ -138,7 +138,7 @@ class RestoredBackupRulesTest {
                 .containsExactly(new PostgresCommand.StartAsStandby(null));
         Decision targeted = leaderless.directory(restored(Backup.TO_TARGET)).decide();
         assertThat(commands(targeted)).isEmpty();
-        assertThat(targeted.because()).contains("tamada remove");
+        assertThat(targeted.because()).contains("tamada cluster remove");
     }
 
     /// Its control file is that of the primary from which it was copied.

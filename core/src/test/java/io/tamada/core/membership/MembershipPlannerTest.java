@@ -307,7 +307,7 @@ class MembershipPlannerTest {
 
         assertThat(step().rule()).isEqualTo(MembershipRule.ADDING_WAITS);
         assertThat(step().description())
-                .endsWith("tamada leave node3")
+                .endsWith("tamada node remove node3")
                 .doesNotContain(id(3).value());
     }
 

@@ -175,7 +175,7 @@ public final class ClusterSettings {
                     .describedAs(
                             """
                             Disables automatic failover and the management of PostgreSQL. [`tamada
-                            pause`](../how-to/maintenance.md) writes this setting. It cannot be
+                            cluster pause`](../how-to/maintenance.md) writes this setting. It cannot be
                             enabled in `bootstrap.dcs`.
                             """);
 
@@ -628,7 +628,7 @@ public final class ClusterSettings {
             CATALOG.declare("tamada.pause_reason", SettingType.TEXT)
                     .describedAs(
                             """
-                            Records why the cluster is paused. [`tamada pause
+                            Records why the cluster is paused. [`tamada cluster pause
                             --reason`](../how-to/maintenance.md) writes this setting.
                             """);
 
@@ -639,7 +639,7 @@ public final class ClusterSettings {
                     .describedAs(
                             """
                             Specifies when the leader ends the pause. [`tamada
-                            pause`](../how-to/maintenance.md) writes this setting if it is given
+                            cluster pause`](../how-to/maintenance.md) writes this setting if it is given
                             `--for` or `--until`.
                             """);
 
@@ -663,7 +663,7 @@ public final class ClusterSettings {
                                     text -> VirtualIp.parse(text) != null))
                     .describedAs(
                             """
-                            Gives the cluster [one address](../how-to/virtual-ip.md) for writes and reads,
+                            Gives the cluster [one address](../how-to/one-address.md#use-a-virtual-ip-address) for writes and reads,
                             which one node with a working pooler or HAProxy has at a time.
                             """);
 

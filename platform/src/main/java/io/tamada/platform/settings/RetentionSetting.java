@@ -30,7 +30,7 @@ public record RetentionSetting(SettingDefinition<Duration> period) {
         return SettingDefinition.cluster(period.key() + SUFFIX, SettingType.POSITIVE_DURATION)
                 .protect()
                 .describedAs(
-                        "Confirms a `%s` below one hour, which takes effect only if this setting has the same value. `tamada edit-config` sets it for a value such as `90s` or `30min`."
+                        "Confirms a `%s` below one hour, which takes effect only if this setting has the same value. `tamada config edit` sets it for a value such as `90s` or `30min`."
                                 .formatted(period.key()));
     }
 
@@ -39,7 +39,7 @@ public record RetentionSetting(SettingDefinition<Duration> period) {
         Duration time = values.get(period);
         return !needsConfirmation(time) || time.equals(values.find(confirmation()))
                 ? null
-                : "%s is read as %s, and deletes nothing, because a period below one hour must be confirmed. Set it in days, such as 7d or 90d, or confirm it with: tamada edit-config -s %s=%s"
+                : "%s is read as %s, and deletes nothing, because a period below one hour must be confirmed. Set it in days, such as 7d or 90d, or confirm it with: tamada config edit -s %s=%s"
                         .formatted(
                                 period.key(),
                                 inWords(time),

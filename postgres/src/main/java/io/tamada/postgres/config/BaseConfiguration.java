@@ -74,7 +74,7 @@ final class BaseConfiguration {
         if (main == null || !INCLUDES_BASE.matcher(main).find() || isUsable()) {
             return null;
         }
-        return "%s %s. Restore the file, or run tamada reload to replace it with %s"
+        return "%s %s. Restore the file, or run tamada config reload to replace it with %s"
                 .formatted(
                         file(),
                         Files.exists(file()) ? "includes itself" : "is missing",

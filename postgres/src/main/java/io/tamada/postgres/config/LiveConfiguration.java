@@ -304,7 +304,7 @@ public final class LiveConfiguration {
             if (!wrong.isEmpty()) {
                 LOG.error(
                         "{}; pg_hba.conf is left unchanged. Correct the lines with tamada"
-                                + " edit-config",
+                                + " config edit",
                         String.join("; ", wrong));
                 return wanted.withHba(List.of());
             }

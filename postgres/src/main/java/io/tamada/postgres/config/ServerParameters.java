@@ -135,7 +135,7 @@ public record ServerParameters(
                         parameter.name()
                                 + " in the local postgresql.parameters is ignored: it"
                                 + " must be the same on all members, so set it in the"
-                                + " dynamic configuration (tamada edit-config)");
+                                + " dynamic configuration (tamada config edit)");
             }
         }
         controlled.put("listen_addresses", settings.listen().addresses());

@@ -1,4 +1,5 @@
-/// The test clients of `tamada drill`, which use their own role and table and record the results.
+/// The test clients of `tamada cluster drill`, which use their own role and table and record the
+/// results.
 @NullMarked
 package io.tamada.postgres.drill;
 

@@ -103,7 +103,7 @@ record CandidateCheck(PeerProbe peers, FailoverRequest request, ClusterView view
     private String synchronousHint(MemberName candidate) {
         List<String> eligible = view.sync() == null ? List.of() : view.sync().standbys();
         return CommandResponse.plain(
-                "In synchronous mode the candidate must be a synchronous standby (currently: %s). To make %s one, give it the highest sync_priority tag in its configuration file and run tamada reload."
+                "In synchronous mode the candidate must be a synchronous standby (currently: %s). To make %s one, give it the highest sync_priority tag in its configuration file and run tamada config reload."
                         .formatted(
                                 eligible.isEmpty() ? "none" : String.join(", ", eligible),
                                 candidate));

@@ -173,7 +173,7 @@ final class ConfigRequests {
                 String.join(", ", commands)
                         + reason
                         + "; it can be set only with credentials (restapi.authentication) or with"
-                        + " `tamada edit-config`");
+                        + " `tamada config edit`");
     }
 
     /// @param before what is stored, where the new one is a change of it.

@@ -45,7 +45,7 @@ class BackupMonitoringTest {
                         "OK    backup repository: ",
                         "OK    backups: the last backup",
                         "OK    WAL archive: ",
-                        "OK    backup proof: ")
+                        "OK    test restore: ")
                 .doesNotContainPattern("(WARN|FAIL) +[^:]*(backup|WAL archive)");
         // The first scrape that finds the repository makes the leader read the proof.
         List<String> healthy =

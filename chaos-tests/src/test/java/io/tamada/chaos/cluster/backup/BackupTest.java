@@ -102,7 +102,9 @@ class BackupTest {
                 .noneMatch(it -> it.startsWith(kept + "_"));
         assertThat(overview.path("recoverable").asBoolean()).isTrue();
         assertThat(overview.path("gaps")).isEmpty();
-        backups.succeed("backup", "delete", kept, "--force");
+        assertThat(backups.succeed("backup", "delete", kept, "--yes", "--dry-run"))
+                .contains("dry run");
+        backups.succeed("backup", "delete", kept, "--yes");
         assertThat(labels(backups)).hasSize(3).doesNotContain(kept);
         assertThat(backups.run("backup", "show", kept).code()).isEqualTo(2);
         assertThat(backups.succeed("backup", "expire"))

@@ -1,5 +1,7 @@
 package io.tamada.chaos.cluster.backup;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.tamada.chaos.Thorough;
 import io.tamada.chaos.cluster.Clusters;
 import io.tamada.chaos.cluster.Launched;
@@ -55,6 +57,8 @@ class PointInTimeTest {
 
         ledger.killed().forEach(TestNode::start);
         cluster.awaitOnePrimaryAndStreaming(3, BackedUpCluster.TIMEOUT);
+        assertThat(backups.succeed("restore", "--in-place", at, "--dry-run"))
+                .contains("Plan:", "dry run");
         backups.succeed("restore", "--in-place", at, "--confirm", cluster.scope());
         TestNode primary = cluster.awaitOnePrimaryAndStreaming(3, BackedUpCluster.TIMEOUT);
         ledger.assertRestored(Sql.column(primary.postgresPort(), DroppedLedger.ROWS));

@@ -14,6 +14,7 @@ import io.tamada.command.RemoteCluster;
 import io.tamada.command.RemoteCluster.ClientDescription;
 import io.tamada.command.StoreConnection;
 import io.tamada.command.TextTable;
+import io.tamada.command.YesOption;
 import io.tamada.config.DcsSettings;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;
@@ -247,9 +248,12 @@ public final class AccessCommand extends DcsCommand {
         @Parameters(paramLabel = "NAME", description = "Name of the token.")
         private String name = "";
 
+        @Mixin private YesOption yes = new YesOption();
+
         @Override
         void run(DcsSettings settings, String scope, ClusterView view) throws CommandException {
             String checked = TokenRequest.checkedName(name);
+            yes.requireOnTerminal(this, "Revoke the token %s permanently?".formatted(checked));
             if (settings.isRemote()) {
                 var _ =
                         RemoteCluster.send(

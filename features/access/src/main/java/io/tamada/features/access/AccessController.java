@@ -89,7 +89,7 @@ final class AccessController {
         int count = Objects.requireNonNullElse(limit, DEFAULT_LIMIT);
         if (count < 1 || count > MAX_LIMIT) {
             throw ProblemException.invalidRequest(
-                    "limit: found %d, expected 1 to %d; tamada audit exports the whole log"
+                    "limit: found %d, expected 1 to %d; tamada access audit exports the whole log"
                             .formatted(count, MAX_LIMIT));
         }
         return withEtcd(features, it -> new AuditEntryList(it.auditLog().read(_ -> true, count)));

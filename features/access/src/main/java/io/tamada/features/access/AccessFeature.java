@@ -171,7 +171,7 @@ final class AccessFeature implements Feature, AccessAuthority {
             diagnosis.warn(
                     "audit log",
                     "entries are waiting on this member, because a client sends changes or reads passwords very often",
-                    "run tamada audit to see which client it is");
+                    "run tamada access audit to see which client it is");
         }
         SettingValues now = values;
         String retention = now == null ? null : AccessProvider.RETENTION.problem(now);

@@ -34,7 +34,7 @@ public final class AccessProvider implements FeatureProvider {
                             .withDefault(Duration.ofDays(90))
                             .protect()
                             .describedAs(
-                                    "Sets how long the [audit log](../how-to/audit.md) keeps an entry."));
+                                    "Sets how long the [audit log](../how-to/accounts.md#read-the-audit-log) keeps an entry."));
 
     @Override
     public String name() {

@@ -1,11 +1,10 @@
 package io.tamada.features.access;
 
-import io.tamada.command.CommandGroup;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.ExitCodes;
-import io.tamada.command.HelpGroup;
+import io.tamada.command.GroupedAs;
 import io.tamada.command.StoreConnection;
 import io.tamada.command.TextTable;
 import io.tamada.command.TimeArgument;
@@ -36,9 +35,9 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/// `tamada audit`.
-@HelpGroup(CommandGroup.DIAGNOSE)
+/// `tamada access audit`.
 @Unaudited
+@GroupedAs(parent = "access", name = "audit")
 @Command(
         name = "audit",
         description = {
@@ -47,9 +46,9 @@ import picocli.CommandLine.Option;
         },
         footerHeading = "%nExamples:%n",
         footer = {
-            "  tamada audit",
-            "  tamada audit --since 24h --actor ann",
-            "  tamada audit --format jsonl"
+            "  tamada access audit",
+            "  tamada access audit --since 24h --actor ann",
+            "  tamada access audit --format jsonl"
         })
 public final class AuditCommand extends DcsCommand {
 

@@ -181,7 +181,7 @@ class AuditLogTest {
     void entriesOutlastAnOutageOfEtcdAndARestartOfTheAgent() throws IOException {
         isReachable = false;
         record(entry(AuditCategory.CHANGE, "POST /restart"), Duration.ZERO);
-        AuditEntry command = entry(AuditCategory.CHANGE, "tamada recover-etcd");
+        AuditEntry command = entry(AuditCategory.CHANGE, "tamada node recover-etcd");
         spool.leave(command);
         spool.leave(command.withResult(AuditEntry.STARTED));
         assertThat(writer.problem()).isEqualTo("no endpoint answers");
@@ -193,7 +193,7 @@ class AuditLogTest {
         assertThat(all())
                 .extracting(it -> it.action() + " " + it.result())
                 .containsExactlyInAnyOrder(
-                        "POST /restart succeeded", "tamada recover-etcd succeeded");
+                        "POST /restart succeeded", "tamada node recover-etcd succeeded");
         assertThat(spool.directory()).isEmptyDirectory();
     }
 

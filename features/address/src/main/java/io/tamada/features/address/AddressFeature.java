@@ -262,7 +262,7 @@ final class AddressFeature implements Feature, SharedAddress {
                             SUBJECT,
                             "this node cannot take %s: %s"
                                     .formatted(status.address(), status.problem()),
-                            "see how-to/virtual-ip.md in the manual"));
+                            "see how-to/one-address.md in the manual"));
         }
     }
 

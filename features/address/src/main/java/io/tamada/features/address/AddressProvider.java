@@ -16,7 +16,7 @@ public final class AddressProvider implements FeatureProvider {
             SettingDefinition.cluster("tamada.virtual_ip_node", SettingType.NAME)
                     .describedAs(
                             """
-                            Names the member that holds the [virtual IP address](../how-to/virtual-ip.md#which-node-holds-it)
+                            Names the member that holds the [virtual IP address](../how-to/one-address.md#which-node-holds-it)
                             whenever it can. Moving the address closes the connections to it.
                             """);
 
@@ -24,7 +24,7 @@ public final class AddressProvider implements FeatureProvider {
             SettingDefinition.node("tamada.virtual_ip_command", SettingType.TEXT)
                     .describedAs(
                             """
-                            Specifies a command that [moves the virtual IP address](../how-to/virtual-ip.md#networks-without-arp)
+                            Specifies a command that [moves the virtual IP address](../how-to/one-address.md#networks-without-arp)
                             in a network that ignores ARP. It gets the arguments `acquire` or `release`, and the address.
                             """);
 

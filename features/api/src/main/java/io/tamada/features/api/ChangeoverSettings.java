@@ -26,13 +26,13 @@ public record ChangeoverSettings(
             SettingDefinition.cluster("tamada.changeover.source", SettingType.NAME)
                     .protect()
                     .describedAs(
-                            "Names the cluster that this one replaces in a [changeover](../how-to/changeover.md). Only `tamada upgrade` should change this setting.");
+                            "Names the cluster that this one replaces in a [changeover](../how-to/major-upgrade.md#upgrade-by-changeover). Only `tamada upgrade` should change this setting.");
 
     public static final SettingDefinition<String> TARGET =
             SettingDefinition.cluster("tamada.changeover.target", SettingType.NAME)
                     .protect()
                     .describedAs(
-                            "Names the new cluster of a [changeover](../how-to/changeover.md). While it is set, `tamada db` changes nothing in this cluster. Only `tamada upgrade` should change this setting.");
+                            "Names the new cluster of a [changeover](../how-to/major-upgrade.md#upgrade-by-changeover). While it is set, `tamada db` changes nothing in this cluster. Only `tamada upgrade` should change this setting.");
 
     public static final SettingDefinition<List<String>> SERVERS =
             SettingDefinition.cluster(
@@ -45,7 +45,7 @@ public record ChangeoverSettings(
                                                     && HostPort.parse(text, DEFAULT_PORT) != null))
                     .protect()
                     .describedAs(
-                            "Lists the servers of the new cluster of a [changeover](../how-to/changeover.md). The poolers route writers to the primary among them, and readers to a standby. Only `tamada upgrade` should change this setting.");
+                            "Lists the servers of the new cluster of a [changeover](../how-to/major-upgrade.md#upgrade-by-changeover). The poolers route writers to the primary among them, and readers to a standby. Only `tamada upgrade` should change this setting.");
 
     public static ChangeoverSettings of(ClusterConfig config) {
         SettingValues values = ClusterConfigCodec.values(config);

@@ -2,7 +2,7 @@ package io.tamada.features.api;
 
 import io.tamada.core.cluster.EventKind;
 
-/// Adds an event to the cluster's events, which `tamada events --cluster`, the dashboard and the
+/// Adds an event to the cluster's events, which `tamada events --shared`, the dashboard and the
 /// webhooks receive. A feature obtains the recorder from [RunningFeatures#find]. A new kind of
 /// event needs a constant in [EventKind].
 public interface ClusterEventRecorder {

@@ -76,7 +76,7 @@ public final class SecretStores {
         TamadaSettings.Node node = settings.tamada().node();
         if (node == null) {
             throw new SecretStoreException(
-                    "%s has no cluster secret with which to encrypt secrets. Write the same random text, such as the output of openssl rand -hex 24, into a file on every node, name that file in tamada.secret_file, and run tamada reload."
+                    "%s has no cluster secret with which to encrypt secrets. Write the same random text, such as the output of openssl rand -hex 24, into a file on every node, name that file in tamada.secret_file, and run tamada config reload."
                             .formatted(settings.name()));
         }
         return RotatedSecret.inEffect(settings, node).reveal();

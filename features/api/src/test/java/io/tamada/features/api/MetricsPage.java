@@ -66,7 +66,7 @@ public final class MetricsPage {
                             `tamada_events_total` appears once the agent has read the [events](events.md) from etcd. It describes the whole
                             cluster, so aggregate it with `max`, not with `sum`. The same applies to `patroni_failover_count`.
 
-                            For an [email destination](../how-to/email.md), the label `webhook` is `email:NAME`.
+                            For an [email destination](../how-to/monitoring.md#send-events-by-webhook-or-email), the label `webhook` is `email:NAME`.
                             """),
                     new PageSection(
                             "features/pooler",
@@ -79,7 +79,7 @@ public final class MetricsPage {
                             "features/operations",
                             "Durable operations",
                             """
-                            These metrics describe [durable operations](../how-to/durable-operations.md).
+                            These metrics describe [durable operations](../how-to/maintenance.md#durable-operations).
                             """),
                     new PageSection(
                             "features/backup",
@@ -87,9 +87,9 @@ public final class MetricsPage {
                             """
                             Every member exports `tamada_backup_configured`. Only the leader exports the other metrics, and only if the cluster has
                             a [backup repository](../how-to/backups.md). A series is absent while its subject does not exist, for example before the
-                            first proof. Times are in seconds since 1970.
+                            first test restore. Times are in seconds since 1970.
 
-                            The leader reads the repository every five minutes, and the result of the last proof every minute. While the repository
+                            The leader reads the repository every five minutes, and the result of the last test restore every minute. While the repository
                             is unreadable, the metrics of the backups and of the window keep the values of the last successful read, also after a
                             failover, and `tamada_backup_recoverable` is 0.
                             """));

@@ -26,7 +26,7 @@ final class BackupController {
         this.features = features;
     }
 
-    /// Returns the backups, the recovery window, the state of archiving and the latest proof.
+    /// Returns the backups, the recovery window, the state of archiving and the last test restore.
     ///
     /// @param maxAge the greatest acceptable age of the repository's listing, in seconds. The
     ///     default is 60.

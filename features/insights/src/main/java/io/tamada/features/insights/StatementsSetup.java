@@ -40,7 +40,7 @@ record StatementsSetup(String reason, List<StatementsSetupStep> steps) {
             steps.add(
                     new StatementsSetupStep(
                             "Add the library to shared_preload_libraries.",
-                            "tamada edit-config --pg "
+                            "tamada config edit --pg "
                                     + ShellWord.of("shared_preload_libraries=" + libraries)));
         }
         if (!state.isLoaded()) {

@@ -25,7 +25,7 @@ class StatementsSetupTest {
     void theOtherLibrariesStayLoaded() {
         assertThat(commands(true, false, false, "auto_explain"))
                 .containsExactly(
-                        "tamada edit-config --pg 'shared_preload_libraries=auto_explain,pg_stat_statements'",
+                        "tamada config edit --pg 'shared_preload_libraries=auto_explain,pg_stat_statements'",
                         "tamada restart --rolling",
                         "CREATE EXTENSION pg_stat_statements;");
     }

@@ -2,11 +2,10 @@ package io.tamada.features.kubernetes;
 
 import io.tamada.command.ApiClient;
 import io.tamada.command.ApiResult;
-import io.tamada.command.CommandGroup;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
-import io.tamada.command.HelpGroup;
+import io.tamada.command.GroupedAs;
 import io.tamada.command.MemberApi;
 import io.tamada.command.NodeOnly;
 import java.time.Duration;
@@ -14,6 +13,7 @@ import picocli.CommandLine.Command;
 
 /// Is the `preStop` hook of a pod.
 @NodeOnly
+@GroupedAs(parent = "node", name = "drain")
 @Command(
         name = "drain",
         description = {
@@ -21,8 +21,7 @@ import picocli.CommandLine.Command;
             "A leader switches over to a pod that stays. The Helm chart runs this command before a pod stops."
         },
         footerHeading = "%nExamples:%n",
-        footer = {"  tamada drain"})
-@HelpGroup(CommandGroup.NODES)
+        footer = {"  tamada node drain"})
 final class DrainCommand extends DcsCommand {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(1);

@@ -55,7 +55,7 @@ final class PodController {
             throw new ProblemException(
                     409,
                     "pods_must_leave",
-                    "These pods are still etcd members: %s. Run tamada leave in each of them first."
+                    "These pods are still etcd members: %s. Run tamada node remove in each of them first."
                             .formatted(String.join(", ", pods)));
         }
         return new PodMessage("Scaling removes no etcd member.");

@@ -82,7 +82,7 @@ final class PodReadiness {
     private @Nullable String ownProblem(ClusterView view, SupervisedHaproxy.ProxyTraffic traffic) {
         Member self = view.member(cluster.self());
         if (self == null) {
-            return "The node has not joined the cluster yet. Run tamada membership for details.";
+            return "The node has not joined the cluster yet. Run tamada node list for details.";
         }
         if (!self.isStreaming() && !PodRules.isPrimary(view, self.name())) {
             catchUpGoal = null;
@@ -92,7 +92,7 @@ final class PodReadiness {
             return FeatureHealthChecks.PATHS.stream()
                             .allMatch(path -> cluster.context().healthChecks().get(path).healthy())
                     ? null
-                    : "The poolers accept no clients. Run tamada pooling for details.";
+                    : "The poolers accept no clients. Run tamada config pooling for details.";
         }
         return traffic.primaries() == 1
                 ? null

@@ -56,7 +56,7 @@ final class PodRules {
         }
         int voters = replicas < VOTING_PODS ? 1 : VOTING_PODS;
         if (etcd.answeringVoters() < voters) {
-            return "Only %d of %d voting etcd members are running. Run tamada membership for details."
+            return "Only %d of %d voting etcd members are running. Run tamada node list for details."
                     .formatted(etcd.answeringVoters(), voters);
         }
         SyncState sync = view.sync();

@@ -1,11 +1,10 @@
 package io.tamada.features.pooler;
 
 import com.fasterxml.jackson.databind.node.NullNode;
-import io.tamada.command.CommandGroup;
 import io.tamada.command.ControlCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.ExitCodes;
-import io.tamada.command.HelpGroup;
+import io.tamada.command.GroupedAs;
 import io.tamada.command.MemberApi;
 import io.tamada.command.OutputFormat;
 import io.tamada.command.WatchOptions;
@@ -28,7 +27,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// Turns the poolers on or off, changes their sizes, and shows them.
-@HelpGroup(CommandGroup.CONFIGURE)
+@GroupedAs(parent = "config", name = "pooling")
 @Command(
         name = "pooling",
         description = {
@@ -38,9 +37,9 @@ import picocli.CommandLine.Parameters;
         },
         footerHeading = "%nExamples:%n",
         footer = {
-            "  tamada pooling",
-            "  tamada pooling on --max-clients 500",
-            "  tamada pooling off"
+            "  tamada config pooling",
+            "  tamada config pooling on --max-clients 500",
+            "  tamada config pooling off"
         })
 final class PoolingCommand extends ControlCommand {
 
@@ -97,6 +96,11 @@ final class PoolingCommand extends ControlCommand {
                     "Reset a server connection after each transaction, so that the session state of one client never reaches another. Default: unchanged (on if the cluster has never used pooling).")
     private @Nullable Boolean resetsSessions;
 
+    @Option(
+            names = "--skip-checks",
+            description = "Turn pooling on even if a member cannot run PgBouncer. Default: refuse.")
+    private boolean skipsChecks;
+
     @Override
     public void run(DcsOptions store) throws DcsOptions.CommandException {
         Map<String, Object> changes = changes();
@@ -106,7 +110,10 @@ final class PoolingCommand extends ControlCommand {
         } else if (wanted == PoolingSwitch.ON && hasNeverPooled(place.view())) {
             changes.put("reset_sessions", true);
         }
-        if (wanted == PoolingSwitch.ON && !force && !poolingOf(place.view()).enabled()) {
+        if (wanted == PoolingSwitch.ON
+                && !force
+                && !skipsChecks
+                && !poolingOf(place.view()).enabled()) {
             checkRequirements(place);
         }
         long clients =
@@ -146,7 +153,7 @@ final class PoolingCommand extends ControlCommand {
         show(now, poolers);
         if (wanted == PoolingSwitch.ON && !poolingOf(place.view()).enabled()) {
             print(
-                    "An external HAProxy needs new ports for the poolers: generate its configuration again with `tamada haproxy-config --pooling`, and reload it.\n");
+                    "An external HAProxy needs new ports for the poolers: generate its configuration again with `tamada config haproxy --pooling`, and reload it.\n");
         }
     }
 
@@ -168,7 +175,7 @@ final class PoolingCommand extends ControlCommand {
                     1,
                     "Pooling stays off, because not every member can run the poolers.\n"
                             + String.join("\n", missing)
-                            + "\nCorrect this and run the command again, or add --force to turn pooling on anyway.");
+                            + "\nCorrect this and run the command again, or add --skip-checks to turn pooling on anyway.");
         }
     }
 

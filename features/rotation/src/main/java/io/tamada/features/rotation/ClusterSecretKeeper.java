@@ -173,7 +173,7 @@ final class ClusterSecretKeeper {
             diagnosis.warn(
                     "cluster secret",
                     "a rotation has not been finished, so the previous secret is still valid",
-                    "give clients the output of tamada ca-certificate, and run tamada rotate secret --finish");
+                    "give clients the output of tamada access ca-certificate, and run tamada rotate secret --finish");
         }
         String file = status().outdatedCaFile();
         if (file != null) {
@@ -183,7 +183,7 @@ final class ClusterSecretKeeper {
                             + (rotated != null && rotated.other() != null
                                     ? " does not contain both CA certificates"
                                     : " still contains a CA certificate that is no longer in use, or lacks the present one"),
-                    "run tamada ca-certificate --publish on this node");
+                    "run tamada access ca-certificate --publish on this node");
         }
     }
 }

@@ -90,7 +90,7 @@ record MemberSecrets(
         List<String> names = named(status -> status.outdatedCaFile() != null);
         return names.isEmpty()
                 ? null
-                : "The CA file for local clients lacks the new CA on %s. Run tamada ca-certificate --publish there, and try again."
+                : "The CA file for local clients lacks the new CA on %s. Run tamada access ca-certificate --publish there, and try again."
                         .formatted(String.join(", ", names));
     }
 

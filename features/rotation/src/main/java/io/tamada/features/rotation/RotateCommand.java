@@ -17,6 +17,7 @@ import io.tamada.config.RotatedAccount;
 import io.tamada.config.Secret;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;
+import io.tamada.features.operations.command.DryRunOption;
 import io.tamada.features.operations.command.NoWaitOption;
 import io.tamada.features.operations.command.OperationClient;
 import io.tamada.features.operations.model.PlanResult;
@@ -66,6 +67,8 @@ final class RotateCommand extends DcsCommand {
     private @Nullable String cluster;
 
     @Mixin private NoWaitOption noWait = new NoWaitOption();
+
+    @Mixin private DryRunOption dryRun = new DryRunOption();
     @Mixin private DocumentFormatOption output = new DocumentFormatOption();
 
     /// The names of the logins are accepted in capitals, so `SECRET` is accepted too.
@@ -95,9 +98,12 @@ final class RotateCommand extends DcsCommand {
         String scope = DcsOptions.scope(cluster, settings);
         ClusterView view = DcsOptions.read(settings, scope).view();
         if (account != null) {
+            PlanResult plan = RotationOperation.plan(account, view);
+            if (dryRun.shows(this, output, plan)) {
+                return;
+            }
             Consumer<String> progress = output.isForPeople() ? this::print : _ -> {};
             try (var client = new OperationClient(settings, scope, progress)) {
-                PlanResult plan = RotationOperation.plan(account, view);
                 if (plan instanceof PlanResult.Planned planned) {
                     client.run(
                             RotationOperation.KIND,

@@ -9,9 +9,11 @@ import io.tamada.command.ExitCodes;
 import io.tamada.command.MemberApi;
 import io.tamada.command.NodeOnly;
 import io.tamada.command.TextTable;
+import io.tamada.command.YesOption;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.DcsSettings;
 import io.tamada.core.cluster.ClusterView;
+import io.tamada.features.operations.command.DryRunOption;
 import io.tamada.features.operations.command.NoWaitOption;
 import io.tamada.features.operations.command.OperationClient;
 import java.time.Instant;
@@ -44,9 +46,9 @@ final class RotateSecretCommand extends DcsCommand {
             """
 
             Next steps:
-              1. Give every client and proxy that verifies the nodes the output of `tamada ca-certificate`.
+              1. Give every client and proxy that verifies the nodes the output of `tamada access ca-certificate`.
                  It contains both CA certificates.
-              2. Run `tamada ca-certificate --publish` on every node, for the clients that run there.
+              2. Run `tamada access ca-certificate --publish` on every node, for the clients that run there.
               3. Run `tamada rotate secret --finish`.
             """;
 
@@ -57,8 +59,8 @@ final class RotateSecretCommand extends DcsCommand {
               1. Store the output of `tamada rotate show secret` in a safe place, and keep the previous secret
                  as long as you keep backups that were made with it. If the cluster has backups, your recovery sheet
                  is now outdated. Replace it with the output of `tamada backup recovery-sheet --show-secrets`.
-              2. Remove the previous CA: give clients the output of `tamada ca-certificate` again, and run
-                 `tamada ca-certificate --publish` on every node.
+              2. Remove the previous CA: give clients the output of `tamada access ca-certificate` again, and run
+                 `tamada access ca-certificate --publish` on every node.
               3. If the previous secret has leaked, also run `tamada rotate` for superuser, replication and api,
                  run `tamada db rotate` for each database, and replace the S3 keys.
             """;
@@ -66,7 +68,7 @@ final class RotateSecretCommand extends DcsCommand {
     private static final String CONTAINER_AFTER_START =
             """
 
-            If the containers have TLS_ENABLED, give the output of `tamada ca-certificate` to every client that
+            If the containers have TLS_ENABLED, give the output of `tamada access ca-certificate` to every client that
             verifies them. Then run `tamada rotate secret --finish`.
             """;
 
@@ -109,6 +111,10 @@ final class RotateSecretCommand extends DcsCommand {
     @Nullable String cluster;
 
     @Mixin private NoWaitOption noWait = new NoWaitOption();
+
+    @Mixin private DryRunOption dryRun = new DryRunOption();
+
+    @Mixin private YesOption yes = new YesOption();
     @Mixin private DocumentFormatOption output = new DocumentFormatOption();
 
     @Override
@@ -125,6 +131,13 @@ final class RotateSecretCommand extends DcsCommand {
                     finish
                             ? SecretRotationPlan.FINISH
                             : cancel ? SecretRotationPlan.CANCEL : SecretRotationPlan.START;
+            if (dryRun.shows(this, output, plan.planned())) {
+                return;
+            } else if (finish) {
+                yes.requireOnTerminal(
+                        this,
+                        "Clients that lack the new CA certificate can no longer connect. Continue?");
+            }
             Consumer<String> progress = output.isForPeople() ? this::print : _ -> {};
             try (var client = new OperationClient(settings, scope, progress)) {
                 client.run(SecretRotationPlan.KIND, plan.parameters(), plan.planned(), noWait);

@@ -129,7 +129,7 @@ final class FollowUpSteps {
         ClusterConfig config = view.config();
         return StepCheck.waiting(
                 config != null && config.pause()
-                        ? "The cluster is paused, so the primary is not started. Run tamada resume."
+                        ? "The cluster is paused, so the primary is not started. Run tamada cluster resume."
                         : "Waiting for the primary to start.");
     }
 

@@ -47,7 +47,7 @@ record KeptDataReport(UpgradeStatus status, String text) {
             return new KeptDataReport(
                     status,
                     withoutKeeper.text()
-                            + "%s, which has the data of PostgreSQL %d, is not responding. That data is unavailable until it returns. If %1$s is lost, run tamada upgrade confirm, and then tamada leave %1$s.\n"
+                            + "%s, which has the data of PostgreSQL %d, is not responding. That data is unavailable until it returns. If %1$s is lost, run tamada upgrade confirm, and then tamada node remove %1$s.\n"
                                     .formatted(keeper, change.formerMajor()));
         } else if (report != null
                 && (report.keptSystems().contains(former)

@@ -67,7 +67,7 @@ record Rehearsal(UpgradeSite site, int major, RehearsalPurpose purpose) {
                         UpgradeFindings.shortened(
                                 "PostgreSQL %d does not start: %s"
                                         .formatted(major, withRealPaths(obstacle, server.data()))),
-                        "correct that on %s with tamada edit-config, with ALTER SYSTEM RESET, or in the file"
+                        "correct that on %s with tamada config edit, with ALTER SYSTEM RESET, or in the file"
                                 .formatted(site.name()));
                 return;
             }

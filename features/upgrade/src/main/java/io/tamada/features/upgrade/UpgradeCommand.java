@@ -11,11 +11,13 @@ import io.tamada.command.ExitCodes;
 import io.tamada.command.HelpGroup;
 import io.tamada.command.MemberApi;
 import io.tamada.command.ShellWord;
+import io.tamada.command.YesOption;
 import io.tamada.config.DcsSettings;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.features.api.Changeover;
 import io.tamada.features.api.Diagnosis;
 import io.tamada.features.api.UpgradeBackups;
+import io.tamada.features.operations.command.DryRunOption;
 import io.tamada.features.operations.command.NoWaitOption;
 import io.tamada.features.operations.command.OperationClient;
 import io.tamada.features.operations.model.PlanResult;
@@ -145,8 +147,12 @@ final class UpgradeCommand extends DcsCommand {
                 String kind,
                 PlanResult plan,
                 @Nullable String confirmation,
-                NoWaitOption noWait)
+                NoWaitOption noWait,
+                DryRunOption dryRun)
                 throws CommandException {
+            if (dryRun.shows(this, output, plan)) {
+                return;
+            }
             try (OperationClient client = client(options)) {
                 PlanResult.Planned planned = client.present(plan);
                 if (planned != null) {
@@ -305,15 +311,33 @@ final class UpgradeCommand extends DcsCommand {
 
         @Mixin private NoWaitOption noWait = new NoWaitOption();
 
+        @Mixin private DryRunOption dryRun = new DryRunOption();
+
+        @Mixin private YesOption yes = new YesOption();
+
+        private void runChangeover(DcsOptions options) throws CommandException {
+            var request =
+                    new Changeover.ChangeoverRequest(
+                            scope(options), major, name, plan, nodes, accept);
+            if (dryRun.isGiven()) {
+                var assessment = new ChangeoverClient(options).assess(request);
+                print(output.write(assessment, assessment.text(Diagnosis.Grade.OK)));
+                if (!assessment.possible()) {
+                    throw new CommandException(1, "A changeover is not possible.");
+                }
+                return;
+            }
+            yes.requireOnTerminal(
+                    this,
+                    "Copy %s to a new cluster with PostgreSQL %d, and move its applications there?"
+                            .formatted(scope(options), major));
+            runOnHost(options, Changeover.RUN, request, noWait);
+        }
+
         @Override
         public void run(DcsOptions options) throws CommandException {
             if (changeover) {
-                runOnHost(
-                        options,
-                        Changeover.RUN,
-                        new Changeover.ChangeoverRequest(
-                                scope(options), major, name, plan, nodes, accept),
-                        noWait);
+                runChangeover(options);
                 return;
             } else if (name != null || plan != null || nodes != null || accept != null) {
                 throw new CommandException(
@@ -321,12 +345,22 @@ final class UpgradeCommand extends DcsCommand {
                         "options: found --name, --plan, --nodes or --accept, expected --changeover with them");
             }
             var request = new UpgradeRequest(major);
+            if (dryRun.isGiven()) {
+                var _ =
+                        dryRun.shows(
+                                this, output, InPlaceUpgradeOperation.plan(request, view(options)));
+                return;
+            }
             try (OperationClient client = client(options)) {
                 client.awaitOthers(ROUTINE_OPERATIONS);
                 PlanResult.Planned planned =
                         Objects.requireNonNull(
                                 client.present(
                                         InPlaceUpgradeOperation.plan(request, view(options))));
+                yes.requireOnTerminal(
+                        this,
+                        "Stop all servers of %s, and upgrade them to PostgreSQL %d?"
+                                .formatted(scope(options), major));
                 client.run(
                         InPlaceUpgradeOperation.KIND,
                         ApiJson.MAPPER.valueToTree(request),
@@ -349,10 +383,15 @@ final class UpgradeCommand extends DcsCommand {
         private @Nullable String confirmation;
 
         @Option(
-                names = "--force",
+                names = "--skip-checks",
                 description =
                         "After a changeover, continue even if clients still use the old poolers, or the new cluster has no backup. Default: refuse.")
+        private boolean skipsChecks;
+
+        @Option(names = "--force", hidden = true)
         private boolean force;
+
+        @Mixin private DryRunOption dryRun = new DryRunOption();
 
         @Mixin private NoWaitOption noWait = new NoWaitOption();
 
@@ -360,17 +399,21 @@ final class UpgradeCommand extends DcsCommand {
         public void run(DcsOptions options) throws CommandException {
             var changeover = UpgradeStatus.ChangeoverStatus.of(scope(options), view(options));
             if (changeover != null) {
-                progress()
-                        .accept(
-                                "This deletes the data of the cluster %s, which %s has replaced. Its poolers then no longer serve the applications.\n"
-                                        .formatted(
-                                                changeover.replaced(), changeover.replacement()));
+                String effect =
+                        "This deletes the data of the cluster %s, which %s has replaced. Its poolers then no longer serve the applications."
+                                .formatted(changeover.replaced(), changeover.replacement());
+                if (dryRun.shows(this, output, effect)) {
+                    return;
+                }
+                progress().accept(effect + "\n");
                 requireName(changeover.replaced(), confirmation);
                 runOnHost(
                         options,
                         Changeover.CONFIRM,
                         new Changeover.ChangeoverEnding(
-                                changeover.replaced(), changeover.replacement(), force),
+                                changeover.replaced(),
+                                changeover.replacement(),
+                                force || skipsChecks),
                         noWait);
                 return;
             }
@@ -379,7 +422,8 @@ final class UpgradeCommand extends DcsCommand {
                     UpgradeConfirmOperation.KIND,
                     UpgradeConfirmOperation.plan(view(options)),
                     confirmation,
-                    noWait);
+                    noWait,
+                    dryRun);
         }
     }
 
@@ -396,15 +440,19 @@ final class UpgradeCommand extends DcsCommand {
 
         @Mixin private NoWaitOption noWait = new NoWaitOption();
 
+        @Mixin private DryRunOption dryRun = new DryRunOption();
+
         @Override
         public void run(DcsOptions options) throws CommandException {
             var changeover = UpgradeStatus.ChangeoverStatus.of(scope(options), view(options));
             if (changeover != null) {
-                progress()
-                        .accept(
-                                "The applications return to the cluster %s. Every change that they have made in %s is lost.\n"
-                                        .formatted(
-                                                changeover.replaced(), changeover.replacement()));
+                String effect =
+                        "The applications return to the cluster %s. Every change that they have made in %s is lost."
+                                .formatted(changeover.replaced(), changeover.replacement());
+                if (dryRun.shows(this, output, effect)) {
+                    return;
+                }
+                progress().accept(effect + "\n");
                 requireName(changeover.replaced(), confirmation);
                 runOnHost(
                         options,
@@ -421,7 +469,8 @@ final class UpgradeCommand extends DcsCommand {
                     UpgradeRollbackOperation.KIND,
                     UpgradeRollbackOperation.plan(view(options)),
                     confirmation,
-                    noWait);
+                    noWait,
+                    dryRun);
         }
     }
 }

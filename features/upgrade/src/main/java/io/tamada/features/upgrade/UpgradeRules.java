@@ -66,7 +66,7 @@ final class UpgradeRules {
                     FollowerSlots.obstacle(config, "be upgraded"),
                     "A standby cluster cannot be upgraded, because it follows another cluster.");
         } else if (config != null && config.pause()) {
-            return "The cluster is paused. Run tamada resume first.";
+            return "The cluster is paused. Run tamada cluster resume first.";
         }
         List<String> foreign = view.memberNames(member -> !member.isTamada());
         return foreign.isEmpty()

@@ -87,7 +87,7 @@ class UpgradeDependenciesTest {
         assertThat(status(UPGRADED, PRESENT, FORMER.value()).text()).contains("b keeps the data");
         assertThat(status(UPGRADED, FORMER).text()).contains("b keeps the data");
         assertThat(status(KEEPER_DOWN, PRESENT).text())
-                .contains("is not responding", "tamada leave b")
+                .contains("is not responding", "tamada node remove b")
                 .doesNotContain("keeps");
         assertThat(List.of(status(KEEPER_LEFT, PRESENT), status(UPGRADED, PRESENT)))
                 .allSatisfy(

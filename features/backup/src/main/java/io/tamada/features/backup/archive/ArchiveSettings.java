@@ -18,7 +18,7 @@ public record ArchiveSettings(long maxUnarchivedBytes, Duration alertDelay) {
                     .withDefault(0L)
                     .protect()
                     .describedAs(
-                            "Sets how much unarchived WAL a member keeps before it is discarded, which leaves [a gap in the archive](../how-to/wal-archive.md). At least 64 MB are kept. With the value 0, WAL is discarded only when the disk is about to fill up.");
+                            "Sets how much unarchived WAL a member keeps before it is discarded, which leaves [a gap in the archive](../how-to/backups.md#keep-the-wal-archive-complete). At least 64 MB are kept. With the value 0, WAL is discarded only when the disk is about to fill up.");
 
     public static final SettingDefinition<Duration> ALERT_DELAY =
             SettingDefinition.cluster(

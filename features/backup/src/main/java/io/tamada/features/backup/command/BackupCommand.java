@@ -10,6 +10,7 @@ import io.tamada.command.ExitCodes;
 import io.tamada.command.HelpGroup;
 import io.tamada.command.NodeOnly;
 import io.tamada.command.OperatorIdentity;
+import io.tamada.command.YesOption;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.dcs.grpc.EtcdConnection;
 import io.tamada.features.backup.create.BackupOperation;
@@ -22,7 +23,9 @@ import io.tamada.features.backup.repository.Repository;
 import io.tamada.features.backup.repository.RepositoryPlacement;
 import io.tamada.features.backup.settings.BackupSettings;
 import io.tamada.features.backup.setup.SetupRules;
+import io.tamada.features.operations.command.DryRunOption;
 import io.tamada.features.operations.command.NoWaitOption;
+import io.tamada.features.operations.model.PlanResult;
 import io.tamada.postgres.config.ManagedArchiveCommand;
 import io.tamada.rest.api.Unaudited;
 import java.util.List;
@@ -83,7 +86,7 @@ public final class BackupCommand extends DcsCommand {
     @Command(
             name = "status",
             description =
-                    "Show the recovery window, gaps in the archive, the lag of archiving and the last proof.",
+                    "Show the recovery window, gaps in the archive, the lag of archiving and the last test restore.",
             footerHeading = "%nExamples:%n",
             footer = {"  tamada backup status", "  tamada backup status --format json"})
     static final class ShowStatus extends BackupSubcommand {
@@ -125,6 +128,8 @@ public final class BackupCommand extends DcsCommand {
                 description = "One line of text that is stored with the backup. Default: none.")
         private @Nullable String note;
 
+        @Mixin private DryRunOption dryRun = new DryRunOption();
+
         @Mixin private DocumentFormatOption output = new DocumentFormatOption();
         @Mixin private NoWaitOption noWait = new NoWaitOption();
 
@@ -141,11 +146,11 @@ public final class BackupCommand extends DcsCommand {
                         "--format prints the finished backup, so it cannot be combined with --no-wait");
             }
             var request = new BackupRequest(full, keep, note);
-            backups.run(
-                    BackupOperation.KIND,
-                    request,
-                    BackupOperation.plan(request, backups.view()),
-                    noWait);
+            PlanResult plan = BackupOperation.plan(request, backups.view());
+            if (dryRun.shows(this, output, plan)) {
+                return;
+            }
+            backups.run(BackupOperation.KIND, request, plan, noWait);
             if (printsDocument()) {
                 print(output.write(find(backups.readableOverview(), "latest"), ""));
             }
@@ -200,8 +205,9 @@ public final class BackupCommand extends DcsCommand {
         @Parameters(paramLabel = "LABEL", description = "Label of the backup, or latest.")
         private String label = "";
 
-        @Option(names = "--force", description = "Do not ask for confirmation.")
-        private boolean force;
+        @Mixin private YesOption.YesOrForceOption yes = new YesOption.YesOrForceOption();
+
+        @Mixin private DryRunOption dryRun = new DryRunOption();
 
         @Mixin private NoWaitOption noWait = new NoWaitOption();
 
@@ -218,15 +224,14 @@ public final class BackupCommand extends DcsCommand {
                                                             || it.references().contains(exact))
                                     .toList(),
                             overview));
-            if (!force && !dialogue().confirm("Delete these backups permanently?")) {
+            var request = new DeleteOperation.DeleteRequest(exact);
+            PlanResult plan = DeleteOperation.plan(request, backups.view());
+            if (dryRun.shows(this, plan)) {
+                return;
+            } else if (!yes.confirms(this, "Delete these backups permanently?")) {
                 throw new CommandException(1, "No backup was deleted.");
             }
-            var request = new DeleteOperation.DeleteRequest(exact);
-            backups.runBeforeFailingWork(
-                    DeleteOperation.KIND,
-                    request,
-                    DeleteOperation.plan(request, backups.view()),
-                    noWait);
+            backups.runBeforeFailingWork(DeleteOperation.KIND, request, plan, noWait);
         }
     }
 
@@ -239,8 +244,7 @@ public final class BackupCommand extends DcsCommand {
             footer = {"  tamada backup disable"})
     static final class DisableBackups extends BackupSubcommand {
 
-        @Option(names = "--force", description = "Do not ask for confirmation.")
-        private boolean force;
+        @Mixin private YesOption.YesOrForceOption yes = new YesOption.YesOrForceOption();
 
         @Override
         void run(ClusterBackups backups, DcsOptions store) throws CommandException {
@@ -249,10 +253,8 @@ public final class BackupCommand extends DcsCommand {
                 print("The cluster has no backup repository.\n");
                 return;
             }
-            if (!force
-                    && !dialogue()
-                            .confirm(
-                                    "Changes after this moment will not be restorable. Disable backups?")) {
+            if (!yes.confirms(
+                    this, "Changes after this moment will not be restorable. Disable backups?")) {
                 throw new CommandException(1, "Backups stay enabled.");
             }
             try (EtcdConnection etcd = DcsOptions.open(backups.settings())) {

@@ -88,7 +88,7 @@ final class BackupText {
             contents(text, overview);
         }
         line(text, "Archiving", archiver(overview.archiver()));
-        line(text, "Last proof", proof(overview.proof()));
+        line(text, "Last test", proof(overview.proof()));
         line(
                 text,
                 "Schedule",

@@ -150,12 +150,22 @@ record ClusterBackups(DcsSettings settings, String scope, ClusterView view, Cons
     void run(String kind, Object parameters, PlanResult plan, NoWaitOption noWait)
             throws CommandException {
         try (var client = new OperationClient(settings, scope, out)) {
-            if (plan instanceof PlanResult.Planned planned) {
-                awaitRoutineWork(client, noWait);
-                client.run(kind, ApiJson.MAPPER.valueToTree(parameters), planned, noWait);
-            } else {
-                var _ = client.present(plan);
-            }
+            run(client, kind, parameters, plan, noWait);
+        }
+    }
+
+    static void run(
+            OperationClient client,
+            String kind,
+            Object parameters,
+            PlanResult plan,
+            NoWaitOption noWait)
+            throws CommandException {
+        if (plan instanceof PlanResult.Planned planned) {
+            awaitRoutineWork(client, noWait);
+            client.run(kind, ApiJson.MAPPER.valueToTree(parameters), planned, noWait);
+        } else {
+            var _ = client.present(plan);
         }
     }
 }

@@ -2,6 +2,7 @@ package io.tamada.features.backup.command;
 
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
+import io.tamada.command.YesOption;
 import io.tamada.features.backup.create.ExpireOperation;
 import io.tamada.features.backup.create.ExpireOperation.ExpireRequest;
 import io.tamada.features.backup.report.BackupOverview;
@@ -36,8 +37,7 @@ final class ExpireBackupsCommand extends BackupSubcommand {
     @Option(names = "--dry-run", description = "Only show what would be removed.")
     private boolean dryRun;
 
-    @Option(names = "--force", description = "Do not ask for confirmation.")
-    private boolean force;
+    @Mixin private YesOption.YesOrForceOption yes = new YesOption.YesOrForceOption();
 
     @Mixin private NoWaitOption noWait = new NoWaitOption();
 
@@ -72,7 +72,7 @@ final class ExpireBackupsCommand extends BackupSubcommand {
         print("The command removes %s.\n".formatted(removal));
         if (dryRun) {
             return;
-        } else if (!force && !dialogue().confirm("Remove these files permanently?")) {
+        } else if (!yes.confirms(this, "Remove these files permanently?")) {
             throw new CommandException(1, "Nothing was removed.");
         }
         Instant asOf = Instant.parse(Objects.requireNonNull(preview.get(ExpireOperation.AS_OF)));

@@ -13,6 +13,7 @@ import io.tamada.features.backup.inplace.InPlaceRestoreRequest;
 import io.tamada.features.backup.inplace.InPlaceRules;
 import io.tamada.features.backup.inplace.RestorePreview;
 import io.tamada.features.backup.recovery.RecoveryChoices;
+import io.tamada.features.operations.command.DryRunOption;
 import io.tamada.features.operations.command.NoWaitOption;
 import io.tamada.features.operations.command.OperationClient;
 import io.tamada.features.operations.model.PlanResult;
@@ -42,16 +43,18 @@ final class InPlaceRestore {
 
     @Mixin private NoWaitOption noWait = new NoWaitOption();
 
+    @Mixin private DryRunOption dryRun = new DryRunOption();
+
     /// Whether any option of this form was given.
     boolean isRequested() {
-        return inPlace || confirmation != null || !noWait.waits();
+        return inPlace || confirmation != null || !noWait.waits() || dryRun.isGiven();
     }
 
     void run(OperatorCommand command, DcsOptions store, RestoreTargetOptions target)
             throws CommandException {
         if (!inPlace) {
             throw invalid(
-                    "restore: found --confirm or --no-wait, expected them only with --in-place");
+                    "restore: found --confirm, --dry-run or --no-wait, expected them only with --in-place");
         } else if (target.target() instanceof RestoreTarget.Latest) {
             throw invalid(
                     "--at: found %s, expected the time, the LSN or the backup to which --in-place rolls the cluster back"
@@ -75,6 +78,9 @@ final class InPlaceRestore {
                 new OperationClient(backups.settings(), backups.scope(), command::print)) {
             if (plan instanceof PlanResult.Planned) {
                 command.print(describe(backups.scope(), request, preview(backups, request)));
+            }
+            if (dryRun.shows(command, plan)) {
+                return;
             }
             PlanResult.Planned planned = Objects.requireNonNull(client.present(plan));
             if (confirmation == null

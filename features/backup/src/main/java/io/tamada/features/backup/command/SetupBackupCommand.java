@@ -9,6 +9,7 @@ import io.tamada.command.ExitCodes;
 import io.tamada.command.NodeOnly;
 import io.tamada.command.OperatorIdentity;
 import io.tamada.command.WatchOptions;
+import io.tamada.command.YesOption;
 import io.tamada.config.AgentSettings;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;
@@ -84,10 +85,7 @@ final class SetupBackupCommand extends BackupSubcommand {
                     "Continue a repository that belongs to the original of this cluster, which then can no longer write to it. Default: refuse such a repository.")
     private boolean takesOver;
 
-    @Option(
-            names = "--force",
-            description = "Do not ask before a rolling restart or a change of the repository.")
-    private boolean force;
+    @Mixin private YesOption.YesOrForceOption yes = new YesOption.YesOrForceOption();
 
     @Mixin private NoWaitOption noWait = new NoWaitOption();
 
@@ -235,7 +233,7 @@ final class SetupBackupCommand extends BackupSubcommand {
     }
 
     private void confirm(String question) throws CommandException {
-        if (!force && !dialogue().confirm(question)) {
+        if (!yes.confirms(this, question)) {
             throw new CommandException(1, "Backups were not set up.");
         }
     }

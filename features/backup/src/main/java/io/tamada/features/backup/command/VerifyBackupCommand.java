@@ -2,9 +2,13 @@ package io.tamada.features.backup.command;
 
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
+import io.tamada.command.DocumentFormatOption;
 import io.tamada.features.backup.proof.ProofOperation;
 import io.tamada.features.backup.recovery.RecoveryChoices;
+import io.tamada.features.operations.command.DryRunOption;
 import io.tamada.features.operations.command.NoWaitOption;
+import io.tamada.features.operations.command.OperationClient;
+import io.tamada.features.operations.model.PlanResult;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -23,14 +27,33 @@ final class VerifyBackupCommand extends BackupSubcommand {
 
     @Mixin private NoWaitOption noWait = new NoWaitOption();
 
+    @Mixin private DryRunOption dryRun = new DryRunOption();
+
+    @Mixin private DocumentFormatOption output = new DocumentFormatOption();
+
+    @Override
+    boolean printsDocument() {
+        return !output.isForPeople();
+    }
+
     @Override
     void run(ClusterBackups backups, DcsOptions store) throws CommandException {
         RecoveryChoices choices = recovery.choices();
-        backups.run(
-                ProofOperation.KIND,
-                new ProofOperation.ProofRequest(
-                        false, choices.baseBackup(), choices.settingsOrNull()),
-                ProofOperation.plan(backups.view()),
-                noWait);
+        PlanResult plan = ProofOperation.plan(backups.view());
+        if (dryRun.shows(this, output, plan)) {
+            return;
+        }
+        try (var client = new OperationClient(backups.settings(), backups.scope(), backups.out())) {
+            ClusterBackups.run(
+                    client,
+                    ProofOperation.KIND,
+                    new ProofOperation.ProofRequest(
+                            false, choices.baseBackup(), choices.settingsOrNull()),
+                    plan,
+                    noWait);
+            if (printsDocument() && plan instanceof PlanResult.Planned) {
+                print(output.write(client.started(), ""));
+            }
+        }
     }
 }

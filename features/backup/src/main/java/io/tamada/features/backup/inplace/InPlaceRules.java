@@ -29,7 +29,7 @@ public final class InPlaceRules {
         } else if (config.standbyCluster()) {
             return "A standby cluster cannot be restored in place, because it follows another cluster.";
         } else if (config.pause()) {
-            return "The cluster is paused. Run tamada resume before you restore it.";
+            return "The cluster is paused. Run tamada cluster resume before you restore it.";
         }
         String conflict =
                 Dependencies.of(view)

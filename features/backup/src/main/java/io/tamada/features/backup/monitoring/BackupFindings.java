@@ -31,7 +31,7 @@ final class BackupFindings {
     private static final String BACKUPS = "backups";
     private static final String REPOSITORY = "backup repository";
     private static final String ARCHIVE = "WAL archive";
-    private static final String PROOF = "backup proof";
+    private static final String PROOF = "test restore";
 
     private static final String NEW_BACKUP = "run tamada backup create when archiving works";
 
@@ -79,7 +79,7 @@ final class BackupFindings {
             diagnosis.fail(
                     BACKUPS,
                     "archive_command is the one that Tamada manages, but the cluster has no backup repository, so WAL can fill the disk",
-                    "run tamada backup setup, or stop archiving with tamada edit-config -p archive_command=/bin/true");
+                    "run tamada backup setup, or stop archiving with tamada config edit -p archive_command=/bin/true");
         } else if (hasOwnArchive && !List.of("off", "false").contains(mode)) {
             diagnosis.ok(
                     BACKUPS,
@@ -123,7 +123,7 @@ final class BackupFindings {
         } else if (member.override() != null) {
             report.accept(
                     member.override() + " overrides the archive settings of the cluster",
-                    "remove that setting, and run tamada reload");
+                    "remove that setting, and run tamada config reload");
         } else if (member.archiveMode().equals("off")) {
             report.accept("archive_mode is off", "run tamada backup setup again");
         } else if (!member.archiveCommand().equals(MemberReadiness.MANAGED_COMMAND)) {

@@ -69,7 +69,7 @@ final class BackupGauges {
                 it -> it.archiver() == null ? null : flag(it.hasDiscardedWal()));
         set(
                 "tamada_backup_proof_due_timestamp_seconds",
-                "Time at which the next scheduled proof is due. It is in the past until that proof has finished.",
+                "Time at which the next scheduled test restore is due. It is in the past until that test restore has finished.",
                 state,
                 it -> time(it.proofDueAt()));
         catalog(state == null ? null : state.catalog());
@@ -152,22 +152,22 @@ final class BackupGauges {
     private void proof(@Nullable ProofResult proof) {
         set(
                 "tamada_backup_proof_succeeded",
-                "1 if the last proof (test restore) has succeeded, 0 if it has failed.",
+                "1 if the last test restore has succeeded, 0 if it has failed.",
                 proof,
                 it -> flag(it.succeeded()));
         set(
                 "tamada_backup_proof_timestamp_seconds",
-                "Time at which the last proof finished.",
+                "Time at which the last test restore finished.",
                 proof,
                 it -> time(it.finishedAt()));
         set(
                 "tamada_backup_proof_duration_seconds",
-                "Duration of the restore and the recovery in the last proof, in seconds.",
+                "Duration of the restore and the recovery in the last test restore, in seconds.",
                 proof,
                 ProofResult::seconds);
         set(
                 "tamada_backup_proof_success_timestamp_seconds",
-                "Time at which the last successful proof finished.",
+                "Time at which the last successful test restore finished.",
                 proof,
                 it -> time(it.lastSuccessAt()));
     }

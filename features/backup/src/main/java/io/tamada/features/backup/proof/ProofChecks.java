@@ -140,7 +140,9 @@ final class ProofChecks {
                 } catch (SqlFailure failure) {
                     // If this matters, the checks fail, and their log has the cause.
                     LoggerFactory.getLogger(ProofChecks.class)
-                            .debug("A database of the proof is not prepared: {}", failure.state());
+                            .debug(
+                                    "A database of the test restore is not prepared: {}",
+                                    failure.state());
                 }
             }
         } catch (SqlFailure failure) {

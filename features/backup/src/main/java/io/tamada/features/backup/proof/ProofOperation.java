@@ -60,7 +60,7 @@ public final class ProofOperation implements OperationKind {
             return new PlanResult.NotPossible(LocalRepository.NOT_CONFIGURED);
         } else if (cluster.leaderMember() == null) {
             return new PlanResult.NotPossible(
-                    "A proof writes a marker on the primary, but the cluster has no leader.");
+                    "A test restore writes a marker on the primary, but the cluster has no leader.");
         }
         ProofSettings settings = ProofSettings.of(cluster.config());
         return new PlanResult.Planned(

@@ -84,7 +84,7 @@ final class ProofRun {
             directory.remove();
             return true;
         } catch (BackupException failure) {
-            LOG.warn("The files of a proof remain. {}", failure.reason());
+            LOG.warn("The files of a test restore remain. {}", failure.reason());
             return false;
         }
     }

@@ -56,13 +56,13 @@ public final class ProofScheduler {
                                 reason == ProofRules.ProofReason.FAILOVER, null, null);
                 String id = services.startOperation(ProofOperation.KIND, request, "schedule");
                 LOG.info(
-                        "Started the proof {} ({})",
+                        "Started the test restore {} ({})",
                         id,
                         reason.name().toLowerCase(Locale.ROOT).replace('_', ' '));
             }
         } catch (BackupException failure) {
             // A backup or a proof holds the lock, or etcd is unreachable. The proof stays due.
-            LOG.debug("No proof is started: {}", failure.reason());
+            LOG.debug("No test restore is started: {}", failure.reason());
         }
     }
 

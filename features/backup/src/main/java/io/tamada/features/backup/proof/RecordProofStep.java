@@ -70,7 +70,7 @@ final class RecordProofStep extends BackupStep {
             records.write(ProofResult.RECORD, result);
             services.event(
                     succeeded ? EventKind.PROOF_SUCCEEDED : EventKind.PROOF_FAILED,
-                    "The proof on %s has %s. %s"
+                    "The test restore on %s has %s. %s"
                             .formatted(
                                     result.member(),
                                     succeeded ? "succeeded" : "failed",

@@ -100,7 +100,7 @@ public final class AutomaticSetup {
                 return;
             } catch (BackupException failure) {
                 LOG.warn(
-                        "Backups to {} could not be set up. {} The next attempt follows in {} s. To stop the attempts, run tamada edit-config -s {}=false.",
+                        "Backups to {} could not be set up. {} The next attempt follows in {} s. To stop the attempts, run tamada config edit -s {}=false.",
                         location,
                         failure.reason(),
                         delay.toSeconds(),

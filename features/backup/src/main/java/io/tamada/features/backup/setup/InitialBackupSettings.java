@@ -120,7 +120,7 @@ public record InitialBackupSettings(Repository repository, RepositorySecrets sec
     }
 
     /// Whether a cluster with this configuration has never had a repository. The managed
-    /// `archive_command` remains if somebody has removed the repository with `tamada edit-config`.
+    /// `archive_command` remains if somebody has removed the repository with `tamada config edit`.
     public static boolean appliesTo(ClusterConfig config) {
         SettingValues values = ClusterConfigCodec.values(config);
         return values.find(BackupSettings.REPOSITORY) == null
@@ -145,7 +145,7 @@ public record InitialBackupSettings(Repository repository, RepositorySecrets sec
         List<String> off = SetupRules.needRestart(members);
         return off.isEmpty()
                 ? null
-                : "archive_mode is off on %s, and turning it on requires a restart. Run tamada edit-config -p archive_mode=on -p archive_command=/bin/true, and then tamada restart --rolling."
+                : "archive_mode is off on %s, and turning it on requires a restart. Run tamada config edit -p archive_mode=on -p archive_command=/bin/true, and then tamada restart --rolling."
                         .formatted(String.join(", ", off));
     }
 

@@ -33,7 +33,7 @@ public final class SetupRules {
                 obstacles.add(member.member() + ": " + member.problem());
             } else if (member.override() != null) {
                 obstacles.add(
-                        "%s: %s overrides the archive settings of the cluster. Remove it, and run tamada reload."
+                        "%s: %s overrides the archive settings of the cluster. Remove it, and run tamada config reload."
                                 .formatted(member.member(), member.override()));
             }
         }

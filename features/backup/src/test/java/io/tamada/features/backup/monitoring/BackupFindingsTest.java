@@ -72,7 +72,7 @@ class BackupFindingsTest {
                         OK    backup repository: /mnt/backup is readable
                         OK    backups: the last backup finished 9 h ago
                         OK    WAL archive: db1 is archiving WAL
-                        OK    backup proof: the test restore on db2 succeeded 8 days ago
+                        OK    test restore: the test restore on db2 succeeded 8 days ago
                         """);
     }
 
@@ -93,9 +93,9 @@ class BackupFindingsTest {
                     /archiver/lag_seconds|301|WARN  WAL archive: 32.0 MB of WAL has been waiting on db1 for 5 min
                     /archiver/problem|"The disk is full."|FAIL  WAL archive: archiving is failing
                     /archiver/discarded_at|"2027-02-09T02:00:01Z"|FAIL  WAL archive: unarchived WAL was discarded 9 h ago
-                    /proof|null|WARN  backup proof: no backup has been tested
-                    /proof/succeeded|false|FAIL  backup proof: the test restore on db2 failed 8 days ago: A file is damaged; remove
-                    /proof/finished_at|"2027-02-01T11:59:59Z"|WARN  backup proof: a test restore is overdue by 24 h
+                    /proof|null|WARN  test restore: no backup has been tested
+                    /proof/succeeded|false|FAIL  test restore: the test restore on db2 failed 8 days ago: A file is damaged; remove
+                    /proof/finished_at|"2027-02-01T11:59:59Z"|WARN  test restore: a test restore is overdue by 24 h
                     """)
     void eachProblemHasOneLineWithAHint(String pointer, String value, String line) {
         findings.overview(overview(pointer, value), WEEK);

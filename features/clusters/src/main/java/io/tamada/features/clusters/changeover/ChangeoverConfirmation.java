@@ -182,7 +182,7 @@ public final class ChangeoverConfirmation implements OperationKind {
         String objection = request.force() ? null : objection(replaced, replacement);
         return objection == null
                 ? StepMove.done("The cluster %s has its databases.".formatted(replacement.name()))
-                : StepMove.fail(objection + " To continue anyway, use --force.");
+                : StepMove.fail(objection + " To continue anyway, use --skip-checks.");
     }
 
     private static boolean hasOwnArchive(ChangeoverCluster cluster) throws IOException, SqlFailure {

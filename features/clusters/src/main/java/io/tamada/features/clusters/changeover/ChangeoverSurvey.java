@@ -132,7 +132,7 @@ public record ChangeoverSurvey(HostMachine host, Changeover.ChangeoverRequest re
             return "The cluster is %s. All its nodes must be running; see tamada cluster info %s."
                     .formatted(info.state(), info.name());
         } else if (node.config().pause()) {
-            return "The cluster is paused. Run tamada resume first.";
+            return "The cluster is paused. Run tamada cluster resume first.";
         }
         return SourceIdentity.obstacle(node.agent());
     }

@@ -160,7 +160,7 @@ final class SettingsLeftBehind {
                 "dynamic configuration",
                 "the new cluster has its own defaults for",
                 ofDynamic(ApiJson.parse(node.config().json())),
-                "set them again with tamada edit-config");
+                "set them again with tamada config edit");
         warn(
                 diagnosis,
                 "file of " + node.agent().name(),

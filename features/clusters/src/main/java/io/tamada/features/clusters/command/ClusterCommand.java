@@ -23,6 +23,7 @@ import io.tamada.features.clusters.lifecycle.CreateClusterOperation;
 import io.tamada.features.clusters.lifecycle.CreationKind;
 import io.tamada.features.clusters.lifecycle.DestroyClusterOperation;
 import io.tamada.features.clusters.lifecycle.RemovalStep;
+import io.tamada.features.operations.command.DryRunOption;
 import io.tamada.features.operations.command.NoWaitOption;
 import io.tamada.features.operations.command.OperationClient;
 import io.tamada.features.operations.model.PlanResult;
@@ -39,12 +40,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// The command `tamada cluster` and its subcommands.
-@HelpGroup(CommandGroup.SET_UP)
+@HelpGroup(CommandGroup.NODES)
 @Unaudited
 @Command(
         name = "cluster",
         description = {
-            "Create, copy and destroy dedicated clusters on the machines of this cluster.",
+            "Inspect, pause and manage this cluster, and create others on its machines.",
             "Without a subcommand, it lists the clusters."
         },
         subcommands = {
@@ -112,6 +113,11 @@ public final class ClusterCommand extends DcsCommand {
 
         @Mixin DocumentFormatOption output = new DocumentFormatOption();
 
+        @Override
+        protected boolean acceptsClusterOption() {
+            return false;
+        }
+
         /// Runs the operation, and shows its progress unless the output is for a program.
         void operate(
                 DcsOptions options,
@@ -159,6 +165,8 @@ public final class ClusterCommand extends DcsCommand {
                         "Replication mode, as for tamada setup: off, on, strict or quorum. Default: quorum.")
         private @Nullable String synchronous;
 
+        @Mixin private DryRunOption dryRun = new DryRunOption();
+
         @Mixin private NoWaitOption noWait = new NoWaitOption();
 
         ClusterRequest request(
@@ -194,12 +202,11 @@ public final class ClusterCommand extends DcsCommand {
                 var _ = info(options, source);
             }
             ClusterView view = DcsOptions.read(options.settings(), agent.scope()).view();
-            operate(
-                    options,
-                    kind.operation,
-                    request,
-                    CreateClusterOperation.plan(kind, request, view),
-                    noWait);
+            PlanResult planned = CreateClusterOperation.plan(kind, request, view);
+            if (dryRun.shows(this, output, planned)) {
+                return;
+            }
+            operate(options, kind.operation, request, planned, noWait);
             if (noWait.waits()) {
                 ClusterInfo info = info(options, name);
                 print(output.write(info, "\n%s\n%s\n".formatted(ClusterText.info(info), advice)));
@@ -303,6 +310,8 @@ public final class ClusterCommand extends DcsCommand {
                         "Do not take a final backup. Default: refuse to destroy a cluster that cannot be backed up.")
         private boolean noBackup;
 
+        @Mixin private DryRunOption dryRun = new DryRunOption();
+
         @Mixin private NoWaitOption noWait = new NoWaitOption();
 
         @Override
@@ -316,6 +325,11 @@ public final class ClusterCommand extends DcsCommand {
             String obstacle = RemovalStep.obstacle(name, info.followers());
             if (obstacle != null) {
                 throw new CommandException(1, obstacle);
+            }
+            var request = new DestroyClusterOperation.DestroyRequest(name, noBackup);
+            PlanResult plan = DestroyClusterOperation.plan(request);
+            if (dryRun.shows(this, output, plan)) {
+                return;
             }
             String typed = confirmation;
             if (typed == null) {
@@ -335,13 +349,7 @@ public final class ClusterCommand extends DcsCommand {
                         "confirmation: found other text, expected the name of the cluster, %s. Nothing was changed."
                                 .formatted(name));
             }
-            var request = new DestroyClusterOperation.DestroyRequest(name, noBackup);
-            operate(
-                    options,
-                    DestroyClusterOperation.KIND,
-                    request,
-                    DestroyClusterOperation.plan(request),
-                    noWait);
+            operate(options, DestroyClusterOperation.KIND, request, plan, noWait);
             if (noWait.waits() && !output.isForPeople()) {
                 print(
                         output.write(

@@ -3,11 +3,14 @@ package io.tamada.features.clusters.command;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.ExitCodes;
+import io.tamada.command.YesOption;
 import io.tamada.features.api.RestoreTargetSyntax;
 import io.tamada.features.clusters.lifecycle.ClusterRequest;
 import io.tamada.features.clusters.lifecycle.CreationKind;
 import io.tamada.features.clusters.lifecycle.UnfollowOperation;
+import io.tamada.features.operations.command.DryRunOption;
 import io.tamada.features.operations.command.NoWaitOption;
+import io.tamada.features.operations.model.PlanResult;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -111,6 +114,10 @@ final class CopyCommands {
 
         @Mixin private NoWaitOption noWait = new NoWaitOption();
 
+        @Mixin private DryRunOption dryRun = new DryRunOption();
+
+        @Mixin private YesOption yes = new YesOption();
+
         @Override
         public void run(DcsOptions options) throws CommandException {
             if (ClusterCommand.info(options, name).source() == null) {
@@ -120,12 +127,14 @@ final class CopyCommands {
                                 .formatted(name));
             }
             var request = new UnfollowOperation.UnfollowRequest(name);
-            operate(
-                    options,
-                    UnfollowOperation.KIND,
-                    request,
-                    UnfollowOperation.plan(request),
-                    noWait);
+            PlanResult plan = UnfollowOperation.plan(request);
+            if (dryRun.shows(this, output, plan)) {
+                return;
+            }
+            yes.requireOnTerminal(
+                    this,
+                    "Make %s independent of its source? This cannot be undone.".formatted(name));
+            operate(options, UnfollowOperation.KIND, request, plan, noWait);
             if (noWait.waits() && !output.isForPeople()) {
                 print(output.write(ClusterCommand.info(options, name), ""));
             }

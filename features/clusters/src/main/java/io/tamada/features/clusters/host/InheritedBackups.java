@@ -47,7 +47,7 @@ public final class InheritedBackups {
     }
 
     /// Keeps a copy of the list of backups that are to expire on this machine, and restores the
-    /// list if etcd has lost it, as it does with `tamada remove`.
+    /// list if etcd has lost it, as it does with `tamada cluster remove`.
     public ClusterInventory withKeptBackupsRestored(ClusterInventory stored) throws IOException {
         Path file = host.context().stateDirectory().resolve("clusters/kept-backups.json");
         List<ClusterInventory.DestroyedCluster> copy =

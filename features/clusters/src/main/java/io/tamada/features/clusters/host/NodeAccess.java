@@ -97,7 +97,7 @@ public record NodeAccess(AgentSettings agent, MemberApi api) {
                                 .formatted(agent.scope(), agent.name()));
             }
         }
-        throw new IOException(configFile + " is not valid. Run tamada validate-config for it.");
+        throw new IOException(configFile + " is not valid. Run tamada config validate for it.");
     }
 
     /// Returns a document of the local node.

@@ -147,7 +147,7 @@ public final class UnfollowOperation implements OperationKind {
         ClusterConfig config = node.config();
         if (config.pause()) {
             return StepMove.fail(
-                    "The cluster is paused. Run tamada resume %s first.".formatted(name));
+                    "The cluster is paused. Run tamada cluster resume %s first.".formatted(name));
         } else if (operation.notes().containsKey(PREVIOUS_WORKERS)) {
             return setWorkers(node, "0", "No subscription can start.");
         } else if (!node.finds(

@@ -48,7 +48,7 @@ public final class DatabaseRemover {
             throw new ProblemException(
                     409,
                     "database_declared",
-                    "The database %s is listed in tamada.databases, so the leader would create it again. Remove it from that list first, with tamada edit-config."
+                    "The database %s is listed in tamada.databases, so the leader would create it again. Remove it from that list first, with tamada config edit."
                             .formatted(name));
         }
         boolean removesCluster = removesCluster(database);

@@ -3,6 +3,7 @@ package io.tamada.features.databases.command;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.DocumentFormatOption;
+import io.tamada.command.YesOption;
 import io.tamada.features.databases.connection.ConnectionDocument;
 import io.tamada.features.databases.model.AttachmentRequest;
 import io.tamada.features.databases.model.QueryString;
@@ -104,10 +105,16 @@ final class CredentialCommands {
 
         @Mixin private DocumentFormatOption output = new DocumentFormatOption();
 
+        @Mixin private YesOption yes = new YesOption();
+
         @Override
         void run(DatabaseClient client, DcsOptions options) throws CommandException {
             String below = "/attachments/" + DatabaseClient.checked("application", application);
             String path = QueryString.with(DatabaseClient.path(name, below), "prefix", prefix);
+            yes.requireOnTerminal(
+                    this,
+                    "Revoke the login of %s to the database %s, and end its sessions?"
+                            .formatted(application, name));
             print(
                     output.write(
                             client.send("DELETE", path, null, DatabaseDetails.class),
@@ -180,20 +187,33 @@ final class CredentialCommands {
         private boolean finish;
 
         @Option(
-                names = "--force",
+                names = "--skip-grace-period",
                 description =
                         "Rotate even during the grace period of the last rotation. The passwords from before that rotation stop working at once.")
+        private boolean skipsGracePeriod;
+
+        /// This implies `--skip-grace-period` and `--yes`.
+        @Option(names = "--force", hidden = true)
         private boolean force;
+
+        @Mixin private YesOption yes = new YesOption();
 
         @Mixin private DocumentFormatOption output = new DocumentFormatOption();
 
         @Override
         void run(DatabaseClient client, DcsOptions options) throws CommandException {
+            String path = DatabaseClient.path(name, "/rotate");
+            if ((finish || skipsGracePeriod) && !force) {
+                yes.requireOnTerminal(
+                        this,
+                        "Applications that still use the previous logins can no longer connect. Continue?");
+            }
             DatabaseDetails details =
                     client.send(
                             "POST",
-                            DatabaseClient.path(name, "/rotate"),
-                            new RotationRequest(application, grace, force, finish),
+                            path,
+                            new RotationRequest(
+                                    application, grace, force || skipsGracePeriod, finish),
                             DatabaseDetails.class);
             String advice = DatabaseText.rotationAdvice(details, application, finish);
             print(output.write(details, DatabaseText.logins(details.logins()) + advice));

@@ -5,6 +5,7 @@ import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.DocumentFormatOption;
 import io.tamada.command.ExitCodes;
+import io.tamada.command.YesOption;
 import io.tamada.features.databases.report.DatabaseDetails;
 import io.tamada.features.databases.report.DatabaseDetails.DropStatus;
 import io.tamada.features.databases.report.DropRequest;
@@ -33,7 +34,7 @@ final class DropCommands {
                 "A database that was created with --dedicated is dropped together with its cluster."
             },
             footerHeading = "%nExamples:%n",
-            footer = {"  tamada db drop shop", "  tamada db drop shop --now --force"})
+            footer = {"  tamada db drop shop", "  tamada db drop shop --now --yes"})
     static final class DropDatabase extends DbSubcommand {
 
         private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
@@ -50,8 +51,7 @@ final class DropCommands {
                         "Do not take a backup first. Default: take one if the cluster has backups.")
         private boolean noBackup;
 
-        @Option(names = "--force", description = "Do not prompt for confirmation of --now.")
-        private boolean force;
+        @Mixin private YesOption.YesOrForceOption yes = new YesOption.YesOrForceOption();
 
         @Option(
                 names = "--confirm",
@@ -66,13 +66,14 @@ final class DropCommands {
         @Override
         void run(DatabaseClient client, DcsOptions options) throws CommandException {
             String path = DatabaseClient.path(name, "/drop");
-            if (now
-                    && !force
-                    && confirmation == null
-                    && !dialogue()
-                            .confirm(
-                                    "Drop the database %s and all its data permanently?"
-                                            .formatted(name))) {
+            if (!now && confirmation == null) {
+                yes.requireOnTerminal(
+                        this,
+                        "Disable the database %s now, and drop it after 24 hours?".formatted(name));
+            } else if (confirmation == null
+                    && !yes.confirms(
+                            this,
+                            "Drop the database %s and all its data permanently?".formatted(name))) {
                 throw CommandException.bare(1, "Aborted!");
             }
             ApiResult<DropStatus> result = request(client, path, confirmation);

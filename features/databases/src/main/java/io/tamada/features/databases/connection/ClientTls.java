@@ -55,7 +55,7 @@ public record ClientTls(
     /// Returns what the user has to do or to know.
     String note() {
         if (caCertificate != null) {
-            return "The URLs verify the server with the CA certificate %1$s. To install it on the application's machine: ssh NODE tamada ca-certificate%2$s > %1$s"
+            return "The URLs verify the server with the CA certificate %1$s. To install it on the application's machine: ssh NODE tamada access ca-certificate%2$s > %1$s"
                     .formatted(
                             ShellWord.of(Objects.requireNonNull(caFile)),
                             configFile == null ? "" : " -c " + ShellWord.of(configFile));

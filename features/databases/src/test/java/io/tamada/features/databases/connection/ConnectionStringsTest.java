@@ -192,9 +192,9 @@ class ConnectionStringsTest {
     @Test
     void theUrlVerifiesTheServerWheneverItsCaIsKnown() {
         assertThat(OWN_CA.forNodeFile(Path.of("/etc/tamada/shop.yml")).note())
-                .contains("tamada ca-certificate -c /etc/tamada/shop.yml >");
+                .contains("tamada access ca-certificate -c /etc/tamada/shop.yml >");
         assertThat(OWN_CA.forNodeFile(Path.of("/etc/tamada/tamada.yml")).note())
-                .contains("tamada ca-certificate >");
+                .contains("tamada access ca-certificate >");
         assertThat(ClientTls.of(true, null, null).mode()).isEqualTo("require");
         assertThat(ClientTls.of(false, null, null).mode()).isEqualTo("disable");
         ClientTls named = ClientTls.of(true, null, "/my certs/a&b=ä.pem");

@@ -46,7 +46,7 @@ import picocli.CommandLine.Parameters;
         footerHeading = "%nExamples:%n",
         footer = {
             "  tamada events db1 -n 20",
-            "  tamada events --cluster",
+            "  tamada events --shared",
             "  tamada events --follow -f json"
         })
 public final class EventsCommand extends DcsCommand {
@@ -73,9 +73,13 @@ public final class EventsCommand extends DcsCommand {
     private boolean fromFile;
 
     @Option(
-            names = "--cluster",
+            names = "--shared",
             description =
                     "Show the cluster's events, which webhooks also receive, instead of the journals. Each event is one line, or one JSON object with -f json.")
+    private boolean shared;
+
+    /// This released spelling of `--shared` takes no name, so `-c NAME` selects the cluster.
+    @Option(names = "--cluster", hidden = true)
     private boolean ofCluster;
 
     @Option(
@@ -93,7 +97,7 @@ public final class EventsCommand extends DcsCommand {
                     ExitCodes.BAD_CONFIGURATION,
                     "--lines: found " + lines + ", expected a number of at least 1");
         }
-        if (ofCluster || follows) {
+        if (shared || ofCluster || follows) {
             showCluster(store.settings());
             return;
         }
@@ -114,7 +118,7 @@ public final class EventsCommand extends DcsCommand {
         if (fromFile || !(output.format().isForPeople() || output.format() == OutputFormat.JSON)) {
             throw new DcsOptions.CommandException(
                     ExitCodes.BAD_CONFIGURATION,
-                    "--cluster, --follow: found --file or an unsupported format, expected the default format or -f json, without --file");
+                    "--shared, --follow: found --file or an unsupported format, expected the default format or -f json, without --file");
         }
         EventLog log = ClusterEvents.read(settings);
         List<ClusterEvent> wanted = log.events().stream().filter(this::isWanted).toList();

@@ -1,11 +1,10 @@
 package io.tamada.features.observability.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tamada.command.CommandGroup;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
-import io.tamada.command.HelpGroup;
+import io.tamada.command.GroupedAs;
 import io.tamada.command.MemberApi;
 import io.tamada.command.MembersWithoutDcs;
 import io.tamada.command.Prompter;
@@ -23,9 +22,9 @@ import java.util.SequencedMap;
 import java.util.function.Predicate;
 import picocli.CommandLine.Command;
 
-/// Implements `tamada watch`, which shows the dashboard's overview in a terminal.
-@HelpGroup(CommandGroup.INSPECT)
+/// Implements `tamada cluster watch`, which shows the dashboard's overview in a terminal.
 @Unaudited
+@GroupedAs(parent = "cluster", name = "watch")
 @Command(
         name = "watch",
         description = {
@@ -33,7 +32,7 @@ import picocli.CommandLine.Command;
             "The view is refreshed until you press Ctrl-C. If the output is not a terminal, one line is printed for each change."
         },
         footerHeading = "%nExamples:%n",
-        footer = {"  tamada watch"})
+        footer = {"  tamada cluster watch"})
 public final class WatchCommand extends DcsCommand {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(1);

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Formats one overview of the cluster for `tamada watch`.
+/// Formats one overview of the cluster for `tamada cluster watch`.
 record WatchText(JsonNode overview, List<ClusterEvent> events) {
 
     private static final List<String> COLUMNS =

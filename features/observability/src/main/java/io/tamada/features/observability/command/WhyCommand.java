@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.command.CommandGroup;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
+import io.tamada.command.DocumentFormatOption;
 import io.tamada.command.HelpGroup;
 import io.tamada.command.LeaderChangeReader;
 import io.tamada.command.LeaderHistory;
@@ -12,6 +13,7 @@ import io.tamada.command.MembersWithoutDcs;
 import io.tamada.command.PatroniMember;
 import io.tamada.command.SingleMemberOption;
 import io.tamada.config.DcsSettings;
+import io.tamada.core.cluster.LeaderKey;
 import io.tamada.core.cluster.LeaderTerm;
 import io.tamada.core.failover.LeaderChange;
 import io.tamada.core.member.Member;
@@ -21,6 +23,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -48,6 +51,23 @@ public final class WhyCommand extends DcsCommand {
 
     @Mixin private SingleMemberOption memberOption = new SingleMemberOption();
 
+    @Mixin private DocumentFormatOption output = new DocumentFormatOption();
+
+    /// The output for a program.
+    ///
+    /// @param members the response of each member to `GET /why`.
+    /// @param unreachable the reason for each member that has not responded.
+    /// @param explanation the text that the default format prints.
+    record WhyOutput(
+            String cluster,
+            @Nullable String leader,
+            boolean etcdReachable,
+            Map<String, JsonNode> members,
+            Map<String, String> unreachable,
+            String explanation) {}
+
+    private String introduction = "";
+
     @Override
     public void run(DcsOptions store) throws DcsOptions.CommandException {
         name = memberOption.selected(name);
@@ -60,7 +80,7 @@ public final class WhyCommand extends DcsCommand {
             List<LeaderTerm> terms = LeaderHistory.read(settings, scope);
             LeaderChange change = LeaderChangeReader.read(settings, scope, cluster.view());
             if (change != null) {
-                print(ClusterEvents.plain(change.message()) + "\n\n");
+                introduce(ClusterEvents.plain(change.message()) + "\n\n");
             }
             answers.query(api, cluster.view().members());
             explain(
@@ -69,7 +89,7 @@ public final class WhyCommand extends DcsCommand {
                             scope, cluster.view(), terms, answers.responses, answers.unreachable));
         } catch (DcsOptions.CommandException failure) {
             List<Member> members = MembersWithoutDcs.after(failure, store);
-            print(MembersWithoutDcs.header(failure, store));
+            introduce(MembersWithoutDcs.header(failure, store));
             answers.query(api, members);
             explain(
                     api,
@@ -80,6 +100,14 @@ public final class WhyCommand extends DcsCommand {
                             answers.responses,
                             answers.unreachable,
                             /* withoutEtcd= */ true));
+        }
+    }
+
+    /// People get this text at once, because an unreachable member delays the rest.
+    private void introduce(String text) {
+        introduction = text;
+        if (output.isForPeople()) {
+            print(text);
         }
     }
 
@@ -105,7 +133,17 @@ public final class WhyCommand extends DcsCommand {
                 causes.add(each, api.get(member, "/events?limit=" + Journal.SHOWN).text());
             }
         }
-        print(why.of(name, causes.text()));
+        String text = why.of(name, causes.text());
+        LeaderKey leader = why.view().leader();
+        var document =
+                new WhyOutput(
+                        why.scope(),
+                        leader == null ? null : leader.name().value(),
+                        !why.withoutEtcd(),
+                        new TreeMap<>(why.responses()),
+                        new TreeMap<>(why.unreachable()),
+                        introduction + text);
+        print(output.write(document, text));
     }
 
     /// @param responses the members' responses to `GET /why`, by name.

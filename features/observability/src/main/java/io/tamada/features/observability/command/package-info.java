@@ -1,5 +1,5 @@
 /// This package contains the commands that show what has happened: `tamada events`, `tamada why`
-/// and `tamada watch`.
+/// and `tamada cluster watch`.
 @NullMarked
 package io.tamada.features.observability.command;
 

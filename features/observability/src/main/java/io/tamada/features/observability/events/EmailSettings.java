@@ -33,7 +33,7 @@ public final class EmailSettings {
                     .describedAs(
                             """
                             Specifies the SMTP server through which events are
-                            [sent by email](../how-to/email.md). The variables define a destination
+                            [sent by email](../how-to/monitoring.md#send-events-by-webhook-or-email). The variables define a destination
                             named `default`.
                             """);
 

@@ -94,7 +94,7 @@ public final class EventRecorder {
                 diagnosis.warn(
                         EventDestination.label(email.name()),
                         "no events can be sent, because " + problem,
-                        "correct tamada.email, then run tamada reload");
+                        "correct tamada.email, then run tamada config reload");
             }
         }
         deliveries.check(diagnosis);

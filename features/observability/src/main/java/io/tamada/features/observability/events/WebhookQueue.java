@@ -179,7 +179,7 @@ final class WebhookQueue {
         disabled = true;
         LOG.warn(
                 "{}: the receiver answered 410 Gone, so the webhook is disabled; correct or"
-                        + " remove it in tamada.webhooks on every node, then run tamada reload",
+                        + " remove it in tamada.webhooks on every node, then run tamada config reload",
                 EventDestination.label(name));
         dropAllIfDisabled();
     }

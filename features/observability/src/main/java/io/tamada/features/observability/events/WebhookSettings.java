@@ -33,7 +33,7 @@ public final class WebhookSettings {
                     .describedAs(
                             """
                             Lists the kinds of events that are sent to this
-                            [webhook](../how-to/webhooks.md). If the list is empty, all events are
+                            [webhook](../how-to/monitoring.md#send-events-by-webhook-or-email). If the list is empty, all events are
                             sent.
                             """);
 

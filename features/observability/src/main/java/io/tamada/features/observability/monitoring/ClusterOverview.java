@@ -13,7 +13,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The response of `GET /ui/overview`: the document `/cluster`, extended by what the dashboard and
-/// `tamada watch` show.
+/// `tamada cluster watch` show.
 ///
 /// @param members the current members and those that have disappeared, ordered by name.
 /// @param revision the revision of etcd from which the roles were read.

@@ -23,7 +23,7 @@ class EventsPageTest {
         return """
             # Events
 
-            This page lists the kinds of cluster events and the fields of an event. [Events and webhooks](../how-to/webhooks.md)
+            This page lists the kinds of cluster events and the fields of an event. [Events and webhooks](../how-to/monitoring.md#send-events-by-webhook-or-email)
             explains how to read the events and how to send them to another system.
 
             This page is generated from the code by `EventsPageTest`. Do not edit it by hand.

@@ -79,6 +79,11 @@ public final class OperationClient implements AutoCloseable {
     ///
     /// @throws CommandException if the request was refused.
     public PlanResult.@Nullable Planned present(PlanResult result) throws CommandException {
+        return present(result, out);
+    }
+
+    static PlanResult.@Nullable Planned present(PlanResult result, Consumer<String> out)
+            throws CommandException {
         return switch (result) {
             case PlanResult.Planned planned -> {
                 out.accept(OperationText.plan(planned));

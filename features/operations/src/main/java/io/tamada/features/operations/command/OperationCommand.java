@@ -9,6 +9,7 @@ import io.tamada.command.HelpGroup;
 import io.tamada.command.OperatorIdentity;
 import io.tamada.command.OutputFormat;
 import io.tamada.command.TimeOption;
+import io.tamada.command.YesOption;
 import io.tamada.config.DcsSettings;
 import io.tamada.features.operations.model.OperationState;
 import io.tamada.features.operations.store.OperationStore;
@@ -198,8 +199,7 @@ public final class OperationCommand extends DcsCommand {
                         "Give up an operation that cannot finish: mark it as failed and release its locks, without undoing anything.")
         private boolean abandon;
 
-        @Option(names = "--force", description = "Do not ask for confirmation of --abandon.")
-        private boolean force;
+        @Mixin private YesOption.YesOrForceOption yes = new YesOption.YesOrForceOption();
 
         @Override
         void run(OperationClient client, String id) throws CommandException {
@@ -224,11 +224,10 @@ public final class OperationCommand extends DcsCommand {
             if (!OperationClient.existing(id, client.request(store -> store.find(id))).isActive()) {
                 throw new CommandException(1, "Operation %s has already finished.".formatted(id));
             }
-            if (!force
-                    && !dialogue()
-                            .confirm(
-                                    "Nothing will be undone, and you must repair what is half done. Abandon operation %s?"
-                                            .formatted(id))) {
+            if (!yes.confirms(
+                    this,
+                    "Nothing will be undone, and you must repair what is half done. Abandon operation %s?"
+                            .formatted(id))) {
                 throw new CommandException(1, "The operation was not abandoned.");
             }
             String reason =

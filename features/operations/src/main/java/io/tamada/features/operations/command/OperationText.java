@@ -104,7 +104,7 @@ final class OperationText {
         return text.toString();
     }
 
-    private static String description(OperationStep step) {
+    static String description(OperationStep step) {
         return step.description()
                 + (step.node() == null ? "" : " (on " + step.node() + ")")
                 + (step.irreversible() ? " (point of no return)" : "");

@@ -79,7 +79,7 @@ public final class RollingRestartPlanner {
         List<String> obstacles = new ArrayList<>();
         if (config(cluster).pause()) {
             obstacles.add(
-                    "The cluster is paused, so no standby would take over if a server failed. Run tamada resume first.");
+                    "The cluster is paused, so no standby would take over if a server failed. Run tamada cluster resume first.");
         }
         if (!MemberHealth.leaderServes(cluster)) {
             obstacles.add("The cluster has no running leader.");
@@ -88,7 +88,7 @@ public final class RollingRestartPlanner {
         if (cluster.failover() != null && members.contains(cluster.leaderMember())) {
             obstacles.add(
                     "A switchover is scheduled or in progress. Wait for it, or cancel it with"
-                            + " tamada flush switchover.");
+                            + " tamada cluster flush switchover.");
         }
         for (Member member : members) {
             // A delayed standby is tagged nofailover, and does not stream at times.

@@ -172,7 +172,8 @@ final class RollingRestartRules {
     /// Returns why no server may be stopped now, or null.
     private @Nullable StepCheck obstacle(Member member, Member leader) {
         if (RollingRestartPlanner.config(view).pause()) {
-            return StepCheck.waiting("Waiting for tamada resume, because the cluster is paused.");
+            return StepCheck.waiting(
+                    "Waiting for tamada cluster resume, because the cluster is paused.");
         }
         FailoverRequest request = view.failover();
         if (request != null && (request.scheduledAt() == null || member.equals(leader))) {

@@ -258,7 +258,7 @@ class RollingRestartScenariosTest {
         DurableOperation operation = runUntil(start("{}"), now -> now.currentIndex() == 2);
         cluster.configure(config -> config.withPause(true));
 
-        assertThat(plan("{}").toString()).contains("NotPossible", "tamada resume");
+        assertThat(plan("{}").toString()).contains("NotPossible", "tamada cluster resume");
         assertThat(message(run(operation))).contains("paused");
         assertThat(cluster.commands).containsExactly("restart b");
     }

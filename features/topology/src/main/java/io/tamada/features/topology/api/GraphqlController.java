@@ -52,7 +52,7 @@ final class GraphqlController {
             throw new ProblemException(
                     404,
                     "graphql_disabled",
-                    "GraphQL is off. To turn it on, run tamada edit-config -s tamada.topology.graphql=true.");
+                    "GraphQL is off. To turn it on, run tamada config edit -s tamada.topology.graphql=true.");
         }
         return TopologyGraphql.execute(request, new GraphqlResolvers(service, caller.actor()));
     }

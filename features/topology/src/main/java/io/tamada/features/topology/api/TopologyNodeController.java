@@ -46,7 +46,7 @@ final class TopologyNodeController {
         return features.get(TopologyFeature.class).report();
     }
 
-    /// Asks this node to leave the cluster, as `tamada leave` does. It is internal to Tamada.
+    /// Asks this node to leave the cluster, as `tamada node remove` does. It is internal to Tamada.
     @Post(LeaveStep.PATH)
     @RequiresRole(AccessRole.ADMIN)
     @Status(HttpStatus.ACCEPTED)

@@ -30,7 +30,7 @@ public record ChangePlanning(
         String needed =
                 hosted == null || hosted.list().isEmpty()
                         ? null
-                        : "The machines also run dedicated clusters, whose data could be lost. Destroy those clusters first, or remove one node at a time with tamada leave.";
+                        : "The machines also run dedicated clusters, whose data could be lost. Destroy those clusters first, or remove one node at a time with tamada node remove.";
         Instant now = Instant.now();
         return new ChangePlanning(
                 gateway,

@@ -6,6 +6,7 @@ import io.tamada.features.operations.model.OperationState;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
+import io.tamada.features.topology.plan.StageNames;
 import io.tamada.rest.api.ApiJson;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +32,8 @@ final class CheckpointStep extends TopologyStep {
     @Override
     StepCheck inspect(DurableOperation operation, OperationStep step) {
         ChangeSummary summary = ChangeSummary.of(operation);
-        String recorded = "The cluster is at stage %d.".formatted(summary.fromStage());
+        String recorded =
+                "The cluster is at %s.".formatted(StageNames.withNumber(summary.fromStage()));
         if (!summary.backsUp()) {
             // Only a step that has been executed is undone.
             return step.executed() ? StepCheck.done(recorded) : StepCheck.execute(recorded);

@@ -16,7 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Removes a node from the cluster, as `tamada leave` does. It never removes the leader.
+/// Removes a node from the cluster, as `tamada node remove` does. It never removes the leader.
 ///
 /// The step runs past a point of no return or during a rollback, where a failure would be repeated
 /// forever. If it cannot succeed, it is therefore skipped with advice for the operator.
@@ -53,7 +53,7 @@ public final class LeaveStep extends TopologyStep {
         String stall = stall(operation, shape, 0);
         if (stall != null) {
             return StepCheck.skip(
-                    "%s could not be removed. %s Stop it, and run tamada leave %1$s."
+                    "%s could not be removed. %s Stop it, and run tamada node remove %1$s."
                             .formatted(node, stall));
         }
         return obstacle == null

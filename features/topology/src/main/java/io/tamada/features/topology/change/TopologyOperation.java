@@ -13,6 +13,7 @@ import io.tamada.features.topology.plan.ClusterShape;
 import io.tamada.features.topology.plan.Footprint;
 import io.tamada.features.topology.plan.PlanRefusal;
 import io.tamada.features.topology.plan.SettingsEdit;
+import io.tamada.features.topology.plan.StageNames;
 import io.tamada.features.topology.plan.TopologyChange;
 import io.tamada.features.topology.plan.TopologyRequest;
 import io.tamada.features.topology.plan.TopologySettings;
@@ -190,7 +191,8 @@ public final class TopologyOperation implements OperationKind {
                         .map(OperationStep::message)
                         .collect(Collectors.joining(" "));
         return unfinished.isEmpty()
-                ? "The cluster is at stage %d.".formatted(ChangeSummary.of(operation).toStage())
+                ? "The cluster is at %s."
+                        .formatted(StageNames.withNumber(ChangeSummary.of(operation).toStage()))
                 : "Not every step was completed. " + unfinished;
     }
 }

@@ -6,6 +6,7 @@ import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.DocumentFormatOption;
 import io.tamada.command.ExitCodes;
+import io.tamada.command.YesOption;
 import io.tamada.core.time.Durations;
 import io.tamada.features.operations.command.NoWaitOption;
 import io.tamada.features.operations.command.OperationClient;
@@ -34,15 +35,15 @@ abstract class ChangeCommand extends DcsCommand {
     @Nullable String cluster;
 
     @Option(
-            names = "--plan",
+            names = "--dry-run",
             description =
                     "Print what would change and what it needs, and change nothing. Default: off.")
+    private boolean isDryRun;
+
+    @Option(names = "--plan", hidden = true)
     private boolean onlyPlans;
 
-    @Option(
-            names = {"-y", "--yes", "--force"},
-            description = "Do not prompt for confirmation. Default: prompt.")
-    private boolean yes;
+    @Mixin private YesOption.YesOrForceOption yes = new YesOption.YesOrForceOption();
 
     @Option(
             names = "--no-backup",
@@ -70,12 +71,12 @@ abstract class ChangeCommand extends DcsCommand {
             return;
         }
         TopologyPlan plan = TopologyClient.value(planned);
-        if (onlyPlans) {
+        if (isDryRun || onlyPlans) {
             print(output.write(plan, TopologyText.plan(plan)));
             return;
         }
         report(TopologyText.plan(plan) + "\n");
-        if (!yes && !dialogue().confirm("Continue?")) {
+        if (!yes.confirms(this, "Continue?")) {
             throw new CommandException(1, "Nothing was changed. To omit the prompt, use --yes.");
         }
         var started =

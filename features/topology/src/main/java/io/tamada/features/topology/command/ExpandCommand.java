@@ -39,7 +39,7 @@ import picocli.CommandLine.Parameters;
             ExpandCommand.RollBackExpansion.class
         },
         footerHeading = "%nExamples:%n",
-        footer = {"  tamada expand", "  tamada expand ha --plan"})
+        footer = {"  tamada expand", "  tamada expand ha --dry-run"})
 public final class ExpandCommand extends DcsCommand {
 
     @Option(
@@ -280,7 +280,7 @@ public final class ExpandCommand extends DcsCommand {
                 "The settings are restored, and the new nodes leave the cluster. No data is deleted."
             },
             footerHeading = "%nExamples:%n",
-            footer = {"  tamada expand rollback --plan"})
+            footer = {"  tamada expand rollback --dry-run"})
     static final class RollBackExpansion extends ExpandSubcommand {
 
         @Override

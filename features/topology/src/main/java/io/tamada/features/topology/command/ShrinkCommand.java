@@ -15,16 +15,17 @@ import picocli.CommandLine.Option;
         name = "shrink",
         description = {
             "Return the cluster to a lower stage.",
-            "From stage 3, high availability is disabled and one replica is kept. From stage 2, the replicas and HAProxy are removed. From stage 1, pooling ends after a grace period."
+            "From stage 3 (high availability), automatic failover is disabled and one replica is kept. From stage 2 (read replicas), the replicas and HAProxy are removed. From stage 1 (connection pooling), pooling ends after a grace period."
         },
         footerHeading = "%nExamples:%n",
-        footer = {"  tamada shrink --plan", "  tamada shrink --to 0 --keep db1"})
+        footer = {"  tamada shrink --dry-run", "  tamada shrink --to 0 --keep db1"})
 public final class ShrinkCommand extends ChangeCommand {
 
     @Option(
             names = "--to",
             paramLabel = "STAGE",
-            description = "Stage afterward: 0, 1 or 2. Default: the next lower stage.")
+            description =
+                    "Stage afterward: 0 (a single server), 1 (connection pooling) or 2 (read replicas). Default: the next lower stage.")
     private @Nullable Integer stage;
 
     @Option(

@@ -6,6 +6,7 @@ import io.tamada.features.topology.api.TopologyDocument;
 import io.tamada.features.topology.api.TopologyService;
 import io.tamada.features.topology.change.JoinTokens;
 import io.tamada.features.topology.plan.MonthlyCost;
+import io.tamada.features.topology.plan.StageNames;
 import io.tamada.features.topology.plan.TopologyPlan;
 import io.tamada.features.topology.plan.TopologyRequest;
 import java.math.BigDecimal;
@@ -18,9 +19,6 @@ import java.util.stream.IntStream;
 
 /// Formats plans and the topology for people.
 final class TopologyText {
-
-    private static final List<String> STAGES =
-            List.of("a single server", "connection pooling", "read replicas", "high availability");
 
     private TopologyText() {}
 
@@ -80,18 +78,13 @@ final class TopologyText {
             }
         }
         return text.isEmpty()
-                ? "No expansion is possible now. tamada expand ha --plan gives the reason.\n"
-                : text + "\nAdd --plan to a command to see what it needs.\n";
+                ? "No expansion is possible now. tamada expand ha --dry-run gives the reason.\n"
+                : text + "\nAdd --dry-run to a command to see what it needs.\n";
     }
 
     static String topology(TopologyDocument topology) {
         StringBuilder text = new StringBuilder();
-        row(
-                text,
-                "Stage",
-                topology.stage()
-                        + ", "
-                        + STAGES.get(Math.min(topology.stage(), STAGES.size() - 1)));
+        row(text, "Stage", topology.stage() + ", " + StageNames.of(topology.stage()));
         TopologyDocument.ConsensusLayer ha = topology.ha();
         row(
                 text,
@@ -148,8 +141,10 @@ final class TopologyText {
             row(
                     text,
                     "Rollback",
-                    "tamada expand rollback returns to stage %d, until %s"
-                            .formatted(checkpoint.stage(), checkpoint.rollbackAvailableUntil()));
+                    "tamada expand rollback returns to %s, until %s"
+                            .formatted(
+                                    StageNames.withNumber(checkpoint.stage()),
+                                    checkpoint.rollbackAvailableUntil()));
         }
         return text.toString();
     }

@@ -34,7 +34,8 @@ record ShrinkRules(ClusterShape shape, String leader, TopologyRequest request, I
         if (before.nodes().size() == 1) {
             if (stage >= before.stage()) {
                 throw PlanRefusal.needless(
-                        "The cluster is at stage %d already.".formatted(before.stage()));
+                        "The cluster is at %s already."
+                                .formatted(StageNames.withNumber(before.stage())));
             }
             return removePooling();
         }

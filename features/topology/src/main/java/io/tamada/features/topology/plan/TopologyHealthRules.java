@@ -29,7 +29,7 @@ public final class TopologyHealthRules {
             }
             boolean pools = servingPoolers.contains(node);
             if (shape.config().pooling().enabled() != pools) {
-                return "The pooler of %s %s; see tamada pooling."
+                return "The pooler of %s %s; see tamada config pooling."
                         .formatted(node, pools ? "is still running" : "is not serving");
             }
         }
@@ -38,7 +38,7 @@ public final class TopologyHealthRules {
                 && (!shape.etcd().isSettled(new MemberName(leader))
                         || (footprint.stage() == 3
                                 && shape.etcd().voters() < ClusterShape.HA_NODES))) {
-            return "The votes of etcd are not distributed yet; see tamada membership.";
+            return "The votes of etcd are not distributed yet; see tamada node list.";
         }
         SyncState sync = shape.view().sync();
         return nodes.size() > 1

@@ -30,7 +30,7 @@ public final class TopologyPlanner {
             throws PlanRefusal {
         TopologyRequest request = RequestCheck.checked(given);
         if (shape.config().pause()) {
-            throw PlanRefusal.impossible("The cluster is paused. Run tamada resume first.");
+            throw PlanRefusal.impossible("The cluster is paused. Run tamada cluster resume first.");
         }
         String leader = shape.leader();
         if (leader == null || !shape.isServing(leader)) {
@@ -73,7 +73,7 @@ public final class TopologyPlanner {
                         == SynchronousMode.ON
                 && (sync == null || !sync.lists(new MemberName(node)))) {
             throw PlanRefusal.impossible(
-                    "%s cannot become the primary, because it is not a synchronous standby. Give it the highest sync_priority tag in its configuration file, and run tamada reload."
+                    "%s cannot become the primary, because it is not a synchronous standby. Give it the highest sync_priority tag in its configuration file, and run tamada config reload."
                             .formatted(node));
         }
     }
@@ -91,7 +91,7 @@ public final class TopologyPlanner {
     private static void checkServing(String node, ClusterShape shape) throws PlanRefusal {
         if (!shape.isServing(node)) {
             throw PlanRefusal.impossible(
-                    "%s is down or is not streaming. Repair it first or, if it is lost, run tamada leave %1$s."
+                    "%s is down or is not streaming. Repair it first or, if it is lost, run tamada node remove %1$s."
                             .formatted(node));
         }
     }

@@ -110,7 +110,7 @@ public final class TopologySettings {
                     .describedAs(
                             """
                             Specifies a [command that creates and removes
-                            nodes](../how-to/provisioners.md) for `tamada expand` and `tamada shrink`.
+                            nodes](../how-to/grow-and-shrink.md#create-nodes-with-a-provisioner) for `tamada expand` and `tamada shrink`.
                             """);
 
     static final SettingDefinition<String> CURRENCY =

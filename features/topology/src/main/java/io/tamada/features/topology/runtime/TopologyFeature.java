@@ -100,7 +100,7 @@ public final class TopologyFeature implements Feature, ClientPorts.ProxyPorts {
             diagnosis.fail(
                     "HAProxy",
                     "none of the nodes in tamada.routing.nodes is running",
-                    "name a running node there with tamada edit-config");
+                    "name a running node there with tamada config edit");
         }
     }
 

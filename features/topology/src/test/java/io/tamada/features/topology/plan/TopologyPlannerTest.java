@@ -241,7 +241,7 @@ class TopologyPlannerTest {
         assertThatThrownBy(() -> plan(Shapes.withDown(THREE, "db1"), ha))
                 .hasMessageContaining("no running primary");
         assertThatThrownBy(() -> plan(Shapes.withDown(THREE, "db2"), ha))
-                .hasMessageContaining("tamada leave db2");
+                .hasMessageContaining("tamada node remove db2");
         String present = "{'change':'ha','enable_haproxy':false}";
         assertThatThrownBy(() -> plan(Shapes.withDown(THREE, "db2"), present))
                 .hasMessageContaining("db2 is down");

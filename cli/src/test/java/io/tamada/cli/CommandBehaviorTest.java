@@ -1,0 +1,187 @@
+package io.tamada.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tamada.command.ShellWord;
+import io.tamada.dcs.etcd.EtcdServer;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Runs the options that all commands share against a real etcd, which has two clusters whose
+/// members do not respond.
+@Tag("slow")
+@Isolated("a command replaces the log handlers of the whole process")
+@Execution(ExecutionMode.SAME_THREAD)
+@Timeout(120)
+class CommandBehaviorTest {
+
+    private static final EtcdServer ETCD = EtcdServer.started();
+
+    @TempDir static Path directory;
+
+    private record CommandResult(int code, String out, String err) {
+
+        JsonNode json() throws IOException {
+            return new ObjectMapper().readTree(out);
+        }
+    }
+
+    @BeforeAll
+    static void registerClusters() throws IOException {
+        for (String cluster : List.of("main", "other")) {
+            ETCD.ctl("put", "/service/%s/leader".formatted(cluster), cluster + "1");
+            ETCD.ctl(
+                    "put",
+                    "/service/%s/config".formatted(cluster),
+                    "{\"of\": \"%s\"}".formatted(cluster));
+            ETCD.ctl(
+                    "put",
+                    "/service/%s/members/%1$s1".formatted(cluster),
+                    "{\"api_url\": \"http://127.0.0.1:1/patroni\", \"role\": \"primary\", \"state\": \"running\"}");
+        }
+        Files.writeString(file(), "scope: main\netcd3: {host: '%s'}\n".formatted(ETCD.address()));
+    }
+
+    @AfterAll
+    static void stopEtcd() {
+        ETCD.close();
+    }
+
+    private static Path file() {
+        return directory.resolve("ctl.yml");
+    }
+
+    private static CommandResult tamada(String line) {
+        String[] arguments = ("-c " + file() + " " + line).split(" ", -1);
+        var out = new StringWriter();
+        var err = new StringWriter();
+        int code =
+                CommandLines.forArguments(arguments)
+                        .setOut(new PrintWriter(out, true))
+                        .setErr(new PrintWriter(err, true))
+                        .execute(arguments);
+        return new CommandResult(code, out.toString(), err.toString());
+    }
+
+    /// Runs the program on a pseudoterminal, on which the answer is typed.
+    private static CommandResult onTerminal(String line, String answer) throws Exception {
+        String command =
+                "%s -cp \"$CLASSES\" %s -c %s %s"
+                        .formatted(
+                                ShellWord.of(System.getProperty("java.home") + "/bin/java"),
+                                Main.class.getName(),
+                                ShellWord.of(file().toString()),
+                                line);
+        var builder = new ProcessBuilder("script", "-qec", command, "/dev/null");
+        builder.environment().put("CLASSES", System.getProperty("java.class.path"));
+        Process script = builder.redirectErrorStream(true).start();
+        try (var keyboard = script.getOutputStream()) {
+            keyboard.write((answer + "\n").getBytes(UTF_8));
+            keyboard.flush();
+            String screen = new String(script.getInputStream().readAllBytes(), UTF_8);
+            return new CommandResult(script.waitFor(), screen, "");
+        } finally {
+            script.destroy();
+        }
+    }
+
+    @Test
+    void anIrreversibleCommandPromptsOnlyOnATerminal() throws Exception {
+        for (String name : List.of("ann", "bob", "eve")) {
+            assertThat(tamada("access create %s --role viewer".formatted(name)).code()).isZero();
+        }
+
+        CommandResult declined = onTerminal("access revoke ann", "n");
+        assertThat(declined.out()).contains("permanently? [y/N]", "Nothing was changed");
+        assertThat(declined.code()).isEqualTo(1);
+        assertThat(tamada("access list").out()).contains("ann", "bob", "eve");
+
+        assertThat(onTerminal("access revoke ann", "y").code()).isZero();
+        assertThat(onTerminal("access revoke bob --yes", "n").out()).doesNotContain("[y/N]");
+        assertThat(tamada("access revoke eve").code()).isZero();
+        assertThat(tamada("access list").out()).doesNotContain("ann", "bob", "eve");
+    }
+
+    @Test
+    void yesDoesNotReplaceANameThatMustBeTyped() throws Exception {
+        assertThat(onTerminal("cluster remove other --yes", "y").out())
+                .contains("Cluster names specified do not match");
+        assertThat(ETCD.ctl("get", "/service/other/leader")).contains("other1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "config show, main",
+        "config show other, other",
+        "config show --cluster other, other",
+        "show-config --cluster other, other"
+    })
+    void theOptionAndTheArgumentSelectTheSameCluster(String line, String cluster)
+            throws IOException {
+        assertThat(tamada(line + " --format json").json().path("of").asText()).isEqualTo(cluster);
+    }
+
+    @Test
+    void aRequestGoesToAMemberOfTheNamedCluster() {
+        assertThat(tamada("restart --cluster other --yes").out())
+                .contains("restart for member other1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "config show main --cluster other, found the argument CLUSTER too",
+        "operation show main 3f9a1c07 --cluster other, found the argument CLUSTER too",
+        "restart main other1 --cluster other --yes, found the argument CLUSTER too",
+        "cluster flush main switchover --cluster other, found the argument CLUSTER too",
+        "why --cluster other, -c FILE",
+        "node remove main1 --cluster other, -c FILE",
+        "rotate --dry-run secret, found it before secret",
+        "restart --dry-run --yes, only with --rolling"
+    })
+    void anOptionThatWouldBeIgnoredIsRefused(String line, String message) {
+        CommandResult result = tamada(line);
+        assertThat(result.err()).contains(message);
+        assertThat(result.code()).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "doctor, /findings/0/grade, OK",
+        "doctor, /cluster, main",
+        "why --cluster main, /leader, main1",
+        "why, /unreachable/main1, is not responding",
+        "explain E730, /0/code, E730",
+        "version --all, /members/main1, failed to get version",
+        "rotate secret --dry-run, /steps/0, ' '"
+    })
+    void theStandardOutputIsOneDocument(String line, String pointer, String expected)
+            throws IOException {
+        CommandResult result = tamada(line + " --format json");
+        assertThat(result.out()).matches("(?s)[\\[{].*[\\]}]\n");
+        assertThat(result.json().at(pointer).asText()).contains(expected);
+    }
+
+    @Test
+    void aDryRunStartsNoOperation() {
+        assertThat(tamada("rotate secret --dry-run").out()).contains("Plan:\n  1. ", "dry run");
+        assertThat(tamada("operation list --format json").out().strip()).matches("\\[ ?]");
+    }
+}
