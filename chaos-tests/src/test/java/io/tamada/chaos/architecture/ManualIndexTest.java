@@ -32,7 +32,7 @@ class ManualIndexTest {
         "RTO, concepts/replication.md",
         "rollback, getting-started/migrate-from-patroni.md",
         "rollback, how-to/upgrade.md",
-        "firewall, how-to/firewall.md",
+        "firewall, how-to/install.md",
         "CA certificate, how-to/passwords-and-certificates.md",
         "timeout, concepts/failover.md",
         "override, how-to/configure.md",

@@ -19,6 +19,38 @@ class FaultReportTest {
     }
 
     @Test
+    void theReadmeQuotesTheResults() throws IOException {
+        List<String[]> rows =
+                Files.readAllLines(Results.PAGE).stream()
+                        .filter(line -> line.matches("\\|[^|]+\\|[^|]+\\| \\d{4}-.*"))
+                        .map(line -> line.split(" *\\| *", -1))
+                        .filter(cells -> !cells[1].contains("fast"))
+                        .toList();
+        List<String[]> synchronous =
+                rows.stream().filter(cells -> cells[1].matches("(sync|quorum)-.*")).toList();
+        String readme =
+                Files.readString(Results.PAGE.resolveSibling("../../README.md"))
+                        .replaceAll("\\s+", " ");
+
+        assertThat(readme)
+                .contains(
+                        "In %s of faults on real clusters".formatted(runs(rows)),
+                        "lost in the %s that use".formatted(runs(synchronous)));
+        assertThat(rows).allMatch(cells -> cells[5].equals("0"), "no failed run");
+        assertThat(synchronous).allMatch(cells -> cells[9].equals("0"), "no lost row");
+        assertThat(rows)
+                .as("the exception that the README names")
+                .filteredOn(cells -> !cells[6].equals("0 ms"))
+                .allMatch(
+                        cells -> cells[1].equals("node-freeze") && cells[6].matches("\\d\\d? ms"));
+    }
+
+    private static String runs(List<String[]> rows) {
+        int runs = rows.stream().mapToInt(cells -> Integer.parseInt(cells[4])).sum();
+        return "%d runs of %d variants".formatted(runs, rows.size());
+    }
+
+    @Test
     void aRunUpdatesOnlyItsOwnRows() throws IOException {
         String page = Files.readString(Results.PAGE);
         String updated = FaultReport.updated(page, List.of(result(7), result(9, "too late")));
