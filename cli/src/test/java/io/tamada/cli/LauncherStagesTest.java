@@ -132,7 +132,10 @@ class LauncherStagesTest {
         assertThat(mavenCallsWith("test"))
                 .satisfiesExactly(
                         quick -> assertThat(quick).contains("-DexcludedGroups=slow"),
-                        slow -> assertThat(slow).contains("-Dgroups=slow"));
+                        slow ->
+                                assertThat(slow)
+                                        .contains("-Dgroups=slow")
+                                        .doesNotContain("deferrable"));
         for (String once : List.of("package", "-Panalysis", "spotless:check")) {
             assertThat(mavenCallsWith(once)).hasSize(1);
         }
@@ -145,6 +148,25 @@ class LauncherStagesTest {
                         "[slow, N s] 2 passed",
                         "skipped the S3 tests",
                         "Docker is not running");
+    }
+
+    @Test
+    void aSlowMachineLeavesOutTheDeferrableClassesAndNamesThem() throws Exception {
+        write("check out/chaos-tests/src/LongTest.java", "@Deferrable\nclass LongTest {}\n");
+        write("check out/chaos-tests/src/CoreTest.java", "class CoreTest {}\n");
+        // The first call of Maven takes 601 s by this clock.
+        fake(
+                "bin/date",
+                "[ -e \"$HOME/calls\" ] && late=601; exec /usr/bin/date -d \"+${late:-0} seconds\" \"$@\"");
+
+        StageRun ci = run(".ci/run");
+
+        assertThat(ci.code()).as(ci.output()).isZero();
+        assertThat(mavenCallsWith("-Dgroups=slow"))
+                .singleElement()
+                .asString()
+                .contains("-DexcludedGroups=deferrable");
+        assertThat(ci.closingLine()).contains("Left out for lack of time: LongTest;");
     }
 
     @ParameterizedTest
