@@ -2,7 +2,7 @@ package io.tamada.cli;
 
 import picocli.CommandLine.Command;
 
-/// Is the parent of the commands that select it with [io.tamada.command.GroupedAs].
+/// The command `tamada config`. Its subcommands select it with [io.tamada.command.GroupedAs].
 @Command(
         name = "config",
         description = "Show and change the configuration, and generate configuration files.",

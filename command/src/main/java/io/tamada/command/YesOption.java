@@ -33,13 +33,19 @@ public class YesOption {
         return isGiven() || command.dialogue().confirm(question);
     }
 
-    /// Prompts only on a terminal, because scripts run the command without an answer.
-    ///
-    /// @throws CommandException if the operator declines.
+    /// Prompts unless the option is given, and aborts the command if the operator declines.
+    public void require(OperatorCommand command, String question) throws CommandException {
+        if (!confirms(command, question)) {
+            throw new CommandException(1, "Nothing was changed. To omit the prompt, use --yes.");
+        }
+    }
+
+    /// Works like [#require] on a terminal. Otherwise it does not prompt, because scripts run the
+    /// command without an answer.
     public void requireOnTerminal(OperatorCommand command, String question)
             throws CommandException {
-        if (Prompter.isTerminal() && !confirms(command, question)) {
-            throw new CommandException(1, "Nothing was changed. To omit the prompt, use --yes.");
+        if (Prompter.isTerminal()) {
+            require(command, question);
         }
     }
 }

@@ -44,12 +44,12 @@ public final class DryRunOption {
         return isGiven;
     }
 
-    /// Is the form for a command that has no option `--format`.
+    /// This form is for a command that has no option `--format`.
     public boolean shows(OperatorCommand command, PlanResult plan) throws CommandException {
         return shows(command, new DocumentFormatOption(), plan);
     }
 
-    /// Is the form for an operation whose steps only an agent can plan.
+    /// This form is for an operation whose steps only an agent can plan.
     public boolean shows(OperatorCommand command, DocumentFormatOption output, String effect) {
         if (isGiven) {
             command.print(

@@ -76,9 +76,7 @@ abstract class ChangeCommand extends DcsCommand {
             return;
         }
         report(TopologyText.plan(plan) + "\n");
-        if (!yes.confirms(this, "Continue?")) {
-            throw new CommandException(1, "Nothing was changed. To omit the prompt, use --yes.");
-        }
+        yes.require(this, "Continue?");
         var started =
                 TopologyClient.value(
                         client.send(
