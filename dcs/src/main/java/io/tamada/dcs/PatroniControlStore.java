@@ -42,8 +42,12 @@ public final class PatroniControlStore implements ControlStore {
     private final ClusterViewCodec codec = new ClusterViewCodec(_ -> {});
 
     public PatroniControlStore(EtcdKv kv, String namespace, String scope) {
+        this(kv, new ClusterKeys(namespace, scope));
+    }
+
+    public PatroniControlStore(EtcdKv kv, ClusterKeys keys) {
         this.kv = kv;
-        this.keys = new ClusterKeys(namespace, scope);
+        this.keys = keys;
         this.configuration = new ConfigWriter(kv, keys, System::nanoTime);
     }
 

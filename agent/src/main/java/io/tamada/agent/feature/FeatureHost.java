@@ -109,14 +109,12 @@ public final class FeatureHost implements RunningFeatures, FeatureReports {
     }
 
     @Override
-    public <T> @Nullable T find(Class<T> type) {
-        for (HostedFeature hosted : features) {
-            Feature feature = hosted.running();
-            if (type.isInstance(feature)) {
-                return type.cast(feature);
-            }
-        }
-        return null;
+    public <T> List<T> all(Class<T> type) {
+        return features.stream()
+                .map(HostedFeature::running)
+                .filter(type::isInstance)
+                .map(type::cast)
+                .toList();
     }
 
     /// Asks all features concurrently for their checks and their status.

@@ -12,6 +12,7 @@ import io.micronaut.http.server.exceptions.NotAllowedException;
 import io.micronaut.web.router.exceptions.UnsatisfiedBodyRouteException;
 import io.micronaut.web.router.exceptions.UnsatisfiedRouteException;
 import io.tamada.rest.api.ProblemException;
+import io.tamada.rest.api.UnavailableException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -34,6 +35,8 @@ final class ErrorController {
         String path = request.target().path();
         return switch (failure) {
             case ProblemException e -> Errors.of(path, e.problem());
+            case UnavailableException e ->
+                    Errors.of(path, ProblemException.unavailable(e.getMessage()).problem());
             case NotAllowedException e -> notAllowed(request, e.getAllowedMethods());
             case HttpStatusException e when e.getStatus() == HttpStatus.NOT_FOUND ->
                     HealthPath.of(request.target()) == null

@@ -10,7 +10,7 @@ import io.tamada.dcs.kv.Bytes;
 import io.tamada.dcs.kv.EtcdKv;
 import io.tamada.dcs.kv.KeyRange;
 import io.tamada.features.access.AccessTokenStore.StoredToken;
-import io.tamada.features.operations.MemoryEtcd;
+import io.tamada.features.api.MemoryEtcd;
 import io.tamada.rest.api.AccessRole;
 import io.tamada.rest.api.Account;
 import io.tamada.rest.api.ProblemException;

@@ -8,7 +8,7 @@ import io.tamada.dcs.audit.AuditCodec;
 import io.tamada.dcs.audit.AuditSpool;
 import io.tamada.dcs.audit.AuditStore;
 import io.tamada.dcs.kv.KeyRange;
-import io.tamada.features.operations.MemoryEtcd;
+import io.tamada.features.api.MemoryEtcd;
 import io.tamada.platform.audit.AuditCategory;
 import io.tamada.platform.audit.AuditDetails;
 import io.tamada.platform.audit.AuditEntry;

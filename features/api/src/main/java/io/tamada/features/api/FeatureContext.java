@@ -10,6 +10,7 @@ import io.tamada.node.NodeServices;
 import io.tamada.platform.http.WebRequests;
 import io.tamada.rest.MonitoringState;
 import io.tamada.rest.RestServerSettings;
+import io.tamada.rest.api.UnavailableException;
 import io.tamada.rest.health.FeatureHealthChecks;
 import java.nio.file.Path;
 import java.util.function.Consumer;
@@ -37,6 +38,11 @@ public interface FeatureContext {
     /// The PostgreSQL server of this member.
     LocalInstance server();
 
+    /// The cluster's state in etcd, its other members and its events.
+    default ClusterAccess cluster() {
+        return new AgentCluster(this);
+    }
+
     /// The HTTP client, configured with the TLS settings for requests to other members.
     WebRequests http();
 
@@ -44,6 +50,14 @@ public interface FeatureContext {
     /// delay a renewal of the lease. It is null until the agent has connected, which happens before
     /// the first snapshot.
     @Nullable EtcdConnection etcd();
+
+    default EtcdConnection requireEtcd() throws UnavailableException {
+        EtcdConnection etcd = etcd();
+        if (etcd == null) {
+            throw new UnavailableException("The agent is not connected to etcd yet.");
+        }
+        return etcd;
+    }
 
     /// Runs the action once on the feature's thread, as soon as [#etcd] is available. An action
     /// that is registered in [Feature#start] runs before the first snapshot is observed.

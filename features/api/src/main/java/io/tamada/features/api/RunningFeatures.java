@@ -1,6 +1,7 @@
 package io.tamada.features.api;
 
 import io.tamada.rest.api.ProblemException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the features of this agent. A REST controller declares this type as a parameter of its
@@ -8,8 +9,14 @@ import org.jspecify.annotations.Nullable;
 /// features and also runs when a feature has failed.
 public interface RunningFeatures {
 
+    /// Returns the started features that are instances of this type.
+    <T> List<T> all(Class<T> type);
+
     /// Returns the feature that is an instance of this type; null unless it has been started.
-    <T> @Nullable T find(Class<T> type);
+    default <T> @Nullable T find(Class<T> type) {
+        List<T> found = all(type);
+        return found.isEmpty() ? null : found.getFirst();
+    }
 
     /// Returns the feature that is an instance of this type.
     ///

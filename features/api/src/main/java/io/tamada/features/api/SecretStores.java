@@ -5,10 +5,12 @@ import io.tamada.config.RotatedSecret;
 import io.tamada.config.TamadaSettings;
 import io.tamada.dcs.ClusterKeys;
 import io.tamada.dcs.grpc.EtcdConnection;
+import io.tamada.dcs.kv.EtcdKv;
 import io.tamada.dcs.secret.SecretStore;
 import io.tamada.dcs.secret.SecretStoreException;
 import io.tamada.platform.settings.SettingDefinition;
 import io.tamada.platform.settings.SettingType;
+import io.tamada.rest.api.UnavailableException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -36,11 +38,11 @@ public final class SecretStores {
 
     /// Opens the store for an agent, which keeps a copy of the data key in its state directory.
     public static SecretStore ofAgent(FeatureContext context) throws SecretStoreException {
-        EtcdConnection etcd = context.etcd();
-        if (etcd == null) {
-            throw new SecretStoreException("The agent is not connected to etcd yet.");
+        try {
+            return open(context.settings(), context.cluster().kv(), keyFile(context));
+        } catch (UnavailableException failure) {
+            throw new SecretStoreException(failure.getMessage());
         }
-        return open(context.settings(), etcd, keyFile(context));
     }
 
     /// Whether the node has a secret with which it could open the secret store.
@@ -55,14 +57,13 @@ public final class SecretStores {
     /// Opens the store for a command that runs on a node.
     public static SecretStore ofCommand(AgentSettings settings, EtcdConnection etcd)
             throws SecretStoreException {
-        return open(settings, etcd, null);
+        return open(settings, etcd.kv(), null);
     }
 
-    private static SecretStore open(
-            AgentSettings settings, EtcdConnection etcd, @Nullable Path keyFile)
+    private static SecretStore open(AgentSettings settings, EtcdKv kv, @Nullable Path keyFile)
             throws SecretStoreException {
         return new SecretStore(
-                etcd.kv(),
+                kv,
                 new ClusterKeys(settings.namespace(), settings.scope()),
                 clusterSecret(settings),
                 keyFile);

@@ -11,24 +11,33 @@ import io.tamada.features.api.SharedRepository;
 import io.tamada.features.api.UpgradeBackups;
 import io.tamada.features.backup.archive.ArchiveKeeper;
 import io.tamada.features.backup.catalog.RestoreTargets;
+import io.tamada.features.backup.create.BackupOperation;
 import io.tamada.features.backup.create.BackupScheduler;
+import io.tamada.features.backup.create.DeleteOperation;
+import io.tamada.features.backup.create.ExpireOperation;
 import io.tamada.features.backup.inplace.InPlaceRestoreCleaner;
+import io.tamada.features.backup.inplace.InPlaceRestoreOperation;
 import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.member.ReadinessProbe;
 import io.tamada.features.backup.monitoring.BackupMeters;
+import io.tamada.features.backup.proof.ProofOperation;
 import io.tamada.features.backup.proof.ProofScheduler;
 import io.tamada.features.backup.rebuild.CopyRestore;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.Repository;
 import io.tamada.features.backup.settings.BackupSettings;
 import io.tamada.features.backup.setup.AutomaticSetup;
+import io.tamada.features.backup.setup.BackupSetupOperation;
 import io.tamada.features.backup.setup.InitialBackupSettings;
+import io.tamada.features.operations.OperationKindSource;
+import io.tamada.features.operations.model.OperationKind;
 import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.postgres.sql.SqlSession;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,7 +45,8 @@ import org.slf4j.LoggerFactory;
 
 /// Runs the background work of backups in an agent. An agent of a cluster without a repository
 /// starts no thread for this feature.
-final class BackupFeature implements Feature, SharedRepository, UpgradeBackups {
+final class BackupFeature
+        implements Feature, OperationKindSource, SharedRepository, UpgradeBackups {
 
     private static final Logger LOG = LoggerFactory.getLogger(BackupFeature.class);
     private static final Duration CONFIGURE_INTERVAL = Duration.ofSeconds(2);
@@ -73,6 +83,17 @@ final class BackupFeature implements Feature, SharedRepository, UpgradeBackups {
 
     ReadinessProbe readiness() {
         return readiness;
+    }
+
+    @Override
+    public List<OperationKind> kinds() {
+        return List.of(
+                new BackupSetupOperation(services),
+                new BackupOperation(services),
+                new DeleteOperation(services),
+                new ExpireOperation(services),
+                new ProofOperation(services),
+                new InPlaceRestoreOperation(services));
     }
 
     @Override

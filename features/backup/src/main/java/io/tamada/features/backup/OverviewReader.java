@@ -10,10 +10,10 @@ import io.tamada.features.backup.report.ArchiverStatus;
 import io.tamada.features.backup.report.BackupDocument;
 import io.tamada.features.backup.report.BackupOverview;
 import io.tamada.features.backup.report.ProofResult;
-import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.Repository;
 import io.tamada.features.backup.settings.BackupSettings;
 import io.tamada.rest.api.ProblemException;
+import io.tamada.rest.api.UnavailableException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -89,22 +89,24 @@ final class OverviewReader {
     }
 
     private @Nullable ArchiverStatus archiver() {
-        Member leader = services.view().leaderMember();
+        Member leader = services.cluster().lastView().leaderMember();
         if (leader == null || leader.name().value().equals(services.name())) {
             return localArchiver.get();
         }
         try {
-            return services.query(leader, ArchiverStatus.PATH, ArchiverStatus.class);
-        } catch (BackupException _) {
+            return services.cluster()
+                    .members()
+                    .get(leader, ArchiverStatus.PATH, ArchiverStatus.class);
+        } catch (UnavailableException _) {
             return null;
         }
     }
 
     private @Nullable ProofResult proof() {
         try {
-            return services.records().read(ProofResult.RECORD, ProofResult.class);
-        } catch (BackupException failure) {
-            throw ProblemException.unavailable(failure.reason());
+            return services.record(ProofResult.RECORD, ProofResult.class).find();
+        } catch (UnavailableException failure) {
+            throw ProblemException.unavailable(failure.getMessage());
         }
     }
 }

@@ -7,6 +7,7 @@ import io.tamada.features.backup.report.ProofResult;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.PgBackRest;
 import io.tamada.features.backup.repository.PgBackRestProgram;
+import io.tamada.rest.api.UnavailableException;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,7 +35,7 @@ record RepositoryUpgrade(BackupServices services) {
             return;
         }
         try {
-            ProofResult proof = services.records().read(ProofResult.RECORD, ProofResult.class);
+            ProofResult proof = services.record(ProofResult.RECORD, ProofResult.class).find();
             Instant proven = proof == null ? null : proof.lastSuccessAt();
             String text =
                     proven == null
@@ -46,11 +47,11 @@ record RepositoryUpgrade(BackupServices services) {
             } else {
                 diagnosis.warn(SUBJECT, text, "run tamada backup verify");
             }
-        } catch (BackupException failure) {
+        } catch (UnavailableException failure) {
             diagnosis.warn(
                     SUBJECT,
                     "the result of the last test restore cannot be read",
-                    failure.reason());
+                    failure.getMessage());
         }
     }
 
@@ -83,7 +84,7 @@ record RepositoryUpgrade(BackupServices services) {
                     pgBackRest,
                     ownership.tokens().issue(pgBackRest.config().repository().location(), false));
             // The test restore has proven a backup of the other version.
-            services.records().remove(ProofResult.RECORD);
+            services.record(ProofResult.RECORD, ProofResult.class).remove();
             var _ = services.catalogs().require(Duration.ZERO);
             return true;
         } catch (BackupException failure) {

@@ -18,7 +18,7 @@ import io.tamada.features.clusters.host.NodeAccess;
 import io.tamada.features.clusters.inventory.ClusterInfo;
 import io.tamada.features.clusters.inventory.ClusterInventory;
 import io.tamada.features.clusters.inventory.DedicatedCluster;
-import io.tamada.features.clusters.step.ClusterStep;
+import io.tamada.features.clusters.step.ClusterSteps;
 import io.tamada.features.operations.OperationsFeature;
 import io.tamada.node.NodeSecret;
 import io.tamada.platform.files.DurableFiles;
@@ -68,7 +68,7 @@ final class ClusterUpkeep {
 
     /// Returns whether there is anything to look after.
     boolean run() throws IOException, InterruptedException {
-        ClusterInventory inventory = backups.withKeptBackupsRestored(host.registry().read());
+        ClusterInventory inventory = backups.withKeptBackupsRestored(host.inventory());
         attempted.clear();
         Member leader = host.view().leaderMember();
         List<ClusterInventory.DestroyedCluster> kept = inventory.withKeptBackups();
@@ -132,7 +132,7 @@ final class ClusterUpkeep {
         return host.context()
                         .features()
                         .get(OperationsFeature.class)
-                        .lockHolder(ClusterStep.lockOf(cluster.name()))
+                        .lockHolder(ClusterSteps.lockOf(cluster.name()))
                 != null;
     }
 
@@ -216,11 +216,8 @@ final class ClusterUpkeep {
         for (DedicatedCluster cluster : inventory.clusters()) {
             if (!cluster.placedOn(machines, running).equals(cluster)) {
                 var _ =
-                        host.registry()
-                                .update(
-                                        all ->
-                                                all.withMachinesReplaced(
-                                                        cluster.id(), machines, running));
+                        host.updateInventory(
+                                all -> all.withMachinesReplaced(cluster.id(), machines, running));
             }
         }
     }
@@ -237,8 +234,8 @@ final class ClusterUpkeep {
         int major = NodeAccess.of(config).get("/primary").path("server_version").asInt() / 10_000;
         if (major > 0) {
             var _ =
-                    host.registry()
-                            .update(all -> all.changed(cluster.id(), it -> it.withVersion(major)));
+                    host.updateInventory(
+                            all -> all.changed(cluster.id(), it -> it.withVersion(major)));
         }
     }
 

@@ -16,10 +16,13 @@ import io.tamada.features.clusters.host.HostReport;
 import io.tamada.features.clusters.inventory.PortBlock;
 import io.tamada.features.clusters.lifecycle.CreateClusterOperation;
 import io.tamada.features.clusters.lifecycle.CreationKind;
+import io.tamada.features.clusters.lifecycle.DedicatedDatabaseCreation;
+import io.tamada.features.clusters.lifecycle.DedicatedDatabaseDrop;
 import io.tamada.features.clusters.lifecycle.DestroyClusterOperation;
 import io.tamada.features.clusters.lifecycle.LocalClusters;
 import io.tamada.features.clusters.lifecycle.MachineSurvey;
 import io.tamada.features.clusters.lifecycle.UnfollowOperation;
+import io.tamada.features.operations.OperationKindSource;
 import io.tamada.features.operations.model.OperationKind;
 import io.tamada.node.NodeSecret;
 import io.tamada.rest.api.ProblemException;
@@ -33,7 +36,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Runs this machine's part of the dedicated clusters. It has no thread while there are none.
-final class ClustersFeature implements Feature, HostedClusters.ClusterHost {
+final class ClustersFeature implements Feature, OperationKindSource, HostedClusters.ClusterHost {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClustersFeature.class);
 
@@ -92,19 +95,27 @@ final class ClustersFeature implements Feature, HostedClusters.ClusterHost {
         return MachineSurvey.report(now.machine(), now.local(), name, from);
     }
 
-    List<OperationKind> operations() {
+    @Override
+    public List<OperationKind> kinds() {
         HostParts now = parts;
-        return now == null
-                ? List.of()
-                : List.of(
-                        new CreateClusterOperation(CreationKind.CREATE, now.machine(), now.local()),
-                        new CreateClusterOperation(CreationKind.FOLLOW, now.machine(), now.local()),
-                        new CreateClusterOperation(CreationKind.FORK, now.machine(), now.local()),
-                        new UnfollowOperation(now.machine(), now.local()),
-                        new ChangeoverOperation(now.machine(), now.local()),
-                        new ChangeoverConfirmation(now.machine(), now.local()),
-                        new ChangeoverRollback(now.machine(), now.local()),
-                        new DestroyClusterOperation(now.machine(), now.local()));
+        if (now == null) {
+            return List.of();
+        }
+        HostMachine host = now.machine();
+        LocalClusters local = now.local();
+        var create = new CreateClusterOperation(CreationKind.CREATE, host, local);
+        var destroy = new DestroyClusterOperation(host, local);
+        return List.of(
+                create,
+                new CreateClusterOperation(CreationKind.FOLLOW, host, local),
+                new CreateClusterOperation(CreationKind.FORK, host, local),
+                new UnfollowOperation(host, local),
+                new ChangeoverOperation(host, local),
+                new ChangeoverConfirmation(host, local),
+                new ChangeoverRollback(host, local),
+                destroy,
+                new DedicatedDatabaseCreation(host, create),
+                new DedicatedDatabaseDrop(host, destroy));
     }
 
     private @Nullable Duration reconcile() throws InterruptedException {

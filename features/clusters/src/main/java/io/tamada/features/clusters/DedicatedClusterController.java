@@ -64,7 +64,7 @@ final class DedicatedClusterController {
         var inspector = new ClusterInspector(host);
         boolean withDetails = !"false".equals(details);
         try {
-            ClusterInventory inventory = host.registry().read();
+            ClusterInventory inventory = host.inventory();
             if (host.isHost(name)) {
                 return inspector.related(inspector.describeHost(withDetails), inventory);
             }

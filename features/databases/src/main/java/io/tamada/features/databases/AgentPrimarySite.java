@@ -8,7 +8,6 @@ import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.Member;
 import io.tamada.core.postgres.Upstream;
 import io.tamada.features.api.ChangeoverSettings;
-import io.tamada.features.api.ClusterEventRecorder;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.api.HostedClusters;
 import io.tamada.features.databases.catalog.KeyVault;
@@ -63,9 +62,7 @@ final class AgentPrimarySite implements PrimarySite {
     }
 
     ClusterView view() {
-        Snapshot snapshot = context.snapshot();
-        ClusterView view = snapshot == null ? null : snapshot.view();
-        return view == null ? ClusterView.EMPTY : view;
+        return context.cluster().lastView();
     }
 
     String name() {
@@ -214,10 +211,7 @@ final class AgentPrimarySite implements PrimarySite {
     @Override
     public void event(EventKind kind, String text, String actor) {
         LOG.info("{}", text);
-        ClusterEventRecorder recorder = context.features().find(ClusterEventRecorder.class);
-        if (recorder != null) {
-            recorder.record(kind, name(), text, actor);
-        }
+        context.cluster().record(kind, name(), text, actor);
     }
 
     @Override

@@ -1,20 +1,14 @@
 package io.tamada.features.insights;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.micronaut.http.HttpRequest;
-import io.tamada.command.ApiClient;
 import io.tamada.core.cluster.ClusterView;
-import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.features.api.FeatureContext;
-import io.tamada.platform.http.PeerRequest;
-import io.tamada.platform.http.WebRequests;
-import io.tamada.rest.api.ApiJson;
+import io.tamada.features.api.MemberClient;
 import io.tamada.rest.api.Caller;
 import io.tamada.rest.api.ProblemException;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +43,11 @@ final class MemberRouter {
                             .formatted(MAX_CONCURRENT));
         }
         try {
-            return other == null ? local.get() : relay(other, caller, request, type);
+            return other == null
+                    ? local.get()
+                    : context.cluster()
+                            .members()
+                            .relay(other, caller, request, null, type, RELAY_TIMEOUT);
         } finally {
             free.release();
         }
@@ -58,14 +56,10 @@ final class MemberRouter {
     /// Returns null if this member answers.
     private @Nullable Member otherMember(@Nullable String name, HttpRequest<?> request) {
         MemberName self = context.settings().name();
-        // Members that disagree about the leader must not pass a request back and forth.
-        if (self.value().equals(name)
-                || PeerRequest.USER_AGENT.equals(request.getHeaders().get("User-Agent"))) {
+        if (self.value().equals(name) || MemberClient.isRelayed(request)) {
             return null;
         }
-        Snapshot snapshot = context.snapshot();
-        ClusterView view =
-                snapshot == null || snapshot.view() == null ? ClusterView.EMPTY : snapshot.view();
+        ClusterView view = context.cluster().lastView();
         if (name == null || name.isEmpty()) {
             Member leader = view.leaderMember();
             return leader == null || leader.name().equals(self) ? null : leader;
@@ -79,45 +73,5 @@ final class MemberRouter {
                             .formatted(name, view.members().stream().map(Member::name).toList()));
         }
         return member;
-    }
-
-    private <T> T relay(Member member, Caller caller, HttpRequest<?> request, Class<T> type) {
-        if (!member.isTamada()) {
-            throw unsupported(member);
-        }
-        String query = request.getUri().getRawQuery();
-        var relayed =
-                new PeerRequest(
-                        "GET",
-                        request.getUri().getRawPath() + (query == null ? "" : "?" + query),
-                        caller.authorization(),
-                        null,
-                        caller.actor());
-        return switch (context.http().send(List.of(member), relayed, RELAY_TIMEOUT).getFirst()) {
-            case WebRequests.WebResult.NoResponse(String reason) ->
-                    throw ProblemException.unavailable(
-                            "The member %s is not responding: %s".formatted(member.name(), reason));
-            case WebRequests.WebResult.Responded(int status, String text) ->
-                    decode(member, status, ApiJson.parse(text), type);
-        };
-    }
-
-    private static <T> T decode(Member member, int status, JsonNode body, Class<T> type) {
-        if (status == 200 && body.has("member")) {
-            return ApiJson.MAPPER.convertValue(body, type);
-        }
-        String code = body.path("code").asText();
-        if (status >= 400 && body.has("detail") && !code.equals("not_found")) {
-            throw new ProblemException(status, code, body.path("detail").asText());
-        }
-        throw unsupported(member);
-    }
-
-    private static ProblemException unsupported(Member member) {
-        return new ProblemException(
-                501,
-                ApiClient.UNSUPPORTED,
-                "The member %s runs Patroni, or a release of Tamada that does not serve this request. Upgrade it."
-                        .formatted(member.name()));
     }
 }

@@ -30,7 +30,7 @@ final class DrainCommand extends DcsCommand {
     public void run(DcsOptions store) throws CommandException {
         var client = new ApiClient(new MemberApi(store.settings(), TIMEOUT));
         switch (client.send(
-                PodCluster.localApi(store.requireAgent()),
+                LocalPod.localApi(store.requireAgent()),
                 "POST",
                 PodStatus.PATH + "/drain",
                 null,

@@ -14,7 +14,7 @@ final class KubernetesFeature implements Feature {
 
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-    record PodTasks(PodCluster cluster, ReleaseReconciler reconciler, PodReadiness readiness) {}
+    record PodTasks(LocalPod pod, ReleaseReconciler reconciler, PodReadiness readiness) {}
 
     private final FeatureContext context;
     private volatile @Nullable PodTasks tasks;
@@ -31,10 +31,10 @@ final class KubernetesFeature implements Feature {
             return;
         }
         var files = new ReleaseFiles(Path.of(directory));
-        var cluster = new PodCluster(context, node);
-        var reconciler = new ReleaseReconciler(cluster, files);
-        var readiness = new PodReadiness(cluster, files, reconciler::hasRun);
-        tasks = new PodTasks(cluster, reconciler, readiness);
+        var pod = new LocalPod(context, node);
+        var reconciler = new ReleaseReconciler(pod, files);
+        var readiness = new PodReadiness(pod, files, reconciler::hasRun);
+        tasks = new PodTasks(pod, reconciler, readiness);
         var _ = context.threads().repeat("release", POLL_INTERVAL, reconciler::poll);
         var _ = context.threads().repeat("readiness", POLL_INTERVAL, readiness::poll);
         var _ =
@@ -42,7 +42,7 @@ final class KubernetesFeature implements Feature {
                         .repeat(
                                 "scale-down",
                                 POLL_INTERVAL.multipliedBy(5),
-                                new SurplusPodRemover(cluster, files)::poll);
+                                new SurplusPodRemover(pod, files)::poll);
     }
 
     PodTasks tasks() {

@@ -46,9 +46,9 @@ final class PodController {
     @Get("/scaling/{replicas}")
     @RequiresAccess(AccessLevel.OPEN)
     PodMessage checkPodScaling(int replicas) {
-        EtcdMembership etcd = tasks().cluster().membership();
+        EtcdMembership etcd = tasks().pod().membership();
         if (etcd == null) {
-            throw PodCluster.etcdUnavailable();
+            throw ProblemException.unavailable("etcd is not responding.");
         }
         List<String> pods = PodRules.mustLeave(etcd.nodes(), replicas);
         if (!pods.isEmpty()) {
@@ -66,7 +66,7 @@ final class PodController {
     @RequiresRole(AccessRole.ADMIN)
     @RequiresAccess(AccessLevel.AUTHENTICATED)
     PodMessage drainPod() throws InterruptedException {
-        return new PodMessage(PodDrain.run(tasks().cluster(), tasks().readiness()));
+        return new PodMessage(PodDrain.run(tasks().pod(), tasks().readiness()));
     }
 
     private KubernetesFeature.PodTasks tasks() {

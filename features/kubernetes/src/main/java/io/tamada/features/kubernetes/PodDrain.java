@@ -27,36 +27,36 @@ final class PodDrain {
 
     /// Returns a message for the operator. If no switchover is possible, the agent releases the
     /// leader lock when it stops.
-    static String run(PodCluster cluster, PodReadiness readiness) throws InterruptedException {
+    static String run(LocalPod pod, PodReadiness readiness) throws InterruptedException {
         readiness.markDraining();
         Thread.sleep(ENDPOINT_REMOVAL_DELAY);
-        String result = switchOver(cluster);
+        String result = switchOver(pod);
         LOG.info("This pod is about to stop. {}", result);
         return result;
     }
 
-    private static String switchOver(PodCluster cluster) throws InterruptedException {
-        Monotonic deadline = cluster.now().plus(SWITCHOVER_TIMEOUT);
+    private static String switchOver(LocalPod pod) throws InterruptedException {
+        Monotonic deadline = pod.now().plus(SWITCHOVER_TIMEOUT);
         String problem = "No standby that stays is synchronous.";
-        while (cluster.now().isBefore(deadline)) {
-            ClusterView view = cluster.view();
-            if (view.leader() == null || !view.leader().name().equals(cluster.self())) {
-                return cluster.self() + " is not the leader.";
+        while (pod.now().isBefore(deadline)) {
+            ClusterView view = pod.context().cluster().lastView();
+            if (view.leader() == null || !view.leader().name().equals(pod.self())) {
+                return pod.self() + " is not the leader.";
             }
-            List<MemberName> successors = PodRules.successors(view, cluster.otherPods(view));
+            List<MemberName> successors = PodRules.successors(view, pod.otherPods(view));
             if (successors.isEmpty()) {
                 return "No other pod can take over.";
             }
             for (MemberName candidate : successors) {
                 try {
                     if (PodRules.canTakeOverNow(view, candidate)) {
-                        cluster.send(
+                        pod.send(
                                 "POST",
                                 "/switchover",
                                 ApiJson.text(
                                         Map.of(
                                                 "leader",
-                                                cluster.self().value(),
+                                                pod.self().value(),
                                                 "candidate",
                                                 candidate.value(),
                                                 "abort_transactions",

@@ -24,7 +24,7 @@ final class PodReadiness {
     /// A ready pod may have a problem of its own for this long, as it does after a failover.
     private static final Duration GRACE_PERIOD = Duration.ofSeconds(10);
 
-    private final PodCluster cluster;
+    private final LocalPod pod;
     private final ReleaseFiles files;
     private final BooleanSupplier isReleaseApplied;
 
@@ -36,11 +36,11 @@ final class PodReadiness {
     /// goal is also reached under heavy load.
     private @Nullable Lsn catchUpGoal;
 
-    PodReadiness(PodCluster cluster, ReleaseFiles files, BooleanSupplier isReleaseApplied) {
-        this.cluster = cluster;
+    PodReadiness(LocalPod pod, ReleaseFiles files, BooleanSupplier isReleaseApplied) {
+        this.pod = pod;
         this.files = files;
         this.isReleaseApplied = isReleaseApplied;
-        this.lastHealthy = cluster.now();
+        this.lastHealthy = pod.now();
     }
 
     PodStatus status() {
@@ -54,8 +54,8 @@ final class PodReadiness {
     }
 
     void poll() throws IOException {
-        ClusterView view = cluster.view();
-        SupervisedHaproxy proxy = cluster.node().proxy();
+        ClusterView view = pod.context().cluster().lastView();
+        SupervisedHaproxy proxy = pod.node().proxy();
         var traffic =
                 Objects.requireNonNullElse(
                         proxy == null ? null : proxy.traffic(),
@@ -63,10 +63,10 @@ final class PodReadiness {
         String problem = ownProblem(view, traffic);
         // Without a primary, all pods have the same problem, and they can still serve readers.
         if (problem == null || view.runningPrimary() == null) {
-            lastHealthy = cluster.now();
+            lastHealthy = pod.now();
         }
         if (status.ready()) {
-            problem = cluster.now().isBefore(lastHealthy.plus(GRACE_PERIOD)) ? null : problem;
+            problem = pod.now().isBefore(lastHealthy.plus(GRACE_PERIOD)) ? null : problem;
         } else if (problem == null) {
             problem = whyNotYet(view);
         }
@@ -80,7 +80,7 @@ final class PodReadiness {
     }
 
     private @Nullable String ownProblem(ClusterView view, SupervisedHaproxy.ProxyTraffic traffic) {
-        Member self = view.member(cluster.self());
+        Member self = view.member(pod.self());
         if (self == null) {
             return "The node has not joined the cluster yet. Run tamada node list for details.";
         }
@@ -88,9 +88,9 @@ final class PodReadiness {
             catchUpGoal = null;
             return "PostgreSQL is neither the primary nor a streaming standby. Run tamada why for details.";
         }
-        if (cluster.isPooled()) {
+        if (pod.isPooled()) {
             return FeatureHealthChecks.PATHS.stream()
-                            .allMatch(path -> cluster.context().healthChecks().get(path).healthy())
+                            .allMatch(path -> pod.context().healthChecks().get(path).healthy())
                     ? null
                     : "The poolers accept no clients. Run tamada config pooling for details.";
         }
@@ -103,21 +103,17 @@ final class PodReadiness {
         if (!isReleaseApplied.getAsBoolean()) {
             return "The values of the release have not been applied yet.";
         }
-        if (PodRules.isPrimary(view, cluster.self())) {
+        if (PodRules.isPrimary(view, pod.self())) {
             return null;
         }
         if (catchUpGoal == null || view.leaderPosition().isBefore(catchUpGoal)) {
             catchUpGoal = view.leaderPosition();
         }
-        Lsn received = Objects.requireNonNull(view.member(cluster.self())).walLocation();
+        Lsn received = Objects.requireNonNull(view.member(pod.self())).walLocation();
         if (received == null || received.isBefore(catchUpGoal)) {
             return "The standby is catching up.";
         }
         return PodRules.whyNoPodCanBeSpared(
-                cluster.self(),
-                view,
-                files.replicas(),
-                cluster.membership(),
-                cluster.otherPods(view));
+                pod.self(), view, files.replicas(), pod.membership(), pod.otherPods(view));
     }
 }

@@ -2,15 +2,10 @@ package io.tamada.features.kubernetes;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tamada.config.AgentSettings;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.Initialization;
-import io.tamada.dcs.ClusterKeys;
-import io.tamada.dcs.kv.Bytes;
-import io.tamada.dcs.kv.EtcdKv;
-import io.tamada.dcs.kv.KeyRange;
-import io.tamada.dcs.kv.KvResult;
-import io.tamada.dcs.kv.Txn;
+import io.tamada.features.api.ClusterAccess;
+import io.tamada.features.api.EtcdRecord;
 import io.tamada.features.api.LeaderSessions;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlRow;
@@ -40,7 +35,7 @@ final class ReleaseReconciler {
         void apply(ClusterView view) throws IOException, SqlFailure;
     }
 
-    private final PodCluster cluster;
+    private final LocalPod pod;
     private final ReleaseFiles files;
     private final Map<String, String> problems = new ConcurrentHashMap<>();
 
@@ -50,8 +45,8 @@ final class ReleaseReconciler {
     private boolean hasAppliedPooling;
     private volatile boolean hasRun;
 
-    ReleaseReconciler(PodCluster cluster, ReleaseFiles files) {
-        this.cluster = cluster;
+    ReleaseReconciler(LocalPod pod, ReleaseFiles files) {
+        this.pod = pod;
         this.files = files;
     }
 
@@ -66,7 +61,7 @@ final class ReleaseReconciler {
     }
 
     void poll() throws InterruptedException {
-        ClusterView view = cluster.view();
+        ClusterView view = pod.context().cluster().lastView();
         if (view.config() == null || !(view.initialization() instanceof Initialization.Done)) {
             return;
         }
@@ -101,47 +96,27 @@ final class ReleaseReconciler {
         if (declared.equals(appliedConfig) && hasDefaultMode == hadDefaultMode) {
             return;
         }
-        AgentSettings settings = cluster.context().settings();
-        Bytes key = new ClusterKeys(settings.namespace(), settings.scope()).declaredConfig;
-        EtcdKv kv = cluster.etcd().kv();
-        List<EtcdKv.KeyValue> stored =
-                answer(kv.range(new KeyRange.Key(key), PodCluster.TIMEOUT)).kvs();
-        JsonNode before = ApiJson.parse(stored.isEmpty() ? "{}" : stored.getFirst().value().text());
+        ClusterAccess cluster = pod.context().cluster();
+        var applied = new EtcdRecord<>(cluster, cluster.keys().declaredConfig, JsonNode.class);
+        JsonNode before =
+                Objects.requireNonNullElse(applied.find(), ApiJson.MAPPER.createObjectNode());
         JsonNode after =
                 hasDefaultMode
                         ? DeclaredConfig.withDefaultMode(before, ApiJson.parse(declared))
                         : ApiJson.parse(declared);
         ObjectNode patch = DeclaredConfig.patch(before, after);
         if (!patch.isEmpty()) {
-            cluster.send("PATCH", "/config", patch.toString());
-            var _ =
-                    answer(
-                            kv.txn(
-                                    new Txn(
-                                            List.of(),
-                                            List.of(
-                                                    new Txn.Op.Put(
-                                                            key, Bytes.utf8(after.toString()), 0)),
-                                            List.of()),
-                                    PodCluster.TIMEOUT));
+            pod.send("PATCH", "/config", patch.toString());
+            applied.write(after);
         }
         appliedConfig = declared;
         hadDefaultMode = hasDefaultMode;
     }
 
-    private static <T> T answer(KvResult<T> result) {
-        if (result instanceof KvResult.Answered<T>(T value)) {
-            return value;
-        }
-        throw PodCluster.etcdUnavailable();
-    }
-
     private void applyPooling(ClusterView view) {
         boolean isOn = Objects.requireNonNull(view.config()).pooling().enabled();
-        if (isOn
-                != PodRules.wantsPooling(
-                        cluster.self(), cluster.isPooled(), isOn, !hasAppliedPooling)) {
-            cluster.send(
+        if (isOn != PodRules.wantsPooling(pod.self(), pod.isPooled(), isOn, !hasAppliedPooling)) {
+            pod.send(
                     "PATCH",
                     "/config",
                     ApiJson.text(Map.of("tamada", Map.of("pooling", Map.of("enabled", !isOn)))));
@@ -161,8 +136,7 @@ final class ReleaseReconciler {
             throw ProblemException.invalidRequest(
                     "DB_PASSWORD: found nothing, expected a password");
         }
-        try (SqlSession session =
-                LeaderSessions.open(cluster.context(), view, PodCluster.TIMEOUT)) {
+        try (SqlSession session = LeaderSessions.open(pod.context(), view, LocalPod.TIMEOUT)) {
             List<SqlRow> roles =
                     session.rows(
                             "SELECT coalesce(rolpassword, '') FROM pg_catalog.pg_authid WHERE rolname = ?",

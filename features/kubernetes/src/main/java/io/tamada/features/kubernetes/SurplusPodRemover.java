@@ -6,6 +6,7 @@ import io.tamada.core.membership.NodeRecord;
 import io.tamada.core.port.EtcdCluster.EtcdResult;
 import io.tamada.core.time.Monotonic;
 import io.tamada.dcs.EtcdDepartures;
+import io.tamada.rest.api.UnavailableException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -23,36 +24,36 @@ final class SurplusPodRemover {
     /// A new pod has a node record before it is a member, and before this pod sees the new size.
     private static final Duration REMOVAL_DELAY = Duration.ofSeconds(30);
 
-    private final PodCluster cluster;
+    private final LocalPod pod;
     private final ReleaseFiles files;
     private final Map<NodeRecord, Monotonic> surplusSince = new HashMap<>();
 
-    SurplusPodRemover(PodCluster cluster, ReleaseFiles files) {
-        this.cluster = cluster;
+    SurplusPodRemover(LocalPod pod, ReleaseFiles files) {
+        this.pod = pod;
         this.files = files;
     }
 
     void poll() throws IOException {
-        ClusterView view = cluster.view();
+        ClusterView view = pod.context().cluster().lastView();
         List<NodeRecord> surplus =
-                PodRules.isPrimary(view, cluster.self())
-                        ? PodRules.surplus(
-                                cluster.node().membership().nodes(), view, files.replicas())
+                PodRules.isPrimary(view, pod.self())
+                        ? PodRules.surplus(pod.node().membership().nodes(), view, files.replicas())
                         : List.of();
         surplusSince.keySet().retainAll(surplus);
         for (NodeRecord node : surplus) {
-            Monotonic since = surplusSince.computeIfAbsent(node, _ -> cluster.now());
-            if (cluster.now().isAtOrAfter(since.plus(REMOVAL_DELAY))) {
+            Monotonic since = surplusSince.computeIfAbsent(node, _ -> pod.now());
+            if (pod.now().isAtOrAfter(since.plus(REMOVAL_DELAY))) {
                 remove(node);
             }
         }
     }
 
-    private void remove(NodeRecord node) {
-        AgentSettings settings = cluster.context().settings();
+    private void remove(NodeRecord node) throws UnavailableException {
+        AgentSettings settings = pod.context().settings();
         var departures =
-                new EtcdDepartures(cluster.etcd().kv(), settings.namespace(), settings.scope());
-        if (departures.remove(node.name(), List.of(node), PodCluster.TIMEOUT)
+                new EtcdDepartures(
+                        pod.context().cluster().kv(), settings.namespace(), settings.scope());
+        if (departures.remove(node.name(), List.of(node), LocalPod.TIMEOUT)
                         instanceof EtcdResult.Done<Boolean>(Boolean removed)
                 && removed) {
             LOG.info(

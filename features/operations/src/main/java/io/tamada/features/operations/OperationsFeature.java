@@ -15,6 +15,8 @@ import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationKind;
 import io.tamada.features.operations.model.OperationState;
 import io.tamada.features.operations.model.PlanResult;
+import io.tamada.features.operations.restart.RollingRestart;
+import io.tamada.features.operations.restart.RollingRestartPlanner;
 import io.tamada.features.operations.runner.OperationDispatcher;
 import io.tamada.features.operations.store.OperationStore;
 import io.tamada.features.operations.store.OperationStoreException;
@@ -26,14 +28,15 @@ import io.tamada.rest.api.AccessAuthority;
 import io.tamada.rest.api.AccessRole;
 import io.tamada.rest.api.Account;
 import io.tamada.rest.api.ProblemException;
+import io.tamada.rest.api.UnavailableException;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.ServiceLoader;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -54,7 +57,7 @@ public final class OperationsFeature implements Feature {
 
     private volatile @Nullable Connected connected;
     private final Map<String, OperationKind> kinds = new HashMap<>();
-    private @Nullable List<OperationKindSource> pendingSources;
+    private final Set<OperationKindSource> askedSources = new HashSet<>();
 
     OperationsFeature(FeatureContext context) {
         this.context = context;
@@ -120,21 +123,18 @@ public final class OperationsFeature implements Feature {
 
     private synchronized boolean hasGainedKinds() {
         int before = kinds.size();
-        return pendingSources != null && !pendingSources.isEmpty() && kinds().size() > before;
+        return before > 0 && kinds().size() > before;
     }
 
-    /// A source has no kinds until its feature has started, so an empty result is not kept.
     private synchronized Map<String, OperationKind> kinds() {
-        if (pendingSources == null) {
-            pendingSources = new ArrayList<>();
-            ServiceLoader.load(OperationKindSource.class).forEach(pendingSources::add);
+        var _ =
+                kinds.computeIfAbsent(
+                        RollingRestartPlanner.KIND, _ -> new RollingRestart(context.cluster()));
+        for (OperationKindSource source : context.features().all(OperationKindSource.class)) {
+            if (askedSources.add(source)) {
+                source.kinds().forEach(kind -> kinds.put(kind.name(), kind));
+            }
         }
-        pendingSources.removeIf(
-                source -> {
-                    List<OperationKind> found = source.kinds(context);
-                    found.forEach(kind -> kinds.put(kind.name(), kind));
-                    return !found.isEmpty();
-                });
         return Map.copyOf(kinds);
     }
 
@@ -213,9 +213,11 @@ public final class OperationsFeature implements Feature {
         if (!parameters.isObject()) {
             throw ProblemException.invalidRequest("parameters: expected a JSON object");
         }
-        ClusterView view = new AgentClusterAccess(context).view();
-        if (view == null) {
-            throw ProblemException.unavailable("etcd is not responding.");
+        ClusterView view;
+        try {
+            view = context.cluster().view();
+        } catch (UnavailableException failure) {
+            throw ProblemException.unavailable(failure.getMessage());
         }
         PlanResult.Planned plan =
                 switch (kind.plan(parameters, view)) {

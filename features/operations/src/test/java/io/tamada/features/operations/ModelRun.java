@@ -12,6 +12,7 @@ import io.tamada.features.operations.model.OperationTransitions.FollowUp;
 import io.tamada.features.operations.model.OperationTransitions.StepTransition;
 import io.tamada.features.operations.model.PlanResult;
 import io.tamada.features.operations.model.StepAction;
+import io.tamada.features.operations.model.StepCalls;
 import io.tamada.features.operations.model.StepCheck;
 import java.time.Instant;
 import java.util.Map;
@@ -119,7 +120,7 @@ public final class ModelRun<M extends OperationModel> {
             if (kind == null) {
                 killRunner();
             } else {
-                store(kind, call(action(kind, step), step));
+                store(kind, call(action(kind, step)));
             }
         } catch (RunnerDeath _) {
             killRunner();
@@ -129,13 +130,13 @@ public final class ModelRun<M extends OperationModel> {
         model.afterMove(operation);
     }
 
-    private StepTransition call(StepAction action, OperationStep step) throws InterruptedException {
+    private StepTransition call(StepAction action) throws InterruptedException {
         if (mustExecute) {
-            StepAction.ExecutionResult result = action.execute(operation, step);
+            StepTransition executed = StepCalls.execute(action, operation);
             passCrashPoint();
-            return OperationTransitions.afterExecution(operation, result);
+            return executed;
         }
-        StepCheck check = action.check(operation, step);
+        StepCheck check = StepCalls.check(action, operation);
         passCrashPoint();
         return OperationTransitions.afterCheck(operation, check);
     }

@@ -9,9 +9,8 @@ import io.tamada.features.operations.model.OperationKind;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.PlanResult;
 import io.tamada.features.operations.model.StepAction;
-import io.tamada.features.operations.model.StepAction.ExecutionResult;
 import io.tamada.features.operations.model.StepCheck;
-import io.tamada.rest.api.AccessRole;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -62,11 +61,6 @@ public final class SampleKind implements OperationKind {
     }
 
     @Override
-    public AccessRole role(JsonNode parameters) {
-        return AccessRole.ADMIN;
-    }
-
-    @Override
     public PlanResult plan(JsonNode parameters, ClusterView cluster) {
         return new PlanResult.Planned(List.of(step("a")), Set.of(NAME), List.of());
     }
@@ -97,16 +91,15 @@ public final class SampleKind implements OperationKind {
         }
 
         @Override
-        public ExecutionResult execute(DurableOperation operation, OperationStep step)
-                throws InterruptedException {
+        public void execute(DurableOperation operation, OperationStep step)
+                throws IOException, InterruptedException {
             if (broken.contains((creates ? "" : "-") + step.target())) {
-                return new ExecutionResult.Unsuccessful("The disk is full.");
+                throw new IOException("The disk is full.");
             }
             hook();
             boolean _ = creates ? items.add(step.target()) : items.remove(step.target());
             effects.add((creates ? "+" : "-") + step.target());
             hook();
-            return new ExecutionResult.Finished();
         }
 
         private void hook() throws InterruptedException {

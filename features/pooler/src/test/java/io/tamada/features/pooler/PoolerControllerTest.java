@@ -8,8 +8,8 @@ import io.tamada.rest.RawClient;
 import io.tamada.rest.RestServer;
 import io.tamada.rest.RestServerSettings;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -21,9 +21,9 @@ class PoolerControllerTest {
         final AtomicInteger count = new AtomicInteger();
 
         @Override
-        public <T> @Nullable T find(Class<T> type) {
+        public <T> List<T> all(Class<T> type) {
             count.incrementAndGet();
-            return null;
+            return List.of();
         }
     }
 

@@ -1,13 +1,10 @@
 package io.tamada.features.rotation;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.ClusterView;
+import io.tamada.features.api.MemberClient;
+import io.tamada.features.api.MemberResponse;
 import io.tamada.features.operations.model.StepCheck;
 import io.tamada.node.EtcdTrust.TrustState;
-import io.tamada.platform.http.PeerRequest;
-import io.tamada.platform.http.WebRequests;
-import io.tamada.rest.api.ApiJson;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,28 +26,25 @@ record MemberSecrets(
         SortedSet<String> absent,
         SortedSet<String> unsupported) {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(3);
-
     /// Asks every member for its state, and makes it read the secret store again.
     ///
     /// @param nodes the names of the nodes that must respond even if they are not in the view.
-    static MemberSecrets ask(WebRequests http, ClusterView view, List<String> nodes) {
+    static MemberSecrets ask(MemberClient client, ClusterView view, List<String> nodes) {
         var found = new MemberSecrets(new TreeMap<>(), new TreeSet<>(nodes), new TreeSet<>());
-        var request =
-                new PeerRequest("GET", ClusterSecretStatus.PATH + "?refresh=true", null, null);
-        List<WebRequests.WebResult> results = http.send(view.members(), request, TIMEOUT);
-        for (int i = 0; i < results.size(); i++) {
-            String name = view.members().get(i).name().value();
-            if (!(results.get(i) instanceof WebRequests.WebResult.Responded(int code, String text))
-                    || code == 503) {
+        for (MemberResponse response :
+                client.get(
+                        view.members(),
+                        ClusterSecretStatus.PATH + "?refresh=true",
+                        MemberClient.QUERY_TIMEOUT)) {
+            String name = response.member().name().value();
+            if (response.isUnavailable()) {
                 found.absent.add(name);
                 continue;
             }
             found.absent.remove(name);
-            JsonNode body = ApiJson.parse(text);
-            if (body.path("managed").asBoolean()) {
-                found.statuses.put(
-                        name, ApiJson.MAPPER.convertValue(body, ClusterSecretStatus.class));
+            ClusterSecretStatus status = response.as(ClusterSecretStatus.class);
+            if (status != null && status.managed()) {
+                found.statuses.put(name, status);
             } else {
                 found.unsupported.add(name);
             }

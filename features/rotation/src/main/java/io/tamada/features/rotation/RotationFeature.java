@@ -16,6 +16,7 @@ import io.tamada.features.api.OnDemandWorker;
 import io.tamada.features.api.PrimaryTerm;
 import io.tamada.features.api.SecretStoreKeeper;
 import io.tamada.features.api.SecretStores;
+import io.tamada.features.operations.OperationKindSource;
 import io.tamada.features.operations.OperationsFeature;
 import io.tamada.features.operations.model.OperationKind;
 import io.tamada.platform.settings.SettingValues;
@@ -33,7 +34,7 @@ import org.slf4j.LoggerFactory;
 
 /// Applies rotated passwords and the rotated cluster secret on every member, and starts scheduled
 /// rotations on the leader. It also wraps the secret store again when the secret has changed.
-final class RotationFeature implements Feature {
+final class RotationFeature implements Feature, OperationKindSource {
 
     private static final Logger LOG = LoggerFactory.getLogger(RotationFeature.class);
 
@@ -68,7 +69,8 @@ final class RotationFeature implements Feature {
         this.secretStore = new SecretStoreKeeper(context, term::isActive);
     }
 
-    List<OperationKind> operations() {
+    @Override
+    public List<OperationKind> kinds() {
         return List.of(
                 new RotationOperation(context, keeper, term),
                 new SecretRotation(context, clusterSecret));

@@ -6,27 +6,25 @@ import io.tamada.config.Secret;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.EventKind;
-import io.tamada.core.loop.Snapshot;
+import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.dcs.secret.SecretCipher;
 import io.tamada.dcs.secret.SecretStoreException;
-import io.tamada.features.api.ClusterEventRecorder;
+import io.tamada.features.api.ClusterAccess;
 import io.tamada.features.api.FeatureContext;
+import io.tamada.features.api.MemberClient;
+import io.tamada.features.api.MemberResponse;
 import io.tamada.features.api.PrimaryTerm;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationKind;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.PlanResult;
 import io.tamada.features.operations.model.StepAction;
-import io.tamada.features.operations.model.StepAction.ExecutionResult;
 import io.tamada.features.operations.model.StepCheck;
 import io.tamada.features.rotation.ClusterPassword.RotationPhase;
 import io.tamada.platform.dependency.ClusterResource;
 import io.tamada.platform.dependency.Dependencies;
-import io.tamada.platform.http.PeerRequest;
-import io.tamada.platform.http.WebRequests;
 import io.tamada.postgres.settings.InstanceSettings;
-import io.tamada.rest.api.AccessRole;
 import io.tamada.rest.api.ApiJson;
 import java.time.Duration;
 import java.time.Instant;
@@ -47,7 +45,7 @@ final class RotationOperation implements OperationKind {
     static final String KIND = "rotate-password";
 
     private static final Duration STEP_TIMEOUT = Duration.ofMinutes(2);
-    private static final Duration MEMBER_TIMEOUT = Duration.ofSeconds(3);
+
     private static final int PASSWORD_BYTES = 24;
 
     private final FeatureContext context;
@@ -122,11 +120,6 @@ final class RotationOperation implements OperationKind {
     }
 
     @Override
-    public AccessRole role(JsonNode parameters) {
-        return AccessRole.ADMIN;
-    }
-
-    @Override
     public PlanResult plan(JsonNode parameters, ClusterView cluster) {
         return plan(account(parameters.path("account").asText()), cluster);
     }
@@ -167,27 +160,27 @@ final class RotationOperation implements OperationKind {
     ///
     /// @return null if all members have this generation.
     private @Nullable StepCheck checkMembers(RotatedAccount account, long generation) {
-        Snapshot snapshot = context.snapshot();
-        ClusterView view = snapshot == null ? null : snapshot.view();
-        if (view == null) {
+        ClusterAccess cluster = context.cluster();
+        List<Member> members = cluster.lastView().members();
+        if (members.isEmpty()) {
             return StepCheck.waiting("etcd is not responding.");
         }
-        var request = new PeerRequest("GET", PasswordStatus.PATH + "?refresh=true", null, null);
-        List<WebRequests.WebResult> results =
-                context.http().send(view.members(), request, MEMBER_TIMEOUT);
-        for (int i = 0; i < results.size(); i++) {
-            MemberName name = view.members().get(i).name();
-            if (!(results.get(i) instanceof WebRequests.WebResult.Responded(int code, String text))
-                    || code == 503) {
+        for (MemberResponse response :
+                cluster.members()
+                        .get(
+                                members,
+                                PasswordStatus.PATH + "?refresh=true",
+                                MemberClient.QUERY_TIMEOUT)) {
+            MemberName name = response.member().name();
+            PasswordStatus status = response.as(PasswordStatus.class);
+            if (response.isUnavailable()) {
                 return StepCheck.waiting("The agent of %s is not responding.".formatted(name));
-            }
-            JsonNode body = ApiJson.parse(text);
-            if (!body.has("passwords")) {
+            } else if (status == null) {
                 return StepCheck.fail(
                         "%s runs Patroni or a release of Tamada that cannot rotate passwords. Upgrade it."
                                 .formatted(name));
             }
-            PasswordStatus status = ApiJson.MAPPER.convertValue(body, PasswordStatus.class);
+
             if (status.generation(account) < generation) {
                 return StepCheck.waiting(
                         "Waiting for %s. %s"
@@ -252,26 +245,21 @@ final class RotationOperation implements OperationKind {
         }
 
         @Override
-        public ExecutionResult execute(DurableOperation operation, OperationStep step)
-                throws InterruptedException {
+        public void execute(DurableOperation operation, OperationStep step)
+                throws SecretStoreException, InterruptedException {
             RotatedAccount account = account(operation);
             // The present password is that of the leader, which must be up to date first.
             if (!keeper.synchronize()) {
-                return new ExecutionResult.Unsuccessful(String.valueOf(keeper.status().problem()));
+                throw new SecretStoreException(String.valueOf(keeper.status().problem()));
             }
-            try {
-                ClusterPassword stored = keeper.read().get(account);
-                if (phase == RotationPhase.ANNOUNCED) {
-                    keeper.store(account, announcement(account, stored, operation.id()));
-                } else if (stored != null
-                        && stored.operation().equals(operation.id())
-                        && !stored.hasReached(operation.id(), phase)) {
-                    advance(account, stored, operation.actor());
-                }
-            } catch (SecretStoreException failure) {
-                return new ExecutionResult.Unsuccessful(String.valueOf(failure.getMessage()));
+            ClusterPassword stored = keeper.read().get(account);
+            if (phase == RotationPhase.ANNOUNCED) {
+                keeper.store(account, announcement(account, stored, operation.id()));
+            } else if (stored != null
+                    && stored.operation().equals(operation.id())
+                    && !stored.hasReached(operation.id(), phase)) {
+                advance(account, stored, operation.actor());
             }
-            return new ExecutionResult.Finished();
         }
 
         private ClusterPassword announcement(
@@ -291,14 +279,12 @@ final class RotationOperation implements OperationKind {
                 return;
             }
             keeper.store(account, RotationRules.switched(stored, Instant.now()));
-            ClusterEventRecorder recorder = context.features().find(ClusterEventRecorder.class);
-            if (recorder != null) {
-                recorder.record(
-                        EventKind.PASSWORD_ROTATED,
-                        context.settings().name().value(),
-                        "The %s password has been changed.".formatted(account.label()),
-                        actor);
-            }
+            context.cluster()
+                    .record(
+                            EventKind.PASSWORD_ROTATED,
+                            context.cluster().name(),
+                            "The %s password has been changed.".formatted(account.label()),
+                            actor);
         }
 
         @Override

@@ -1,16 +1,12 @@
 package io.tamada.features.upgrade;
 
-import io.tamada.core.cluster.ClusterView;
-import io.tamada.core.cluster.EventKind;
 import io.tamada.core.cluster.VersionChange;
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.postgres.ControlData;
-import io.tamada.core.wal.Lsn;
-import io.tamada.core.wal.Timeline;
-import io.tamada.features.api.ClusterEventRecorder;
+import io.tamada.features.api.ClusterAccess;
 import io.tamada.features.api.Diagnosis;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.api.PlannedStopHook;
@@ -55,14 +51,8 @@ final class AgentUpgradeEffects implements UpgradeEffects {
     }
 
     @Override
-    public ClusterView view() throws IOException {
-        return site.view();
-    }
-
-    @Override
-    public @Nullable ClusterView lastView() {
-        Snapshot snapshot = site.context().snapshot();
-        return snapshot == null ? null : snapshot.view();
+    public ClusterAccess cluster() {
+        return site.cluster();
     }
 
     @Override
@@ -212,35 +202,6 @@ final class AgentUpgradeEffects implements UpgradeEffects {
     @Override
     public void removeFilesOf(String operation) throws IOException, InterruptedException {
         reconciler.undo(operation);
-    }
-
-    @Override
-    public void claimTimeline(ClusterView seen, Timeline timeline) throws IOException {
-        UpgradeSite.require(site.barrier().claimTimeline(seen, timeline));
-    }
-
-    @Override
-    public void stopServers(ClusterView seen, String operation) throws IOException {
-        UpgradeSite.require(site.barrier().stopServers(seen, operation));
-    }
-
-    @Override
-    public void releaseServers(ClusterView seen) throws IOException {
-        UpgradeSite.require(site.barrier().releaseServers(seen));
-    }
-
-    @Override
-    public void switchVersion(ClusterView seen, VersionChange change, Lsn position)
-            throws IOException {
-        UpgradeSite.require(site.barrier().switchVersion(seen, change, position));
-    }
-
-    @Override
-    public void recordEvent(String message, String actor) {
-        ClusterEventRecorder recorder = site.context().features().find(ClusterEventRecorder.class);
-        if (recorder != null) {
-            recorder.record(EventKind.VERSION_CHANGED, "", message, actor);
-        }
     }
 
     @Override

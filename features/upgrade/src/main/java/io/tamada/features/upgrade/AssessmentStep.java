@@ -7,6 +7,7 @@ import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
+import io.tamada.features.operations.model.StepDefinition;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
@@ -40,12 +41,12 @@ record AssessmentStep(UpgradeEffects site, boolean mustBePossible) {
     Map<String, StepAction> actions() {
         return Map.of(
                 ACTION,
-                UpgradeStep.onTarget(
-                                site,
+                StepDefinition.of(
                                 (operation, _) -> check(operation),
                                 operation ->
                                         site.assess(
                                                 operation.id(), UpgradeRequest.of(operation).to()))
+                        .onTarget(site.cluster())
                         .undoneBy(removal()),
                 RehearsalStep.ACTION,
                 RehearsalStep.action(site, this::rehearseStandby, StepCheck::skip));
@@ -53,15 +54,17 @@ record AssessmentStep(UpgradeEffects site, boolean mustBePossible) {
 
     /// Returns the action that removes the files of an operation, and moves the data back.
     StepAction removal() {
-        return UpgradeStep.onTarget(
-                site,
-                (operation, _) ->
-                        site.hasFilesOf(operation.id())
-                                ? StepCheck.execute("Removing the files of the new version.")
-                                : StepCheck.done(
-                                        "The data directory has the data of the present version."),
-                operation -> site.removeFilesOf(operation.id()),
-                (_, step) -> StepCheck.skip(step.target() + " does this when it returns."));
+        return StepDefinition.of(
+                        (operation, _) ->
+                                site.hasFilesOf(operation.id())
+                                        ? StepCheck.execute(
+                                                "Removing the files of the new version.")
+                                        : StepCheck.done(
+                                                "The data directory has the data of the present version."),
+                        operation -> site.removeFilesOf(operation.id()))
+                .onTarget(
+                        site.cluster(),
+                        (_, step) -> StepCheck.skip(step.target() + " does this when it returns."));
     }
 
     private StepCheck check(DurableOperation operation) throws IOException {

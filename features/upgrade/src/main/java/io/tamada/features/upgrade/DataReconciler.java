@@ -4,6 +4,7 @@ import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.VersionChange;
 import io.tamada.core.postgres.ControlData;
 import io.tamada.core.postgres.DataDirectory;
+import io.tamada.features.api.ClusterAccess;
 import io.tamada.features.api.StoppedServer;
 import io.tamada.postgres.files.ControlFile;
 import io.tamada.postgres.files.DataEntries;
@@ -121,10 +122,10 @@ final class DataReconciler {
             // The operation is read before the cluster. If it has ended, and does not hold the
             // barrier any more, it can no longer switch the cluster to the new version.
             boolean isOwnerActive = owner != null && site.isActive(owner);
-            ClusterView view = site.view();
+            ClusterView view = site.cluster().view();
             String stoppedBy = view.restore().stoppedBy();
             if (stoppedBy != null && !site.isActive(stoppedBy)) {
-                UpgradeSite.require(site.barrier().releaseServers(view));
+                ClusterAccess.require(site.cluster().barrier().releaseServers(view));
                 LOG.info("The servers may start again, because operation {} has ended", stoppedBy);
                 return false;
             }

@@ -51,7 +51,7 @@ final class ExtensionOwners {
                         .collect(Collectors.groupingBy(OwnedExtension::database));
         for (String database : byDatabase.isEmpty() ? List.<String>of() : server.databases()) {
             if (byDatabase.containsKey(database)) {
-                try (SqlSession session = server.connect(database, UpgradeStep.LONG_TIMEOUT)) {
+                try (SqlSession session = server.connect(database, UpgradeRules.LONG_TIMEOUT)) {
                     restore(byDatabase.get(database), session);
                 }
             }

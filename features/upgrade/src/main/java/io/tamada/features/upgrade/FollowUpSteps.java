@@ -2,12 +2,14 @@ package io.tamada.features.upgrade;
 
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.cluster.EventKind;
 import io.tamada.core.cluster.VersionChange;
 import io.tamada.core.member.Member;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
+import io.tamada.features.operations.model.StepDefinition;
 import io.tamada.features.operations.model.StepState;
 import io.tamada.postgres.sql.SqlFailure;
 import java.io.IOException;
@@ -53,10 +55,10 @@ final class FollowUpSteps {
                             STATISTICS,
                             "",
                             "Gather optimizer statistics",
-                            UpgradeStep.LONG_TIMEOUT));
+                            UpgradeRules.LONG_TIMEOUT));
             steps.add(
                     OperationStep.of(
-                            EXTENSIONS, "", "Update the extensions", UpgradeStep.LONG_TIMEOUT));
+                            EXTENSIONS, "", "Update the extensions", UpgradeRules.LONG_TIMEOUT));
         }
         // The primary cannot archive its WAL before this step.
         steps.add(
@@ -64,13 +66,13 @@ final class FollowUpSteps {
                 OperationStep.of(
                         BACKUPS, "", "Update the backup repository", Duration.ofMinutes(10)));
         steps.add(
-                OperationStep.of(STANDBYS, "", "Re-clone the standbys", UpgradeStep.LONG_TIMEOUT));
+                OperationStep.of(STANDBYS, "", "Re-clone the standbys", UpgradeRules.LONG_TIMEOUT));
         return steps;
     }
 
     Map<String, StepAction> actions() {
         return Map.of(
-                START, UpgradeStep.anywhere(this::checkStarted, this::reportChange),
+                START, StepDefinition.of(this::checkStarted, this::reportChange),
                 BACKUPS, onPrimary(BACKUPS, "run pgbackrest stanza-upgrade", _ -> updateBackups()),
                 STATISTICS,
                         onPrimary(
@@ -82,8 +84,7 @@ final class FollowUpSteps {
                                 EXTENSIONS,
                                 "run ALTER EXTENSION ... UPDATE",
                                 _ -> site.updateExtensions()),
-                STANDBYS,
-                        UpgradeStep.anywhere((operation, _) -> checkStandbys(operation), _ -> {}));
+                STANDBYS, (operation, _) -> checkStandbys(operation));
     }
 
     private VersionChange change(ClusterView view) throws IOException {
@@ -96,7 +97,7 @@ final class FollowUpSteps {
 
     private StepCheck checkStarted(DurableOperation operation, OperationStep step)
             throws IOException {
-        ClusterView view = site.view();
+        ClusterView view = site.cluster().view();
         Member primary = view.runningPrimary();
         VersionChange change = change(view);
         // The record of a former primary may not show yet that its server has stopped.
@@ -134,7 +135,12 @@ final class FollowUpSteps {
     }
 
     private void reportChange(DurableOperation operation) throws IOException {
-        site.recordEvent(describe(change(site.view())), operation.actor());
+        site.cluster()
+                .record(
+                        EventKind.VERSION_CHANGED,
+                        "",
+                        describe(change(site.cluster().view())),
+                        operation.actor());
     }
 
     static String describe(VersionChange change) {
@@ -148,30 +154,33 @@ final class FollowUpSteps {
     /// An operation that is past its point of no return would repeat a failing step forever, so the
     /// step is left to the operator instead.
     private StepAction onPrimary(String action, String remedy, PrimaryWork work) {
-        return new UpgradeStep(
-                (_, _) -> site.isPrimaryLeader() || hadNoLeader(),
-                (operation, step) -> {
-                    StepCheck result = site.results().remove(operation.id() + action);
-                    if (result != null) {
-                        return result;
-                    } else if (!site.isPrimaryLeader()) {
-                        return checkWithoutPrimary(operation, site.view(), StepCheck::waiting);
-                    }
-                    return step.failures() > 1
-                            ? StepCheck.skip(
-                                    "This has failed, so %s yourself. %s"
-                                            .formatted(remedy, step.error()))
-                            : StepCheck.execute("Running on %s.".formatted(site.name()));
-                },
-                operation ->
-                        site.results().put(operation.id() + action, work.run(change(site.view()))),
-                StepAction.NOTHING_TO_UNDO);
+        return StepDefinition.of(
+                        (operation, step) -> {
+                            StepCheck result = site.results().remove(operation.id() + action);
+                            if (result != null) {
+                                return result;
+                            } else if (!site.isPrimaryLeader()) {
+                                return checkWithoutPrimary(
+                                        operation, site.cluster().view(), StepCheck::waiting);
+                            }
+                            return step.failures() > 1
+                                    ? StepCheck.skip(
+                                            "This has failed, so %s yourself. %s"
+                                                    .formatted(remedy, step.error()))
+                                    : StepCheck.execute("Running on %s.".formatted(site.name()));
+                        },
+                        operation ->
+                                site.results()
+                                        .put(
+                                                operation.id() + action,
+                                                work.run(change(site.cluster().view()))))
+                .runsIf((_, _) -> site.isPrimaryLeader() || hadNoLeader());
     }
 
     /// Without a leader, any agent takes the step, so that the operation can say what is wrong.
     private boolean hadNoLeader() {
-        ClusterView view = site.lastView();
-        return view != null && view.leader() == null;
+        ClusterView view = site.cluster().lastView();
+        return !view.members().isEmpty() && view.leader() == null;
     }
 
     /// Returns the messages of the steps that were left to the operator, each on a new line.
@@ -190,7 +199,7 @@ final class FollowUpSteps {
     }
 
     private StepCheck checkStandbys(DurableOperation operation) throws IOException {
-        ClusterView view = site.view();
+        ClusterView view = site.cluster().view();
         Member primary = view.runningPrimary();
         if (primary == null) {
             return checkWithoutPrimary(operation, view, StepCheck::waiting);

@@ -8,6 +8,7 @@ import io.tamada.core.cluster.VersionChange;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.wal.Lsn;
+import io.tamada.features.api.ClusterAccess;
 import io.tamada.features.api.UpgradeBackups;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationKind;
@@ -16,8 +17,8 @@ import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.PlanResult;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
+import io.tamada.features.operations.model.StepDefinition;
 import io.tamada.postgres.sql.SqlFailure;
-import io.tamada.rest.api.AccessRole;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -70,12 +71,13 @@ final class InPlaceUpgradeOperation implements OperationKind {
                 new StopServersStep(site, /* needsArchive= */ true).action());
         actions.put(
                 PG_UPGRADE,
-                UpgradeStep.onTarget(site, this::checkUpgraded, this::upgrade)
+                StepDefinition.of(this::checkUpgraded, this::upgrade)
+                        .onTarget(site.cluster())
                         .undoneBy(assessment.removal()));
         actions.put(
                 SWITCH,
-                UpgradeStep.onTarget(
-                        site, this::checkSwitched, this::switchVersion, this::checkSwitched));
+                StepDefinition.of(this::checkSwitched, this::switchVersion)
+                        .onTarget(site.cluster(), this::checkSwitched));
     }
 
     static PlanResult plan(UpgradeRequest request, ClusterView view) {
@@ -99,7 +101,7 @@ final class InPlaceUpgradeOperation implements OperationKind {
                                     PG_UPGRADE,
                                     primary,
                                     "Run pg_upgrade on " + primary,
-                                    UpgradeStep.LONG_TIMEOUT));
+                                    UpgradeRules.LONG_TIMEOUT));
                     steps.add(
                             OperationStep.of(
                                             SWITCH,
@@ -115,11 +117,6 @@ final class InPlaceUpgradeOperation implements OperationKind {
     @Override
     public String name() {
         return KIND;
-    }
-
-    @Override
-    public AccessRole role(JsonNode parameters) {
-        return AccessRole.ADMIN;
     }
 
     @Override
@@ -160,7 +157,7 @@ final class InPlaceUpgradeOperation implements OperationKind {
             return StepCheck.fail(
                     step.error().isEmpty() ? "pg_upgrade was interrupted." : step.error());
         }
-        String disturbed = StopServersStep.whyDisturbed(operation, site.view());
+        String disturbed = StopServersStep.whyDisturbed(operation, site.cluster().view());
         return disturbed == null
                 ? StepCheck.execute("Clients are waiting.")
                 : StepCheck.fail(disturbed);
@@ -175,7 +172,7 @@ final class InPlaceUpgradeOperation implements OperationKind {
 
     private StepCheck checkSwitched(DurableOperation operation, OperationStep step)
             throws IOException {
-        ClusterView view = site.view();
+        ClusterView view = site.cluster().view();
         VersionChange change = view.versionChange();
         if (change != null && change.system().value().equals(operation.notes().get(SYSTEM))) {
             return StepCheck.done("Only the upgraded data can become the primary.");
@@ -219,7 +216,7 @@ final class InPlaceUpgradeOperation implements OperationKind {
     }
 
     private void switchVersion(DurableOperation operation) throws IOException {
-        ClusterView view = site.view();
+        ClusterView view = site.cluster().view();
         if (StopServersStep.whyDisturbed(operation, view) != null
                 || !(view.initialization()
                         instanceof Initialization.Done(SystemIdentifier former))) {
@@ -237,6 +234,9 @@ final class InPlaceUpgradeOperation implements OperationKind {
                         Lsn.parse(note.apply(StopServersStep.END)),
                         new MemberName(note.apply(KEEPER)),
                         Instant.now().toEpochMilli());
-        site.switchVersion(view, change, Lsn.parse(note.apply(CHECKPOINT)));
+        ClusterAccess.require(
+                site.cluster()
+                        .barrier()
+                        .switchVersion(view, change, Lsn.parse(note.apply(CHECKPOINT))));
     }
 }

@@ -30,7 +30,7 @@ record MemberAssessor(UpgradeSite site) {
     /// Leaves the empty cluster that `pg_upgrade` fills.
     UpgradeAssessment assessPrimary(int major)
             throws IOException, SqlFailure, InterruptedException {
-        ClusterView view = site.view();
+        ClusterView view = site.cluster().view();
         SourceFacts source = SourceFacts.read(site);
         var findings =
                 new UpgradeFindings(view, source, site.reports(view.members(), major), major);

@@ -62,7 +62,7 @@ final class NewClusterServer implements CopyServer, AutoCloseable {
     private void control(String... arguments) throws IOException, InterruptedException {
         List<String> line = new ArrayList<>(List.of(arguments));
         line.add("--pgdata=" + directory.fresh());
-        line.add("--timeout=" + UpgradeStep.LONG_TIMEOUT.toSeconds());
+        line.add("--timeout=" + UpgradeRules.LONG_TIMEOUT.toSeconds());
         programs.require("pg_ctl", line, Map.of());
     }
 
@@ -83,7 +83,7 @@ final class NewClusterServer implements CopyServer, AutoCloseable {
     }
 
     List<String> databases() throws SqlFailure {
-        try (SqlSession session = connect("template1", UpgradeStep.LONG_TIMEOUT)) {
+        try (SqlSession session = connect("template1", UpgradeRules.LONG_TIMEOUT)) {
             return session.column("SELECT datname FROM pg_database WHERE datallowconn");
         }
     }
@@ -91,7 +91,7 @@ final class NewClusterServer implements CopyServer, AutoCloseable {
     void removeGuard() throws SqlFailure {
         changeTemplate(RestoreGuard.REMOVAL);
         for (String database : databases()) {
-            try (SqlSession session = connect(database, UpgradeStep.LONG_TIMEOUT)) {
+            try (SqlSession session = connect(database, UpgradeRules.LONG_TIMEOUT)) {
                 session.execute(RestoreGuard.REMOVAL);
             }
         }
@@ -99,9 +99,9 @@ final class NewClusterServer implements CopyServer, AutoCloseable {
 
     /// `pg_upgrade` replaces the commit log, and assumes that all rows of the template are frozen.
     private void changeTemplate(String statements) throws SqlFailure {
-        try (SqlSession session = connect("template1", UpgradeStep.LONG_TIMEOUT)) {
+        try (SqlSession session = connect("template1", UpgradeRules.LONG_TIMEOUT)) {
             session.execute("ALTER DATABASE %s ALLOW_CONNECTIONS true".formatted(TEMPLATE));
-            try (SqlSession template = connect(TEMPLATE, UpgradeStep.LONG_TIMEOUT)) {
+            try (SqlSession template = connect(TEMPLATE, UpgradeRules.LONG_TIMEOUT)) {
                 template.execute(statements);
                 template.execute("VACUUM FREEZE");
             }

@@ -398,7 +398,7 @@ final class PgUpgradeRun {
         Path place = Files.exists(directory.fresh()) ? directory.fresh() : directory.root();
         Tool tool = Tool.start(command, environment, place, log(program));
         try {
-            if (!tool.await(UpgradeStep.LONG_TIMEOUT)) {
+            if (!tool.await(UpgradeRules.LONG_TIMEOUT)) {
                 throw new IOException(program + " has not finished in time.");
             }
             return tool.result();

@@ -6,6 +6,7 @@ import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
+import io.tamada.features.operations.model.StepDefinition;
 import io.tamada.postgres.sql.SqlFailure;
 import java.io.IOException;
 import java.time.Duration;
@@ -43,28 +44,29 @@ final class RehearsalStep {
     static StepAction action(
             UpgradeEffects site, RehearsalWork work, Function<String, StepCheck> ifDown) {
         String self = site.name().value();
-        return new UpgradeStep(
-                (operation, step) ->
-                        self.equals(step.target())
-                                || !operation.notes().containsKey(ABLE + step.target())
-                                || UpgradeStep.wasAbsent(site, step.target()),
-                (operation, step) -> {
-                    if (!self.equals(step.target())) {
-                        return checkElsewhere(site, step.target(), ifDown);
-                    }
-                    StepCheck result = site.results().remove(operation.id() + ACTION);
-                    return result == null
-                            ? StepCheck.execute("Starting a temporary server.")
-                            : result;
-                },
-                operation -> site.results().put(operation.id() + ACTION, work.run(operation)),
-                StepAction.NOTHING_TO_UNDO);
+        return StepDefinition.of(
+                        (operation, step) -> {
+                            if (!self.equals(step.target())) {
+                                return checkElsewhere(site, step.target(), ifDown);
+                            }
+                            StepCheck result = site.results().remove(operation.id() + ACTION);
+                            return result == null
+                                    ? StepCheck.execute("Starting a temporary server.")
+                                    : result;
+                        },
+                        operation ->
+                                site.results().put(operation.id() + ACTION, work.run(operation)))
+                .runsIf(
+                        (operation, step) ->
+                                self.equals(step.target())
+                                        || !operation.notes().containsKey(ABLE + step.target())
+                                        || site.cluster().wasAbsent(step.target()));
     }
 
     private static StepCheck checkElsewhere(
             UpgradeEffects site, String target, Function<String, StepCheck> ifDown)
             throws IOException {
-        ClusterView view = site.view();
+        ClusterView view = site.cluster().view();
         MemberUpgradeReport report = site.reportOf(view, new MemberName(target));
         if (view.member(target) == null) {
             return ifDown.apply(

@@ -5,10 +5,13 @@ import io.tamada.core.member.MemberState;
 import io.tamada.core.postgres.ControlData;
 import io.tamada.core.postgres.ControlState;
 import io.tamada.core.wal.Timeline;
+import io.tamada.features.api.ClusterAccess;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
+import io.tamada.features.operations.model.StepDefinition;
+import io.tamada.features.operations.model.StopAllServers;
 import io.tamada.postgres.sql.SqlFailure;
 import java.io.IOException;
 import java.time.Duration;
@@ -21,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// standbys. The target of the step is the primary, or is empty if the cluster has none.
 final class StopServersStep {
 
-    static final String ACTION = "stop-servers";
+    static final String ACTION = StopAllServers.ACTION;
 
     /// The keys of the operation's notes.
     static final String END = "former_end";
@@ -44,39 +47,35 @@ final class StopServersStep {
     }
 
     StepAction action() {
-        UpgradeStep release =
-                UpgradeStep.anywhere(
-                        (operation, _) ->
-                                holdsBarrier(operation, site.view())
-                                        ? StepCheck.execute("Letting the servers start again.")
-                                        : StepCheck.done("The members start their servers again."),
-                        this::release);
-        return UpgradeStep.onTarget(
-                        site, this::checkOnPrimary, this::stop, this::checkWithoutPrimary)
-                .undoneBy(release);
+        var stop =
+                new StopAllServers(
+                        site.cluster(), this::beforeStop, _ -> prepare(), this::checkStopped);
+        return StepDefinition.of(stop)
+                .onTarget(
+                        site.cluster(),
+                        (operation, step) ->
+                                step.target().isEmpty()
+                                        ? stop.check(operation, step)
+                                        : StepCheck.fail(step.target() + " is down."));
     }
 
-    private static boolean holdsBarrier(DurableOperation operation, ClusterView view) {
-        return operation.id().equals(view.restore().stoppedBy());
+    private static boolean hasPrimary(DurableOperation operation) {
+        return !Objects.requireNonNull(operation.currentStep()).target().isEmpty();
     }
 
     /// Returns why the data may have changed since the servers were stopped, or null.
     static @Nullable String whyDisturbed(DurableOperation operation, ClusterView view) {
-        if (!holdsBarrier(operation, view)) {
-            return "The key tamada/restore in etcd was changed by somebody else.";
+        if (!StopAllServers.holdsBarrier(operation, view)) {
+            return StopAllServers.BARRIER_LOST;
         }
         return String.valueOf(view.claimedTimeline()).equals(operation.notes().get(TIMELINE))
                 ? null
                 : "A server has been promoted since the servers were stopped.";
     }
 
-    private StepCheck checkOnPrimary(DurableOperation operation, OperationStep step)
-            throws IOException {
-        ClusterView view = site.view();
-        if (!holdsBarrier(operation, view)) {
-            return site.isPrimaryLeader()
-                    ? whenPossible(view)
-                    : StepCheck.fail(site.name() + " is no longer the primary.");
+    private StepCheck checkStopped(DurableOperation operation, ClusterView view) {
+        if (!hasPrimary(operation)) {
+            return StopAllServers.allStopped(view.runningServers().isEmpty());
         }
         ControlData control = site.stoppedControl();
         if (control == null) {
@@ -88,35 +87,22 @@ final class StopServersStep {
                 : StepCheck.fail("The primary was not shut down cleanly.");
     }
 
-    private StepCheck checkWithoutPrimary(DurableOperation operation, OperationStep step)
-            throws IOException {
-        ClusterView view = site.view();
-        if (!step.target().isEmpty()) {
-            return StepCheck.fail(step.target() + " is down.");
-        } else if (!holdsBarrier(operation, view)) {
-            return whenPossible(view);
+    private StepCheck beforeStop(DurableOperation operation, ClusterView view) {
+        if (hasPrimary(operation) && !site.isPrimaryLeader()) {
+            return StepCheck.fail(site.name() + " is no longer the primary.");
         }
-        return view.runningServers().isEmpty()
-                ? StepCheck.done("All servers have stopped.")
-                : StepCheck.waiting("Waiting for the servers to stop.");
-    }
-
-    private static StepCheck whenPossible(ClusterView view) {
         String obstacle = UpgradeRules.obstacle(view);
         return obstacle != null
                 ? StepCheck.fail(obstacle)
-                : StepCheck.execute("Stopping the primary, and then the standbys.")
-                        .noting(
-                                Map.of(
-                                        TIMELINE,
-                                        newestTimeline(view).toString(),
-                                        RUNNING,
-                                        String.join(
-                                                "\n",
-                                                view.memberNames(
-                                                        member ->
-                                                                member.state()
-                                                                        == MemberState.RUNNING))));
+                : StopAllServers.STOP.noting(
+                        Map.of(
+                                TIMELINE,
+                                newestTimeline(view).toString(),
+                                RUNNING,
+                                String.join(
+                                        "\n",
+                                        view.memberNames(
+                                                member -> member.state() == MemberState.RUNNING))));
     }
 
     /// Returns the members whose servers the step has stopped.
@@ -128,30 +114,17 @@ final class StopServersStep {
         return Objects.requireNonNullElse(view.claimedTimeline(), view.history().current());
     }
 
-    private void stop(DurableOperation operation)
-            throws IOException, SqlFailure, InterruptedException {
-        ClusterView before = site.view();
+    private void prepare() throws IOException, SqlFailure, InterruptedException {
+        ClusterView before = site.cluster().view();
         if (before.claimedTimeline() == null) {
-            site.claimTimeline(before, newestTimeline(before));
+            ClusterAccess.require(
+                    site.cluster().barrier().claimTimeline(before, newestTimeline(before)));
         }
         if (site.isPrimaryLeader()) {
             if (needsArchive) {
                 site.awaitArchiver();
             }
             site.pauseClients();
-        }
-        // The write depends on this view. If the view is unsuitable, the next check says why.
-        ClusterView view = site.view();
-        if (newestTimeline(view).toString().equals(operation.notes().get(TIMELINE))
-                && UpgradeRules.obstacle(view) == null) {
-            site.stopServers(view, operation.id());
-        }
-    }
-
-    private void release(DurableOperation operation) throws IOException {
-        ClusterView view = site.view();
-        if (holdsBarrier(operation, view)) {
-            site.releaseServers(view);
         }
     }
 }

@@ -9,7 +9,6 @@ import io.tamada.features.operations.model.OperationParameters;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.PlanResult;
 import io.tamada.features.operations.model.StepAction;
-import io.tamada.rest.api.AccessRole;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -45,7 +44,7 @@ final class UpgradeCheckOperation implements OperationKind {
                                     CLEAN_UP,
                                     primary,
                                     "Remove the trial cluster",
-                                    UpgradeStep.SHORT_TIMEOUT));
+                                    UpgradeRules.SHORT_TIMEOUT));
                     return new PlanResult.Planned(steps, Set.of(LOCK), List.of());
                 });
     }
@@ -53,11 +52,6 @@ final class UpgradeCheckOperation implements OperationKind {
     @Override
     public String name() {
         return KIND;
-    }
-
-    @Override
-    public AccessRole role(JsonNode parameters) {
-        return AccessRole.ADMIN;
     }
 
     @Override

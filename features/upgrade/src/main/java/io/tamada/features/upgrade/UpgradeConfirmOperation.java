@@ -4,13 +4,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.VersionChange;
 import io.tamada.core.member.MemberName;
+import io.tamada.features.api.ClusterAccess;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationKind;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.PlanResult;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
-import io.tamada.rest.api.AccessRole;
+import io.tamada.features.operations.model.StepDefinition;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -24,9 +25,9 @@ final class UpgradeConfirmOperation implements OperationKind {
 
     private static final String DELETE = "delete-kept-data";
 
-    private final UpgradeSite site;
+    private final UpgradeEffects site;
 
-    UpgradeConfirmOperation(UpgradeSite site) {
+    UpgradeConfirmOperation(UpgradeEffects site) {
         this.site = site;
     }
 
@@ -58,11 +59,6 @@ final class UpgradeConfirmOperation implements OperationKind {
     }
 
     @Override
-    public AccessRole role(JsonNode parameters) {
-        return AccessRole.ADMIN;
-    }
-
-    @Override
     public PlanResult plan(JsonNode parameters, ClusterView cluster) {
         return parameters.isEmpty()
                 ? plan(cluster)
@@ -71,7 +67,7 @@ final class UpgradeConfirmOperation implements OperationKind {
 
     @Override
     public Map<String, StepAction> actions() {
-        return Map.of(DELETE, UpgradeStep.anywhere((_, step) -> check(step), _ -> confirm()));
+        return Map.of(DELETE, StepDefinition.of((_, step) -> check(step), _ -> confirm()));
     }
 
     @Override
@@ -80,7 +76,7 @@ final class UpgradeConfirmOperation implements OperationKind {
     }
 
     private StepCheck check(OperationStep step) throws IOException {
-        ClusterView view = site.view();
+        ClusterView view = site.cluster().view();
         VersionChange change = view.versionChange();
         if (change != null && change.keeper() != null) {
             return StepCheck.execute("Recording the confirmation.");
@@ -95,9 +91,9 @@ final class UpgradeConfirmOperation implements OperationKind {
     }
 
     private void confirm() throws IOException {
-        VersionChange change = site.view().versionChange();
+        VersionChange change = site.cluster().view().versionChange();
         if (change != null) {
-            UpgradeSite.require(site.barrier().confirmVersion(change));
+            ClusterAccess.require(site.cluster().barrier().confirmVersion(change));
         }
     }
 }

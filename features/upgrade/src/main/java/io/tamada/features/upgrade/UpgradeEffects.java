@@ -5,8 +5,7 @@ import io.tamada.core.cluster.VersionChange;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.postgres.ControlData;
-import io.tamada.core.wal.Lsn;
-import io.tamada.core.wal.Timeline;
+import io.tamada.features.api.ClusterAccess;
 import io.tamada.features.api.Diagnosis;
 import io.tamada.features.operations.model.StepCheck;
 import io.tamada.postgres.sql.SqlFailure;
@@ -23,12 +22,9 @@ interface UpgradeEffects {
 
     MemberName name();
 
-    /// Reads the cluster from etcd.
-    ClusterView view() throws IOException;
+    ClusterAccess cluster();
 
-    /// Returns the cluster as the HA loop has last seen it; null if it has not read etcd yet.
-    @Nullable ClusterView lastView();
-
+    /// Unlike [ClusterAccess#isPrimaryLeader], this is false while etcd does not confirm the lock.
     boolean isPrimaryLeader();
 
     /// Returns the control file if the HA loop keeps the server stopped; otherwise null.
@@ -81,18 +77,6 @@ interface UpgradeEffects {
 
     /// Undoes [#assess] and [#upgrade].
     void removeFilesOf(String operation) throws IOException, InterruptedException;
-
-    /// This method and the next three are the transactions of `RestoreBarrierStore`. They throw if
-    /// the cluster has changed since the view was read.
-    void claimTimeline(ClusterView seen, Timeline timeline) throws IOException;
-
-    void stopServers(ClusterView seen, String operation) throws IOException;
-
-    void releaseServers(ClusterView seen) throws IOException;
-
-    void switchVersion(ClusterView seen, VersionChange change, Lsn position) throws IOException;
-
-    void recordEvent(String message, String actor);
 
     /// Returns false if the cluster has no repository.
     boolean updateRepository() throws IOException, InterruptedException;

@@ -8,6 +8,7 @@ import io.tamada.features.api.Diagnosis;
 import io.tamada.features.api.Feature;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.api.OnDemandWorker;
+import io.tamada.features.operations.OperationKindSource;
 import io.tamada.features.operations.model.OperationKind;
 import io.tamada.platform.os.FileFailure;
 import java.io.IOException;
@@ -21,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Keeps this member's data directory in line with the major version of the cluster.
-final class UpgradeFeature implements Feature {
+final class UpgradeFeature implements Feature, OperationKindSource {
 
     private static final Logger LOG = LoggerFactory.getLogger(UpgradeFeature.class);
     private static final Duration INTERVAL = Duration.ofMillis(500);
@@ -42,12 +43,13 @@ final class UpgradeFeature implements Feature {
         this.worker = new OnDemandWorker(context.threads(), "reconciler", this::pass);
     }
 
-    List<OperationKind> operations() {
+    @Override
+    public List<OperationKind> kinds() {
         return List.of(
                 new UpgradeCheckOperation(effects),
                 new InPlaceUpgradeOperation(effects),
                 new UpgradeRollbackOperation(effects),
-                new UpgradeConfirmOperation(site));
+                new UpgradeConfirmOperation(effects));
     }
 
     MemberUpgradeReport report(int major) throws IOException {

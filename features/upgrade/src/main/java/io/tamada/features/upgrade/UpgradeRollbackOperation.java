@@ -7,6 +7,7 @@ import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.postgres.ControlData;
 import io.tamada.core.wal.Lsn;
+import io.tamada.features.api.ClusterAccess;
 import io.tamada.features.api.Diagnosis;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationKind;
@@ -14,8 +15,8 @@ import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.PlanResult;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
+import io.tamada.features.operations.model.StepDefinition;
 import io.tamada.postgres.sql.SqlFailure;
-import io.tamada.rest.api.AccessRole;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -53,18 +54,16 @@ final class UpgradeRollbackOperation implements OperationKind {
         actions = new HashMap<>(new FollowUpSteps(site).actions());
         actions.put(
                 VERIFY,
-                UpgradeStep.anywhere(
-                        (_, _) ->
-                                verify(
-                                        site.view(),
-                                        StepCheck.done("The old version is available.")),
-                        _ -> {}));
+                (_, _) ->
+                        verify(
+                                site.cluster().view(),
+                                StepCheck.done("The old version is available.")));
         actions.put(
                 RehearsalStep.ACTION, RehearsalStep.action(site, _ -> rehearse(), StepCheck::fail));
         actions.put(
                 StopServersStep.ACTION,
                 new StopServersStep(site, /* needsArchive= */ false).action());
-        actions.put(SWITCH, UpgradeStep.anywhere(this::checkSwitched, this::switchVersion));
+        actions.put(SWITCH, StepDefinition.of(this::checkSwitched, this::switchVersion));
     }
 
     static PlanResult plan(ClusterView view) {
@@ -84,7 +83,7 @@ final class UpgradeRollbackOperation implements OperationKind {
                         VERIFY,
                         keeper.value(),
                         "Check the kept data on " + keeper,
-                        UpgradeStep.SHORT_TIMEOUT));
+                        UpgradeRules.SHORT_TIMEOUT));
         steps.add(RehearsalStep.planned(keeper.value(), change.formerMajor()));
         steps.add(StopServersStep.planned(primary == null ? "" : primary.name().value()));
         // The target keeps the data of the new version.
@@ -94,7 +93,7 @@ final class UpgradeRollbackOperation implements OperationKind {
                                 SWITCH,
                                 latest,
                                 "Switch the cluster to PostgreSQL " + change.formerMajor(),
-                                UpgradeStep.SHORT_TIMEOUT)
+                                UpgradeRules.SHORT_TIMEOUT)
                         .withIrreversible(true));
         steps.addAll(FollowUpSteps.planned(keeper.value(), /* isUpgrade= */ false));
         String loss =
@@ -110,11 +109,6 @@ final class UpgradeRollbackOperation implements OperationKind {
     @Override
     public String name() {
         return KIND;
-    }
-
-    @Override
-    public AccessRole role(JsonNode parameters) {
-        return AccessRole.ADMIN;
     }
 
     @Override
@@ -139,7 +133,7 @@ final class UpgradeRollbackOperation implements OperationKind {
     }
 
     private StepCheck rehearse() throws IOException, SqlFailure, InterruptedException {
-        VersionChange upgrade = site.view().versionChange();
+        VersionChange upgrade = site.cluster().view().versionChange();
         if (upgrade == null || upgrade.isRollback()) {
             return StepCheck.fail("The upgrade has been confirmed or rolled back.");
         }
@@ -198,7 +192,7 @@ final class UpgradeRollbackOperation implements OperationKind {
 
     private StepCheck checkSwitched(DurableOperation operation, OperationStep step)
             throws IOException {
-        ClusterView view = site.view();
+        ClusterView view = site.cluster().view();
         VersionChange change = view.versionChange();
         if (change != null && change.isRollback()) {
             return StepCheck.done("Only the kept data can become the primary.");
@@ -213,7 +207,7 @@ final class UpgradeRollbackOperation implements OperationKind {
 
     private void switchVersion(DurableOperation operation)
             throws IOException, InterruptedException {
-        ClusterView view = site.view();
+        ClusterView view = site.cluster().view();
         VersionChange upgrade = view.versionChange();
         MemberName keeper = upgrade == null ? null : upgrade.keeper();
         if (upgrade == null
@@ -232,6 +226,7 @@ final class UpgradeRollbackOperation implements OperationKind {
                         Lsn.ZERO,
                         new MemberName(Objects.requireNonNull(operation.currentStep()).target()),
                         Instant.now().toEpochMilli());
-        site.switchVersion(view, rollback, upgrade.formerEnd());
+        ClusterAccess.require(
+                site.cluster().barrier().switchVersion(view, rollback, upgrade.formerEnd()));
     }
 }

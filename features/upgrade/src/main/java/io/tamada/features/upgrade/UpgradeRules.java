@@ -5,6 +5,7 @@ import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.VersionChange;
 import io.tamada.core.wal.Timeline;
 import io.tamada.features.api.FollowerSlots;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -12,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Decides from the state of the cluster whether and how it can be upgraded in place.
 final class UpgradeRules {
+    static final Duration SHORT_TIMEOUT = Duration.ofMinutes(2);
+    static final Duration LONG_TIMEOUT = Duration.ofDays(7);
 
     /// The distance between the timelines of two versions in one archive.
     private static final int TIMELINE_GAP = 20;

@@ -1,46 +1,32 @@
 package io.tamada.features.upgrade;
 
 import io.tamada.core.cluster.ClusterConfig;
-import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
-import io.tamada.core.port.ClusterStore.WriteResult;
-import io.tamada.core.port.ControlStore;
 import io.tamada.core.postgres.ControlData;
 import io.tamada.core.postgres.LocalPostgres;
-import io.tamada.dcs.ClusterKeys;
-import io.tamada.dcs.PatroniControlStore;
-import io.tamada.dcs.RestoreBarrierStore;
-import io.tamada.dcs.grpc.EtcdConnection;
-import io.tamada.dcs.kv.EtcdKv;
+import io.tamada.features.api.ClusterAccess;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.api.StoppedServer;
 import io.tamada.features.api.UpgradeBackups;
 import io.tamada.features.operations.OperationsFeature;
 import io.tamada.features.operations.model.DurableOperation;
-import io.tamada.platform.http.PeerRequest;
-import io.tamada.platform.http.WebRequests;
 import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.postgres.settings.PostgresBinDirectory;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlSession;
-import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.ProblemException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Gives the steps of an upgrade access to this agent's etcd, server and files, and to the other
+/// Gives the steps of an upgrade access to this agent's server and files, and to the other
 /// members.
 final class UpgradeSite {
-
-    private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     private final FeatureContext context;
 
@@ -91,40 +77,8 @@ final class UpgradeSite {
         return binaries;
     }
 
-    /// Reads the cluster from etcd.
-    ClusterView view() throws IOException {
-        var store =
-                new PatroniControlStore(
-                        etcd(), context.settings().namespace(), context.settings().scope());
-        return switch (store.read(TIMEOUT)) {
-            case ControlStore.ClusterReadResult.Seen seen -> seen.view();
-            case ControlStore.ClusterReadResult.Unreachable(String reason) ->
-                    throw new IOException("etcd is unreachable: " + reason);
-        };
-    }
-
-    RestoreBarrierStore barrier() throws IOException {
-        return new RestoreBarrierStore(
-                etcd(),
-                new ClusterKeys(context.settings().namespace(), context.settings().scope()));
-    }
-
-    private EtcdKv etcd() throws IOException {
-        EtcdConnection etcd = context.etcd();
-        if (etcd == null) {
-            throw new IOException("The agent is not connected to etcd yet.");
-        }
-        return etcd.kv();
-    }
-
-    static void require(WriteResult result) throws IOException {
-        switch (result) {
-            case WriteResult.Done() -> {}
-            case WriteResult.Refused(String reason) ->
-                    throw new IOException("A change in etcd was refused: " + reason);
-            case WriteResult.Unknown(String reason) ->
-                    throw new IOException("A request to etcd has failed: " + reason);
-        }
+    ClusterAccess cluster() {
+        return context.cluster();
     }
 
     boolean isActive(String operation) throws IOException {
@@ -160,7 +114,7 @@ final class UpgradeSite {
                 SqlSession.local(
                         context.server().sessions(),
                         settings().roles().superuser(),
-                        UpgradeStep.LONG_TIMEOUT,
+                        UpgradeRules.LONG_TIMEOUT,
                         database);
         try {
             session.execute("SET statement_timeout = 0");
@@ -210,25 +164,11 @@ final class UpgradeSite {
 
     /// Returns the reports of the members that have responded with one, by name.
     SortedMap<String, MemberUpgradeReport> reports(List<Member> members, int major) {
-        var request = new PeerRequest("GET", MemberUpgradeReport.PATH + "?to=" + major, null, null);
-        List<WebRequests.WebResult> results = context.http().send(members, request, TIMEOUT);
-        SortedMap<String, MemberUpgradeReport> reports = new TreeMap<>();
-        for (int i = 0; i < members.size(); i++) {
-            if (results.get(i) instanceof WebRequests.WebResult.Responded(int status, String text)
-                    && status == 200
-                    && ApiJson.parse(text).has("installed")) {
-                reports.put(
-                        members.get(i).name().value(),
-                        ApiJson.MAPPER.convertValue(
-                                ApiJson.parse(text), MemberUpgradeReport.class));
-            }
-        }
-        return reports;
-    }
-
-    /// Returns null if the member is down, or has not responded.
-    @Nullable MemberUpgradeReport reportOf(ClusterView view, MemberName name) {
-        Member member = view.member(name);
-        return member == null ? null : reports(List.of(member), 0).get(name.value());
+        return cluster()
+                .members()
+                .collect(
+                        members,
+                        MemberUpgradeReport.PATH + "?to=" + major,
+                        MemberUpgradeReport.class);
     }
 }

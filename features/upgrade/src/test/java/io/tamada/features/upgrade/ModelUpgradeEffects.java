@@ -2,7 +2,6 @@ package io.tamada.features.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.VersionChange;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
@@ -10,6 +9,7 @@ import io.tamada.core.postgres.ControlData;
 import io.tamada.core.postgres.ControlState;
 import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
+import io.tamada.features.api.ClusterAccess;
 import io.tamada.features.api.Diagnosis;
 import io.tamada.features.operations.model.StepCheck;
 import io.tamada.features.upgrade.UpgradeModel.ModelData;
@@ -32,13 +32,8 @@ record ModelUpgradeEffects(UpgradeModel model, ModelNode self) implements Upgrad
     }
 
     @Override
-    public ClusterView view() {
-        return model.view();
-    }
-
-    @Override
-    public ClusterView lastView() {
-        return model.view();
+    public ClusterAccess cluster() {
+        return model.cluster.access(self.name.value());
     }
 
     @Override
@@ -104,7 +99,7 @@ record ModelUpgradeEffects(UpgradeModel model, ModelNode self) implements Upgrad
                         UpgradeModel.OLD,
                         major,
                         !self.rejectsConfiguration,
-                        UpgradeRules.keepers(view(), reports(view().members()), 0),
+                        UpgradeRules.keepers(model.view(), reports(model.view().members()), 0),
                         diagnosis.findings());
     }
 
@@ -190,44 +185,6 @@ record ModelUpgradeEffects(UpgradeModel model, ModelNode self) implements Upgrad
         self.upgraded = null;
         model.crashPoint.run();
         model.removeFiles(self);
-    }
-
-    @Override
-    public void claimTimeline(ClusterView seen, Timeline timeline) {
-        model.claimed = timeline;
-        model.crashPoint.run();
-    }
-
-    @Override
-    public void stopServers(ClusterView seen, String operation) {
-        model.stoppedBy = operation;
-    }
-
-    @Override
-    public void releaseServers(ClusterView seen) {
-        model.stoppedBy = null;
-    }
-
-    @Override
-    public void switchVersion(ClusterView seen, VersionChange change, Lsn position) {
-        assertThat(model.stoppedBy).isNotNull();
-        assertThat(model.primary()).as("the primary of the former version").isNull();
-        if (!change.isRollback()) {
-            assertThat(model.isLastWalArchived).as("the last WAL is archived").isTrue();
-            model.acknowledged.put(
-                    change.major(),
-                    Objects.requireNonNull(model.acknowledged.get(change.formerMajor())));
-        }
-        model.change = change;
-        model.claimed = Timeline.FIRST;
-        model.stoppedBy = null;
-        // The HA loop of each member stops a server that has the former data.
-        model.nodes.forEach(node -> node.isRunning = false);
-    }
-
-    @Override
-    public void recordEvent(String message, String actor) {
-        assertThat(model.primary()).isNotNull();
     }
 
     @Override

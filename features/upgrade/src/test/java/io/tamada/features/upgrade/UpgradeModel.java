@@ -3,9 +3,7 @@ package io.tamada.features.upgrade;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.cluster.ClusterView;
-import io.tamada.core.cluster.Initialization;
 import io.tamada.core.cluster.LeaderKey;
-import io.tamada.core.cluster.RestoreBarrier;
 import io.tamada.core.cluster.SystemIdentifier;
 import io.tamada.core.cluster.VersionChange;
 import io.tamada.core.member.Member;
@@ -15,6 +13,7 @@ import io.tamada.core.member.MemberState;
 import io.tamada.core.member.RejoinNote;
 import io.tamada.core.member.RejoinStep;
 import io.tamada.core.wal.Timeline;
+import io.tamada.features.api.FakeCluster;
 import io.tamada.features.operations.ModelRun;
 import io.tamada.features.operations.OperationModel;
 import io.tamada.features.operations.model.DurableOperation;
@@ -77,10 +76,13 @@ final class UpgradeModel implements OperationModel {
     }
 
     final List<ModelNode> nodes;
+    final FakeCluster cluster = new FakeCluster();
     @Nullable ModelNode leader;
+
+    /// What etcd contained after its latest transaction.
     @Nullable String stoppedBy;
+
     @Nullable VersionChange change;
-    @Nullable Timeline claimed;
     boolean archiveFails;
     boolean pgUpgradeFails;
     boolean isPaused;
@@ -100,6 +102,32 @@ final class UpgradeModel implements OperationModel {
     UpgradeModel(int count) {
         nodes = IntStream.rangeClosed(1, count).mapToObj(it -> new ModelNode("db" + it)).toList();
         leader = nodes.getFirst();
+        cluster.view = this::view;
+        cluster.etcd.put(FakeCluster.key("initialize"), system(OLD).value());
+        cluster.etcd.aroundWrite = this::followEtcd;
+    }
+
+    private void followEtcd() {
+        ClusterView stored = cluster.stored();
+        VersionChange next = stored.versionChange();
+        if (next != null && next.major() != major()) {
+            switchVersion(next);
+        }
+        change = next;
+        stoppedBy = stored.restore().stoppedBy();
+        crashPoint.run();
+    }
+
+    private void switchVersion(VersionChange next) {
+        assertThat(stoppedBy).isNotNull();
+        assertThat(primary()).as("the primary of the former version").isNull();
+        if (!next.isRollback()) {
+            assertThat(isLastWalArchived).as("the last WAL is archived").isTrue();
+            acknowledged.put(
+                    next.major(), Objects.requireNonNull(acknowledged.get(next.formerMajor())));
+        }
+        // The HA loop of each member stops a server that has the former data.
+        nodes.forEach(node -> node.isRunning = false);
     }
 
     ModelRun<UpgradeModel> startUpgrade() {
@@ -144,13 +172,10 @@ final class UpgradeModel implements OperationModel {
 
     @Override
     public ClusterView view() {
-        return ClusterView.EMPTY
-                .withInitialization(new Initialization.Done(system(major())))
-                .withLeader(leader == null ? null : new LeaderKey(leader.name, 1, 1, 1))
-                .withMembers(nodes.stream().filter(it -> it.isUp).map(this::member).toList())
-                .withClaimedTimeline(claimed)
-                .withRestore(new RestoreBarrier(null, Timeline.FIRST, stoppedBy, 0))
-                .withVersionChange(change);
+        // The leader key is not stored, so its revision is that of an absent key.
+        return cluster.stored()
+                .withLeader(leader == null ? null : new LeaderKey(leader.name, 0, 0, 1))
+                .withMembers(nodes.stream().filter(it -> it.isUp).map(this::member).toList());
     }
 
     private Member member(ModelNode node) {
@@ -183,6 +208,10 @@ final class UpgradeModel implements OperationModel {
 
     @Override
     public void afterMove(DurableOperation operation) {
+        assertThat(cluster.events.isEmpty() || primary() != null)
+                .as("an event without a primary")
+                .isTrue();
+        cluster.events.clear();
         passTime(!operation.state().isFinished());
     }
 
@@ -249,7 +278,10 @@ final class UpgradeModel implements OperationModel {
             start(node);
         } else if (node.isRunning && leader == null && !node.lags) {
             leader = node;
-            claimed = new Timeline(claimed == null ? 2 : claimed.id() + 1);
+            Timeline claimed = view().claimedTimeline();
+            cluster.etcd.put(
+                    FakeCluster.key("timeline"),
+                    Integer.toString(claimed == null ? 2 : claimed.id() + 1));
         }
     }
 

@@ -1,8 +1,10 @@
 package io.tamada.features.backup.archive;
 
 import io.tamada.core.cluster.EventKind;
-import io.tamada.features.backup.member.BackupRecords;
-import io.tamada.features.backup.repository.BackupException;
+import io.tamada.features.api.ClusterAccess;
+import io.tamada.features.api.EtcdRecord;
+import io.tamada.features.backup.member.BackupServices;
+import io.tamada.rest.api.UnavailableException;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.function.BiConsumer;
@@ -16,26 +18,20 @@ import org.slf4j.LoggerFactory;
 final class ArchiveEvents {
 
     private static final Logger LOG = LoggerFactory.getLogger(ArchiveEvents.class);
-    private static final String RECORD = "archive";
 
     record ArchiveRecord(boolean failing, ReportedGaps gaps, @Nullable Instant discardedAt) {}
 
-    /// Provides the records, or fails while the agent is not connected to etcd.
-    interface RecordAccess {
-        BackupRecords open() throws BackupException;
-    }
-
     private final String member;
     private final BiConsumer<EventKind, String> events;
-    private final RecordAccess records;
+    private final EtcdRecord<ArchiveRecord> stored;
     private volatile ArchiveRecord known = new ArchiveRecord(false, ReportedGaps.NONE, null);
     private boolean isLoaded;
     private boolean hasUnstoredChange;
 
-    ArchiveEvents(String member, BiConsumer<EventKind, String> events, RecordAccess records) {
+    ArchiveEvents(String member, BiConsumer<EventKind, String> events, ClusterAccess cluster) {
         this.member = member;
         this.events = events;
-        this.records = records;
+        this.stored = BackupServices.record(cluster, "archive", ArchiveRecord.class);
     }
 
     @Nullable Instant discardedAt() {
@@ -92,12 +88,10 @@ final class ArchiveEvents {
         }
         if (!isLoaded) {
             try {
-                known =
-                        Objects.requireNonNullElse(
-                                records.open().read(RECORD, ArchiveRecord.class), known);
+                known = Objects.requireNonNullElse(stored.find(), known);
                 isLoaded = true;
-            } catch (BackupException failure) {
-                LOG.debug("Cannot read which events were recorded. {}", failure.reason());
+            } catch (UnavailableException failure) {
+                LOG.debug("Cannot read which events were recorded. {}", failure.getMessage());
             }
         }
         return known;
@@ -108,10 +102,10 @@ final class ArchiveEvents {
         isLoaded = true;
         hasUnstoredChange = true;
         try {
-            records.open().write(RECORD, changed);
+            stored.write(changed);
             hasUnstoredChange = false;
-        } catch (BackupException failure) {
-            LOG.debug("Cannot store which events were recorded. {}", failure.reason());
+        } catch (UnavailableException failure) {
+            LOG.debug("Cannot store which events were recorded. {}", failure.getMessage());
         }
     }
 }

@@ -130,7 +130,7 @@ final class ArchiveRepair {
         pgBackRest = runner;
         long request = requested.get();
         ArchiveObservation observed = server;
-        if (checked == request || observed == null || !services.isPrimaryLeader()) {
+        if (checked == request || observed == null || !services.cluster().isPrimaryLeader()) {
             return;
         }
         if (pushed != request) {
@@ -180,7 +180,7 @@ final class ArchiveRepair {
     }
 
     private void push(PgBackRest runner, Path file) throws BackupException, InterruptedException {
-        if (!services.isPrimaryLeader()) {
+        if (!services.cluster().isPrimaryLeader()) {
             throw new BackupException("This member is no longer the leader.");
         }
         var _ = runner.run(PUSH_TIMEOUT, "archive-push", file.toAbsolutePath().toString());

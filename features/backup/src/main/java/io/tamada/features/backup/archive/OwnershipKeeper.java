@@ -65,7 +65,10 @@ final class OwnershipKeeper {
         }
         try {
             String clusterId = ownership.tokens().synchronize().clusterId();
-            begin(services.isPrimaryLeader() ? new LeadingState(repository, clusterId) : null);
+            begin(
+                    services.cluster().isPrimaryLeader()
+                            ? new LeadingState(repository, clusterId)
+                            : null);
             if (term != null) {
                 lead(services.pgBackRest());
             }

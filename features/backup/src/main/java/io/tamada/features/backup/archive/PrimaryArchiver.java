@@ -58,7 +58,7 @@ final class PrimaryArchiver {
                 new ArchiveEvents(
                         services.name(),
                         (kind, text) -> services.event(kind, text, ""),
-                        services::records);
+                        services.cluster());
         this.repair = new ArchiveRepair(services, events, ancestry);
         this.progressAt = services.context().clock().now();
     }

@@ -47,7 +47,7 @@ final class ProfileWriter {
     }
 
     void update(PgBackRest pgBackRest) throws BackupException, InterruptedException {
-        ClusterConfig config = services.view().config();
+        ClusterConfig config = services.cluster().lastView().config();
         Monotonic now = services.context().clock().now();
         if (config == null || (config.json().equals(examinedConfig) && now.isBefore(examineAt))) {
             return;
@@ -80,7 +80,7 @@ final class ProfileWriter {
                     config.json(),
                     ClusterProfile.keysOf(Objects.requireNonNullElse(ca, "")),
                     verifiers,
-                    services.view().members().stream()
+                    services.cluster().lastView().members().stream()
                             .map(Member::connUrl)
                             .map(url -> url.replaceFirst("^\\w+://([^/]*@)?([^/?]*).*", "$2"))
                             .filter(address -> !address.isEmpty())

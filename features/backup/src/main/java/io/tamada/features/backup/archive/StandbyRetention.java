@@ -8,7 +8,7 @@ import io.tamada.features.backup.catalog.WalSegment;
 import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.owner.OwnerRecord;
 import io.tamada.features.backup.report.ArchiverStatus;
-import io.tamada.features.backup.repository.BackupException;
+import io.tamada.rest.api.UnavailableException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -112,13 +112,15 @@ final class StandbyRetention {
     }
 
     private @Nullable ArchiverStatus leaderStatus() {
-        Member leader = services.view().leaderMember();
+        Member leader = services.cluster().lastView().leaderMember();
         try {
             return leader == null
                     ? null
-                    : services.query(leader, ArchiverStatus.PATH, ArchiverStatus.class);
-        } catch (BackupException failure) {
-            LOG.debug("It is not known how much WAL is archived. {}", failure.reason());
+                    : services.cluster()
+                            .members()
+                            .get(leader, ArchiverStatus.PATH, ArchiverStatus.class);
+        } catch (UnavailableException failure) {
+            LOG.debug("It is not known how much WAL is archived. {}", failure.getMessage());
             return null;
         }
     }

@@ -42,7 +42,7 @@ public final class BackupScheduler {
 
     public void tick() throws InterruptedException {
         BackupSettings settings = services.settings();
-        if (settings.repository() == null || !services.isPrimaryLeader()) {
+        if (settings.repository() == null || !services.cluster().isPrimaryLeader()) {
             return;
         }
         Monotonic now = services.context().clock().now();

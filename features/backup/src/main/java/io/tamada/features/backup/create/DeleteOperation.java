@@ -8,7 +8,6 @@ import io.tamada.features.backup.catalog.RecoveryWindow;
 import io.tamada.features.backup.catalog.RestoreTargets;
 import io.tamada.features.backup.catalog.Retention;
 import io.tamada.features.backup.member.BackupServices;
-import io.tamada.features.backup.member.BackupStep;
 import io.tamada.features.backup.member.LocalRepository;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.settings.BackupSettings;
@@ -19,7 +18,6 @@ import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.PlanResult;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
-import io.tamada.rest.api.AccessRole;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The operation `backup-delete`, which removes a backup with the backups that depend on it
 /// and the WAL that no other backup needs.
-public final class DeleteOperation extends BackupStep implements OperationKind {
+public record DeleteOperation(BackupServices services) implements StepAction, OperationKind {
 
     public static final String KIND = "backup-delete";
 
@@ -36,10 +34,6 @@ public final class DeleteOperation extends BackupStep implements OperationKind {
 
     /// The parameters of the operation.
     public record DeleteRequest(@Nullable String label) {}
-
-    public DeleteOperation(BackupServices services) {
-        super(services);
-    }
 
     public static PlanResult plan(DeleteRequest request, ClusterView cluster) {
         String label = request.label();
@@ -88,11 +82,6 @@ public final class DeleteOperation extends BackupStep implements OperationKind {
     }
 
     @Override
-    public AccessRole role(JsonNode parameters) {
-        return AccessRole.ADMIN;
-    }
-
-    @Override
     public Map<String, StepAction> actions() {
         return Map.of(ACTION, this);
     }
@@ -103,13 +92,13 @@ public final class DeleteOperation extends BackupStep implements OperationKind {
     }
 
     @Override
-    protected StepCheck inspect(DurableOperation operation, OperationStep step)
+    public StepCheck check(DurableOperation operation, OperationStep step)
             throws InterruptedException {
         Catalog catalog;
         NeededBackups needed;
         try {
             catalog = services.catalogs().require(Duration.ZERO);
-            needed = NeededBackups.of(catalog, services.view());
+            needed = NeededBackups.of(catalog, services.cluster().lastView());
         } catch (BackupException failure) {
             return StepCheck.fail(failure.reason());
         }
@@ -129,7 +118,7 @@ public final class DeleteOperation extends BackupStep implements OperationKind {
     }
 
     @Override
-    protected void perform(DurableOperation operation, OperationStep step)
+    public void execute(DurableOperation operation, OperationStep step)
             throws BackupException, InterruptedException {
         Catalog catalog = services.catalogs().require(Duration.ofSeconds(5));
         Removal.find(services.pgBackRest(), Retention.deleting(catalog, step.target())).run();

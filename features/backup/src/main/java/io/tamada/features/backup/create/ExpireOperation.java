@@ -7,7 +7,6 @@ import io.tamada.core.time.Durations;
 import io.tamada.features.backup.catalog.Catalog;
 import io.tamada.features.backup.catalog.Retention;
 import io.tamada.features.backup.member.BackupServices;
-import io.tamada.features.backup.member.BackupStep;
 import io.tamada.features.backup.member.LocalRepository;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.settings.BackupSettings;
@@ -19,7 +18,6 @@ import io.tamada.features.operations.model.PlanResult;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
 import io.tamada.platform.settings.RetentionSetting;
-import io.tamada.rest.api.AccessRole;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -30,7 +28,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The operation `backup-expire`, which applies a retention period without taking a backup first.
-public final class ExpireOperation extends BackupStep implements OperationKind {
+public record ExpireOperation(BackupServices services) implements StepAction, OperationKind {
 
     public static final String KIND = "backup-expire";
 
@@ -58,10 +56,6 @@ public final class ExpireOperation extends BackupStep implements OperationKind {
 
     /// @param exemption why a backup is kept although it has expired; null if none is.
     private record Expiry(Retention retention, @Nullable String exemption) {}
-
-    public ExpireOperation(BackupServices services) {
-        super(services);
-    }
 
     /// The target of the step is the period, so a later change of the setting has no effect on it.
     public static PlanResult plan(ExpireRequest request, ClusterView cluster) {
@@ -105,11 +99,6 @@ public final class ExpireOperation extends BackupStep implements OperationKind {
     }
 
     @Override
-    public AccessRole role(JsonNode parameters) {
-        return AccessRole.ADMIN;
-    }
-
-    @Override
     public Map<String, StepAction> actions() {
         return Map.of(ACTION, this);
     }
@@ -123,7 +112,7 @@ public final class ExpireOperation extends BackupStep implements OperationKind {
     }
 
     @Override
-    protected StepCheck inspect(DurableOperation operation, OperationStep step)
+    public StepCheck check(DurableOperation operation, OperationStep step)
             throws InterruptedException {
         Instant asOf = asOf(operation);
         Expiry expiry;
@@ -134,7 +123,7 @@ public final class ExpireOperation extends BackupStep implements OperationKind {
         } catch (BackupException failure) {
             return StepCheck.fail(failure.reason());
         }
-        StepCheck check = check(operation, step, asOf, expiry.retention(), removal);
+        StepCheck check = conclude(operation, step, asOf, expiry.retention(), removal);
         Map<String, String> notes = new HashMap<>(check.notes());
         if (expiry.exemption() != null) {
             notes.put(EXEMPTION, expiry.exemption());
@@ -142,7 +131,7 @@ public final class ExpireOperation extends BackupStep implements OperationKind {
         return check.noting(notes);
     }
 
-    private static StepCheck check(
+    private static StepCheck conclude(
             DurableOperation operation,
             OperationStep step,
             Instant asOf,
@@ -170,7 +159,7 @@ public final class ExpireOperation extends BackupStep implements OperationKind {
     }
 
     @Override
-    protected void perform(DurableOperation operation, OperationStep step)
+    public void execute(DurableOperation operation, OperationStep step)
             throws BackupException, InterruptedException {
         Removal removal =
                 Removal.find(services.pgBackRest(), expiry(step, asOf(operation)).retention());
@@ -189,7 +178,7 @@ public final class ExpireOperation extends BackupStep implements OperationKind {
                         catalog,
                         services.currentTimeline(catalog),
                         asOf.minus(Duration.parse(step.target())));
-        NeededBackups needed = NeededBackups.of(catalog, services.view());
+        NeededBackups needed = NeededBackups.of(catalog, services.cluster().lastView());
         return new Expiry(needed.exemptFrom(due), needed.conflict(due));
     }
 

@@ -4,26 +4,22 @@ import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.features.backup.catalog.Catalog;
 import io.tamada.features.backup.catalog.Retention;
 import io.tamada.features.backup.member.BackupServices;
-import io.tamada.features.backup.member.BackupStep;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.settings.BackupSettings;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationStep;
+import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /// Removes the backups and the WAL that the retention period no longer needs.
-final class ExpireStep extends BackupStep {
+record ExpireStep(BackupServices services) implements StepAction {
 
     static final String ACTION = "expire";
 
     private static final Duration RECENT = Duration.ofSeconds(5);
-
-    ExpireStep(BackupServices services) {
-        super(services);
-    }
 
     static OperationStep planned() {
         return OperationStep.of(ACTION, "", "Remove expired backups", Duration.ofHours(6));
@@ -32,11 +28,11 @@ final class ExpireStep extends BackupStep {
     /// Only the primary knows for certain which timeline is current.
     @Override
     public boolean canRunHere(DurableOperation operation, OperationStep step) {
-        return services.isPrimaryLeader();
+        return services.cluster().isPrimaryLeader();
     }
 
     @Override
-    protected StepCheck inspect(DurableOperation operation, OperationStep step)
+    public StepCheck check(DurableOperation operation, OperationStep step)
             throws InterruptedException {
         String problem = BackupSettings.retentionProblem(services.clusterConfig());
         if (problem != null) {
@@ -58,7 +54,7 @@ final class ExpireStep extends BackupStep {
     }
 
     @Override
-    protected void perform(DurableOperation operation, OperationStep step)
+    public void execute(DurableOperation operation, OperationStep step)
             throws BackupException, InterruptedException {
         Removal removal = removal(Duration.ZERO);
         if (removal != null) {
@@ -76,7 +72,8 @@ final class ExpireStep extends BackupStep {
                         catalog,
                         services.currentTimeline(catalog),
                         Instant.now().minus(BackupSettings.of(config).retention()));
-        Retention retention = NeededBackups.of(catalog, services.view()).exemptFrom(due);
+        Retention retention =
+                NeededBackups.of(catalog, services.cluster().lastView()).exemptFrom(due);
         return BackupSettings.retentionProblem(config) != null
                         || (retention.expired().isEmpty() && retention.walEnds().isEmpty())
                 ? null

@@ -5,11 +5,11 @@ import io.tamada.core.cluster.EventKind;
 import io.tamada.features.backup.catalog.BackupEntry;
 import io.tamada.features.backup.catalog.Catalog;
 import io.tamada.features.backup.member.BackupServices;
-import io.tamada.features.backup.member.BackupStep;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.PgBackRest;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationStep;
+import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlSession;
@@ -22,21 +22,16 @@ import java.util.function.Function;
 
 /// Takes a backup on the primary. The backup is annotated with the ID of the operation, so a member
 /// that takes over can tell whether it was completed. pgBackRest resumes an interrupted backup.
-public final class TakeBackupStep extends BackupStep {
+///
+/// @param request derives the kind of backup from the operation that has this step.
+public record TakeBackupStep(
+        BackupServices services, Function<DurableOperation, BackupRequest> request)
+        implements StepAction {
 
     public static final String ACTION = "take-backup";
 
     /// The note of the operation that holds the label of the backup.
     public static final String LABEL = "backup";
-
-    private final Function<DurableOperation, BackupRequest> request;
-
-    /// @param request derives the kind of backup from the operation that has this step.
-    public TakeBackupStep(
-            BackupServices services, Function<DurableOperation, BackupRequest> request) {
-        super(services);
-        this.request = request;
-    }
 
     public static OperationStep planned(String description) {
         return OperationStep.of(ACTION, "", description, PgBackRest.LONG_TIMEOUT);
@@ -44,11 +39,11 @@ public final class TakeBackupStep extends BackupStep {
 
     @Override
     public boolean canRunHere(DurableOperation operation, OperationStep step) {
-        return services.isPrimaryLeader();
+        return services.cluster().isPrimaryLeader();
     }
 
     @Override
-    protected StepCheck inspect(DurableOperation operation, OperationStep step)
+    public StepCheck check(DurableOperation operation, OperationStep step)
             throws InterruptedException {
         if (step.executed()) {
             Catalog catalog;
@@ -81,7 +76,7 @@ public final class TakeBackupStep extends BackupStep {
     }
 
     @Override
-    protected void perform(DurableOperation operation, OperationStep step)
+    public void execute(DurableOperation operation, OperationStep step)
             throws BackupException, InterruptedException {
         try {
             backUp(operation);

@@ -5,13 +5,10 @@ import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.EventKind;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.Member;
-import io.tamada.core.port.ControlStore;
 import io.tamada.core.postgres.ControlData;
 import io.tamada.core.postgres.DataDirectory;
 import io.tamada.core.wal.Timeline;
-import io.tamada.dcs.ClusterKeys;
-import io.tamada.dcs.RestoreBarrierStore;
-import io.tamada.dcs.grpc.EtcdConnection;
+import io.tamada.features.api.ClusterAccess;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.api.StoppedServer;
 import io.tamada.features.backup.catalog.BackupEntry;
@@ -24,16 +21,15 @@ import io.tamada.features.backup.report.MemberReadiness;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.postgres.files.StateDirectory;
 import io.tamada.postgres.server.InstanceProcesses;
+import io.tamada.rest.api.UnavailableException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// Connects the steps of an in-place restore to this agent's etcd, server and files.
+/// Connects the steps of an in-place restore to this agent's server and files.
 final class AgentRestoreSite implements RestoreSite {
-
-    private static final Duration ETCD_TIMEOUT = Duration.ofSeconds(3);
 
     /// After an operation was abandoned, [InPlaceRestoreCleaner] can overlap with its last step.
     private static final Object FILES = new Object();
@@ -48,36 +44,8 @@ final class AgentRestoreSite implements RestoreSite {
         this.wal = new PresentWal(services);
     }
 
-    @Override
-    public String name() {
+    private String name() {
         return services.name();
-    }
-
-    @Override
-    public boolean wasPresent(String member) {
-        // An agent that has not read etcd yet knows of no member, not even of itself.
-        ClusterView view = services.view();
-        return view.member(member) != null || view.members().isEmpty();
-    }
-
-    @Override
-    public ClusterView view() throws BackupException {
-        return switch (services.controlStore().read(ETCD_TIMEOUT)) {
-            case ControlStore.ClusterReadResult.Seen seen -> seen.view();
-            case ControlStore.ClusterReadResult.Unreachable(String reason) ->
-                    throw new BackupException("etcd is unreachable: " + reason);
-        };
-    }
-
-    @Override
-    public RestoreBarrierStore barrier() throws BackupException {
-        EtcdConnection etcd = context.etcd();
-        if (etcd == null) {
-            throw new BackupException("The agent is not connected to etcd yet.");
-        }
-        return new RestoreBarrierStore(
-                etcd.kv(),
-                new ClusterKeys(context.settings().namespace(), context.settings().scope()));
     }
 
     @Override
@@ -93,12 +61,15 @@ final class AgentRestoreSite implements RestoreSite {
             for (Member member : view.members()) {
                 // Every release that has this endpoint also obeys the key tamada/restore.
                 if (!member.name().value().equals(name())) {
-                    var _ = services.query(member, MemberReadiness.PATH, MemberReadiness.class);
+                    var _ =
+                            services.cluster()
+                                    .members()
+                                    .get(member, MemberReadiness.PATH, MemberReadiness.class);
                 }
             }
             return RestoreDirectory.obstacle(data());
-        } catch (BackupException failure) {
-            return failure.reason();
+        } catch (UnavailableException failure) {
+            return failure.getMessage();
         } catch (IOException failure) {
             return unusable(failure).reason();
         }
@@ -124,7 +95,7 @@ final class AgentRestoreSite implements RestoreSite {
 
     @Override
     public void prepareCopy(String operation, InPlaceRestoreRequest request, boolean hasPrimary)
-            throws BackupException, InterruptedException {
+            throws BackupException, UnavailableException, InterruptedException {
         removeFiles(operation);
         WalMarker marker = hasPrimary ? wal.archiveUpToNow() : null;
         Catalog catalog = services.catalogs().require(Duration.ofSeconds(5));
@@ -138,9 +109,9 @@ final class AgentRestoreSite implements RestoreSite {
         if (full != null) {
             throw new BackupException(full);
         }
-        ClusterView view = view();
+        ClusterView view = services.cluster().view();
         Timeline timeline = InPlaceRules.unusedTimeline(view, catalog);
-        InPlaceSteps.require(barrier().claimTimeline(view, timeline));
+        ClusterAccess.require(services.cluster().barrier().claimTimeline(view, timeline));
         RestoreDirectory directory = directory(operation);
         try {
             directory.create();

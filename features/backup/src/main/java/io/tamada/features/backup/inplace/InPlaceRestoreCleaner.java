@@ -1,10 +1,10 @@
 package io.tamada.features.backup.inplace;
 
-import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.RestoreBarrier;
 import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.operations.OperationsFeature;
+import io.tamada.features.operations.model.StopAllServers;
 import io.tamada.postgres.files.StateDirectory;
 import io.tamada.rest.api.ProblemException;
 import java.io.IOException;
@@ -32,9 +32,11 @@ public final class InPlaceRestoreCleaner {
 
     public void tick() throws InterruptedException {
         try {
-            String stoppedBy = services.view().restore().stoppedBy();
-            if (stoppedBy != null && !isActive(stoppedBy)) {
-                release(stoppedBy);
+            String stoppedBy = services.cluster().lastView().restore().stoppedBy();
+            if (stoppedBy != null
+                    && !isActive(stoppedBy)
+                    && StopAllServers.release(services.cluster(), stoppedBy)) {
+                LOG.info("The servers may start again, because operation {} has ended", stoppedBy);
             }
             for (RestoreDirectory directory : RestoreDirectory.existing(site.data())) {
                 if (!isActive(directory.operation())) {
@@ -56,18 +58,10 @@ public final class InPlaceRestoreCleaner {
         return operation.equals(operations.lockHolder(BackupServices.BACKUP_LOCK));
     }
 
-    private void release(String operation) throws BackupException {
-        ClusterView view = site.view();
-        if (operation.equals(view.restore().stoppedBy())) {
-            InPlaceSteps.require(site.barrier().releaseServers(view));
-            LOG.info("The servers may start again, because operation {} has ended", operation);
-        }
-    }
-
     /// The barrier in etcd decides whether the copy has become the cluster's data.
     private void settle(RestoreDirectory directory)
             throws BackupException, IOException, InterruptedException {
-        RestoreBarrier barrier = site.view().restore();
+        RestoreBarrier barrier = services.cluster().view().restore();
         RestoreSite.RecoveredCopy copy = directory.ready();
         if (directory.operation().equals(barrier.stoppedBy())) {
             return;

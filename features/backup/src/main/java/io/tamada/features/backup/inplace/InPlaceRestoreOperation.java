@@ -3,6 +3,7 @@ package io.tamada.features.backup.inplace;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;
+import io.tamada.features.api.ClusterAccess;
 import io.tamada.features.backup.create.BackupRequest;
 import io.tamada.features.backup.create.TakeBackupStep;
 import io.tamada.features.backup.member.BackupServices;
@@ -13,9 +14,8 @@ import io.tamada.features.operations.model.OperationParameters;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.PlanResult;
 import io.tamada.features.operations.model.StepAction;
-import io.tamada.features.operations.model.StepAction.ExecutionResult;
 import io.tamada.features.operations.model.StepCheck;
-import io.tamada.rest.api.AccessRole;
+import io.tamada.features.operations.model.StepDefinition;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -36,41 +36,33 @@ public final class InPlaceRestoreOperation implements OperationKind {
     /// Limits each step during which the cluster has no primary.
     private static final Duration OUTAGE_TIMEOUT = Duration.ofMinutes(10);
 
-    /// Takes a backup if that is possible. An operation that is past its point of no return repeats
-    /// a failed step forever, so this step is skipped instead.
-    private record OptionalBackup(BackupServices services, StepAction backup)
-            implements StepAction {
-
-        @Override
-        public boolean canRunHere(DurableOperation operation, OperationStep step) {
-            return backup.canRunHere(operation, step) || services.view().leader() == null;
-        }
-
-        @Override
-        public StepCheck check(DurableOperation operation, OperationStep step)
-                throws InterruptedException {
-            if (step.failures() > 0 || !services.isPrimaryLeader()) {
-                return StepCheck.skip(
-                        "No backup was taken. Run tamada backup create. " + step.error());
-            }
-            return backup.check(operation, step);
-        }
-
-        @Override
-        public ExecutionResult execute(DurableOperation operation, OperationStep step)
-                throws InterruptedException {
-            return backup.execute(operation, step);
-        }
-    }
-
     private final Map<String, StepAction> actions;
 
     public InPlaceRestoreOperation(BackupServices services) {
-        actions = new HashMap<>(new InPlaceSteps(new AgentRestoreSite(services)).actions());
-        var request = new BackupRequest(false, false, "after an in-place restore");
-        actions.put(
-                TakeBackupStep.ACTION,
-                new OptionalBackup(services, new TakeBackupStep(services, _ -> request)));
+        actions =
+                new HashMap<>(
+                        new InPlaceSteps(services.cluster(), new AgentRestoreSite(services))
+                                .actions());
+        actions.put(TakeBackupStep.ACTION, optionalBackup(services));
+    }
+
+    /// Takes a backup if that is possible. An operation that is past its point of no return repeats
+    /// a failed step forever, so this step is skipped instead.
+    private static StepAction optionalBackup(BackupServices services) {
+        ClusterAccess cluster = services.cluster();
+        var backup =
+                new TakeBackupStep(
+                        services,
+                        _ -> new BackupRequest(false, false, "after an in-place restore"));
+        return StepDefinition.of(backup)
+                .runsIf((_, _) -> cluster.isPrimaryLeader() || cluster.lastView().leader() == null)
+                .checkedBy(
+                        (operation, step) ->
+                                step.failures() > 0 || !cluster.isPrimaryLeader()
+                                        ? StepCheck.skip(
+                                                "No backup was taken. Run tamada backup create. "
+                                                        + step.error())
+                                        : backup.check(operation, step));
     }
 
     public static PlanResult plan(InPlaceRestoreRequest request, ClusterView cluster) {
@@ -142,11 +134,6 @@ public final class InPlaceRestoreOperation implements OperationKind {
     @Override
     public String name() {
         return KIND;
-    }
-
-    @Override
-    public AccessRole role(JsonNode parameters) {
-        return AccessRole.ADMIN;
     }
 
     @Override

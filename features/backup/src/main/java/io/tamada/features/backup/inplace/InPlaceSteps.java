@@ -6,16 +6,18 @@ import io.tamada.core.cluster.EventKind;
 import io.tamada.core.cluster.LeaderKey;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
-import io.tamada.core.port.ClusterStore.WriteResult;
 import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
+import io.tamada.features.api.ClusterAccess;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationParameters;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.StepAction;
-import io.tamada.features.operations.model.StepAction.ExecutionResult;
 import io.tamada.features.operations.model.StepCheck;
+import io.tamada.features.operations.model.StepDefinition;
+import io.tamada.features.operations.model.StopAllServers;
+import io.tamada.rest.api.UnavailableException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -30,7 +32,7 @@ final class InPlaceSteps {
 
     static final String BEGIN = "begin";
     static final String PREPARE = "prepare-copy";
-    static final String STOP = "stop-servers";
+    static final String STOP = StopAllServers.ACTION;
     static final String ARCHIVE = "archive-present-state";
     static final String SWITCH = "switch-timeline";
     static final String START = "start-primary";
@@ -43,106 +45,68 @@ final class InPlaceSteps {
     static final String FORMER_END = "former_end";
     private static final String CHECKPOINT = "checkpoint";
 
-    private static final String BARRIER_LOST =
-            "The key tamada/restore in etcd was changed by somebody else.";
-
-    private interface StepInspection {
-        StepCheck of(DurableOperation operation, OperationStep step)
-                throws BackupException, InterruptedException;
-    }
-
-    private interface StepWork {
-        void on(DurableOperation operation) throws BackupException, InterruptedException;
-    }
-
-    /// @param site null if any member can run the step.
-    private record RestoreAction(
-            @Nullable RestoreSite site, StepInspection inspection, StepWork work, StepAction undo)
-            implements StepAction {
-
-        @Override
-        public boolean canRunHere(DurableOperation operation, OperationStep step) {
-            return site == null
-                    || site.name().equals(step.target())
-                    || !site.wasPresent(step.target());
-        }
-
-        @Override
-        public StepCheck check(DurableOperation operation, OperationStep step)
-                throws InterruptedException {
-            try {
-                return inspection.of(operation, step);
-            } catch (BackupException failure) {
-                return StepCheck.waiting(failure.reason());
-            }
-        }
-
-        @Override
-        public ExecutionResult execute(DurableOperation operation, OperationStep step)
-                throws InterruptedException {
-            try {
-                work.on(operation);
-                return new ExecutionResult.Finished();
-            } catch (BackupException failure) {
-                return new ExecutionResult.Unsuccessful(failure.reason());
-            }
-        }
-    }
-
+    private final ClusterAccess cluster;
     private final RestoreSite site;
 
-    InPlaceSteps(RestoreSite site) {
+    InPlaceSteps(ClusterAccess cluster, RestoreSite site) {
+        this.cluster = cluster;
         this.site = site;
     }
 
     Map<String, StepAction> actions() {
-        StepAction nothing = StepAction.NOTHING_TO_UNDO;
         var reportFailure =
-                new RestoreAction(
-                        null,
+                StepDefinition.of(
                         (it, _) ->
                                 once(it, EventKind.RESTORE_FAILED, "The cluster keeps its data."),
-                        this::reportFailure,
-                        nothing);
+                        this::reportFailure);
         var removeCopy =
-                new RestoreAction(
-                        site, this::checkRemoved, it -> site.removeFiles(it.id()), nothing);
-        var release = new RestoreAction(null, this::checkReleased, this::release, nothing);
+                StepDefinition.of(this::checkRemoved, it -> site.removeFiles(it.id()))
+                        .prefersTarget(cluster);
+        var stop =
+                new StopAllServers(
+                        cluster,
+                        this::beforeStop,
+                        this::prepareShutdown,
+                        (_, view) ->
+                                StopAllServers.allStopped(
+                                        site.isStopped() && view.runningServers().isEmpty()));
         return Map.of(
                 BEGIN,
-                        new RestoreAction(
-                                site, local(this::checkBegun), this::reportStart, reportFailure),
+                        local(StepDefinition.of(this::checkBegun, this::reportStart))
+                                .undoneBy(reportFailure),
                 PREPARE,
-                        new RestoreAction(
-                                site,
-                                local(this::checkPrepared),
-                                it -> site.prepareCopy(it.id(), request(it), hasPrimary(it)),
-                                removeCopy),
-                STOP, new RestoreAction(site, local(this::checkStopped), this::stop, release),
-                ARCHIVE,
-                        new RestoreAction(
-                                site, local(this::checkArchived), _ -> archive(), nothing),
-                SWITCH, new RestoreAction(site, this::checkSwitched, this::switchTimeline, nothing),
-                START, new RestoreAction(site, this::checkStarted, this::start, nothing),
-                REJOIN, new RestoreAction(null, (_, _) -> checkRejoined(), _ -> {}, nothing));
+                        local(
+                                        StepDefinition.of(
+                                                this::checkPrepared,
+                                                it ->
+                                                        site.prepareCopy(
+                                                                it.id(),
+                                                                request(it),
+                                                                hasPrimary(it))))
+                                .undoneBy(removeCopy),
+                STOP, local(stop),
+                ARCHIVE, local(StepDefinition.of(this::checkArchived, _ -> archive())),
+                SWITCH,
+                        StepDefinition.of(this::checkSwitched, this::switchTimeline)
+                                .prefersTarget(cluster),
+                START, StepDefinition.of(this::checkStarted, this::start).prefersTarget(cluster),
+                REJOIN, (_, _) -> checkRejoined());
     }
 
-    /// Restricts a check to the restoring member. The step fails if that member has gone.
-    private StepInspection local(StepInspection inspection) {
-        return (operation, step) -> {
-            if (site.name().equals(step.target())) {
-                return inspection.of(operation, step);
-            }
-            return site.view().member(step.target()) == null
-                    ? StepCheck.fail(
-                            "%s, which was restoring the backup, is down.".formatted(step.target()))
-                    : StepCheck.waiting("Waiting for " + step.target() + ".");
-        };
+    /// Restricts a step to the restoring member. The step fails if that member has gone.
+    private StepDefinition local(StepAction action) {
+        return StepDefinition.of(action)
+                .onTarget(
+                        cluster,
+                        (_, step) ->
+                                StepCheck.fail(
+                                        "%s, which was restoring the backup, is down."
+                                                .formatted(step.target())));
     }
 
     private StepCheck checkBegun(DurableOperation operation, OperationStep step)
-            throws BackupException {
-        String obstacle = obstacle(operation, site.view());
+            throws BackupException, UnavailableException {
+        String obstacle = obstacle(operation, cluster.view());
         return obstacle != null
                 ? StepCheck.fail(obstacle)
                 : once(operation, EventKind.RESTORE_STARTED, "All members support the restore.");
@@ -152,8 +116,8 @@ final class InPlaceSteps {
     private @Nullable String obstacle(DurableOperation operation, ClusterView view) {
         LeaderKey leader = view.leader();
         if (hasPrimary(operation)
-                && (leader == null || !leader.name().value().equals(site.name()))) {
-            return site.name() + " is no longer the leader.";
+                && (leader == null || !leader.name().value().equals(cluster.name()))) {
+            return cluster.name() + " is no longer the leader.";
         } else if (!hasPrimary(operation) && !InPlaceRules.isStranded(view)) {
             return "A member with the data of the previous restore has returned.";
         }
@@ -162,7 +126,7 @@ final class InPlaceSteps {
     }
 
     private StepCheck checkPrepared(DurableOperation operation, OperationStep step)
-            throws BackupException {
+            throws BackupException, UnavailableException {
         RestoreSite.RecoveredCopy copy = site.copy(operation.id());
         if (copy != null) {
             return StepCheck.done(
@@ -181,8 +145,8 @@ final class InPlaceSteps {
         }
         return whenPossible(
                 operation,
-                site.view(),
-                site.name() + " is restoring the backup. The cluster's data is unchanged.");
+                cluster.view(),
+                cluster.name() + " is restoring the backup. The cluster's data is unchanged.");
     }
 
     private StepCheck whenPossible(DurableOperation operation, ClusterView view, String message) {
@@ -196,7 +160,7 @@ final class InPlaceSteps {
     }
 
     private StepCheck checkRemoved(DurableOperation operation, OperationStep step) {
-        if (!site.name().equals(step.target())) {
+        if (!cluster.name().equals(step.target())) {
             return StepCheck.skip(step.target() + " removes the copy when it returns.");
         }
         return site.hasFiles(operation.id())
@@ -204,50 +168,24 @@ final class InPlaceSteps {
                 : StepCheck.done("The copy is removed.");
     }
 
-    private StepCheck checkStopped(DurableOperation operation, OperationStep step)
-            throws BackupException {
-        ClusterView view = site.view();
-        if (holdsBarrier(operation, view)) {
-            return site.isStopped() && view.runningServers().isEmpty()
-                    ? StepCheck.done("All servers have stopped.")
-                    : StepCheck.waiting("Waiting for the servers to stop.");
-        }
+    private StepCheck beforeStop(DurableOperation operation, ClusterView view) {
         Timeline timeline = timeline(operation);
         if (!timeline.equals(view.claimedTimeline())
                 || !view.history().current().isBefore(timeline)) {
             return StepCheck.fail("A server has been promoted since the restore began.");
         }
-        return whenPossible(operation, view, "Stopping the primary, and then the standbys.");
+        return whenPossible(operation, view, StopAllServers.STOP.message());
     }
 
-    private void stop(DurableOperation operation) throws BackupException, InterruptedException {
+    private void prepareShutdown(DurableOperation operation)
+            throws BackupException, InterruptedException {
         if (hasPrimary(operation)) {
             site.prepareShutdown();
-        }
-        // The write depends on this view. If the view is unsuitable, the next check says why.
-        ClusterView view = site.view();
-        if (timeline(operation).equals(view.claimedTimeline())
-                && obstacle(operation, view) == null) {
-            require(site.barrier().stopServers(view, operation.id()));
-        }
-    }
-
-    private StepCheck checkReleased(DurableOperation operation, OperationStep step)
-            throws BackupException {
-        return holdsBarrier(operation, site.view())
-                ? StepCheck.execute("Letting the servers start again.")
-                : StepCheck.done("The members start their servers again.");
-    }
-
-    private void release(DurableOperation operation) throws BackupException {
-        ClusterView view = site.view();
-        if (holdsBarrier(operation, view)) {
-            require(site.barrier().releaseServers(view));
         }
     }
 
     private StepCheck checkArchived(DurableOperation operation, OperationStep step)
-            throws BackupException, InterruptedException {
+            throws BackupException, UnavailableException, InterruptedException {
         if (!site.isStopped()) {
             return whileRunning(operation);
         }
@@ -264,13 +202,14 @@ final class InPlaceSteps {
                 : StepCheck.execute("Archiving the remaining WAL.");
     }
 
-    private StepCheck whileRunning(DurableOperation operation) throws BackupException {
-        return holdsBarrier(operation, site.view())
+    private StepCheck whileRunning(DurableOperation operation)
+            throws BackupException, UnavailableException {
+        return StopAllServers.holdsBarrier(operation, cluster.view())
                 ? StepCheck.waiting("Waiting for the server to stop.")
-                : StepCheck.fail(BARRIER_LOST);
+                : StepCheck.fail(StopAllServers.BARRIER_LOST);
     }
 
-    private void archive() throws BackupException, InterruptedException {
+    private void archive() throws BackupException, UnavailableException, InterruptedException {
         RestoreSite.WalEnd end = site.walEnd();
         if (end != null) {
             site.archive(end);
@@ -286,25 +225,25 @@ final class InPlaceSteps {
     }
 
     private StepCheck checkSwitched(DurableOperation operation, OperationStep step)
-            throws BackupException, InterruptedException {
-        ClusterView view = site.view();
+            throws Exception {
+        ClusterView view = cluster.view();
         Timeline timeline = timeline(operation);
         if (view.restore().minimumTimeline().equals(timeline)) {
             return StepCheck.done(
                     "Only a member on timeline %s or later can become the leader."
                             .formatted(timeline));
-        } else if (!holdsBarrier(operation, view)) {
-            return StepCheck.fail(BARRIER_LOST);
+        } else if (!StopAllServers.holdsBarrier(operation, view)) {
+            return StepCheck.fail(StopAllServers.BARRIER_LOST);
         }
         StepCheck execute = StepCheck.execute("Passing the point of no return.");
         return step.executed()
                 ? execute
-                : local((_, _) -> lastCheck(operation, execute)).of(operation, step);
+                : local((_, _) -> lastCheck(operation, execute)).check(operation, step);
     }
 
     /// Verifies the results of the earlier steps again, because the agent may have been restarted.
     private StepCheck lastCheck(DurableOperation operation, StepCheck proceed)
-            throws BackupException, InterruptedException {
+            throws BackupException, UnavailableException, InterruptedException {
         if (!site.isStopped()) {
             return whileRunning(operation);
         } else if (site.copy(operation.id()) == null) {
@@ -318,18 +257,20 @@ final class InPlaceSteps {
                 : StepCheck.fail("The server has run again after its WAL was archived.");
     }
 
-    private void switchTimeline(DurableOperation operation) throws BackupException {
-        ClusterView view = site.view();
-        if (holdsBarrier(operation, view)) {
+    private void switchTimeline(DurableOperation operation)
+            throws BackupException, UnavailableException {
+        ClusterView view = cluster.view();
+        if (StopAllServers.holdsBarrier(operation, view)) {
             var member = new MemberName(operation.steps().getFirst().target());
             Lsn checkpoint = Lsn.parse(Objects.requireNonNull(operation.notes().get(CHECKPOINT)));
-            require(site.barrier().switchTo(view, timeline(operation), member, checkpoint));
+            ClusterAccess.require(
+                    cluster.barrier().switchTo(view, timeline(operation), member, checkpoint));
         }
     }
 
     private StepCheck checkStarted(DurableOperation operation, OperationStep step)
-            throws BackupException {
-        ClusterView view = site.view();
+            throws BackupException, UnavailableException {
+        ClusterView view = cluster.view();
         Member primary = view.runningPrimary();
         if (site.hasFiles(operation.id())) {
             return StepCheck.execute("Moving the copy into the data directory.");
@@ -350,7 +291,8 @@ final class InPlaceSteps {
                         : "Waiting for the primary to start.");
     }
 
-    private void start(DurableOperation operation) throws BackupException, InterruptedException {
+    private void start(DurableOperation operation)
+            throws BackupException, UnavailableException, InterruptedException {
         if (site.hasFiles(operation.id())) {
             site.install(operation.id());
         } else {
@@ -358,8 +300,8 @@ final class InPlaceSteps {
         }
     }
 
-    private StepCheck checkRejoined() throws BackupException {
-        ClusterView view = site.view();
+    private StepCheck checkRejoined() throws BackupException, UnavailableException {
+        ClusterView view = cluster.view();
         if (view.leader() == null) {
             return StepCheck.skip(
                     "The cluster has lost its leader. The standbys rejoin when it has one.");
@@ -411,20 +353,6 @@ final class InPlaceSteps {
                         + " To return to the state before the restore, run: tamada restore --in-place --at %s --timeline %s"
                                 .formatted(notes.get(FORMER_END), notes.get(FORMER_TIMELINE))
                 : restored;
-    }
-
-    static void require(WriteResult result) throws BackupException {
-        switch (result) {
-            case WriteResult.Done() -> {}
-            case WriteResult.Refused(String reason) ->
-                    throw new BackupException("A change in etcd was refused: " + reason);
-            case WriteResult.Unknown(String reason) ->
-                    throw new BackupException("A request to etcd has failed: " + reason);
-        }
-    }
-
-    private static boolean holdsBarrier(DurableOperation operation, ClusterView view) {
-        return operation.id().equals(view.restore().stoppedBy());
     }
 
     /// See [InPlaceRules#isStranded] for a restore without a primary.

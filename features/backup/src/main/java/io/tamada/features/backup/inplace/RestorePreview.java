@@ -45,14 +45,15 @@ public record RestorePreview(
                             cached.problem(), "The repository is still being read. Try again."));
         }
         int timeline = services.currentTimeline(catalog);
-        WalMarker marker = services.isPrimaryLeader() ? expectedMarker(catalog, timeline) : null;
+        WalMarker marker =
+                services.cluster().isPrimaryLeader() ? expectedMarker(catalog, timeline) : null;
         return switch (request.plan(catalog, timeline, marker)) {
             case RestorePlanner.RestoreChoice.Unreachable(String reason) ->
                     new RestorePreview(reason, null, null, 0, 0);
             case RestorePlanner.RestoreChoice.Reachable(RestorePlan plan) -> {
                 BackupEntry backup = plan.backup();
                 var site = new AgentRestoreSite(services);
-                String obstacle = site.obstacle(services.view());
+                String obstacle = site.obstacle(services.cluster().lastView());
                 yield new RestorePreview(
                         null,
                         obstacle == null ? site.whyNoSpace(backup) : obstacle,

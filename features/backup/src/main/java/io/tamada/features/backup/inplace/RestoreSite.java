@@ -4,12 +4,12 @@ import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.EventKind;
 import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
-import io.tamada.dcs.RestoreBarrierStore;
 import io.tamada.features.backup.repository.BackupException;
+import io.tamada.rest.api.UnavailableException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What the steps of an in-place restore observe and change, as one member has access to it.
+/// What the steps of an in-place restore observe and change on one member.
 interface RestoreSite {
 
     /// A restored copy that has been recovered, promoted and shut down.
@@ -23,22 +23,12 @@ interface RestoreSite {
     /// @param lastRecord the record before the shutdown checkpoint. Every commit precedes it.
     record WalEnd(int timeline, Lsn lastRecord) {}
 
-    String name();
-
-    /// Whether the member was in etcd when this agent has last read it. The method does not block.
-    boolean wasPresent(String member);
-
-    /// Reads the cluster from etcd.
-    ClusterView view() throws BackupException;
-
-    RestoreBarrierStore barrier() throws BackupException;
-
     /// Returns why this member's files or another member's release prevent a restore, or null.
     @Nullable String obstacle(ClusterView view);
 
     /// Restores and recovers a copy on a newly claimed timeline. The cluster keeps running.
     void prepareCopy(String operation, InPlaceRestoreRequest request, boolean hasPrimary)
-            throws BackupException, InterruptedException;
+            throws BackupException, UnavailableException, InterruptedException;
 
     /// Returns null unless the copy is ready, and has not been installed completely.
     @Nullable RecoveredCopy copy(String operation) throws BackupException;

@@ -1,21 +1,15 @@
 package io.tamada.features.backup.member;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.tamada.config.AgentSettings;
 import io.tamada.core.cluster.ClusterConfig;
-import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.EventKind;
-import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.Member;
-import io.tamada.core.port.ControlStore;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.postgres.Upstream;
 import io.tamada.core.wal.Timeline;
-import io.tamada.dcs.ClusterKeys;
-import io.tamada.dcs.PatroniControlStore;
-import io.tamada.dcs.grpc.EtcdConnection;
-import io.tamada.features.api.ClusterEventRecorder;
+import io.tamada.dcs.kv.Bytes;
+import io.tamada.features.api.ClusterAccess;
+import io.tamada.features.api.EtcdRecord;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.api.LocalInstance;
 import io.tamada.features.api.UpgradeBackups;
@@ -24,8 +18,6 @@ import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.PgBackRest;
 import io.tamada.features.backup.settings.BackupSettings;
 import io.tamada.features.operations.OperationsFeature;
-import io.tamada.platform.http.PeerRequest;
-import io.tamada.platform.http.WebRequests;
 import io.tamada.postgres.server.SessionSettings;
 import io.tamada.postgres.server.Sessions;
 import io.tamada.postgres.settings.InstanceSettings;
@@ -48,7 +40,6 @@ public final class BackupServices {
     public static final String BACKUP_LOCK = UpgradeBackups.LOCK;
 
     private static final Logger LOG = LoggerFactory.getLogger(BackupServices.class);
-    private static final Duration MEMBER_TIMEOUT = Duration.ofSeconds(3);
 
     /// The environment variables that correspond to connection options of libpq.
     private static final Map<String, String> LIBPQ_VARIABLES =
@@ -78,6 +69,10 @@ public final class BackupServices {
         return context;
     }
 
+    public ClusterAccess cluster() {
+        return context.cluster();
+    }
+
     /// Returns the name of this member.
     public String name() {
         return context.settings().name().value();
@@ -93,22 +88,6 @@ public final class BackupServices {
         return BackupSettings.of(clusterConfig());
     }
 
-    /// Returns the cluster as the HA loop has last read it.
-    public ClusterView view() {
-        Snapshot snapshot = context.snapshot();
-        ClusterView view = snapshot == null ? null : snapshot.view();
-        return view == null ? ClusterView.EMPTY : view;
-    }
-
-    /// Whether this member holds the leader lock and its server is a primary.
-    public boolean isPrimaryLeader() {
-        Snapshot snapshot = context.snapshot();
-        return snapshot != null
-                && snapshot.postgres().isPrimary()
-                && (snapshot.lease() instanceof LeaderLease.Held
-                        || snapshot.lease() instanceof LeaderLease.Unconfirmed);
-    }
-
     /// Returns the timeline of the primary or, without one, the newest timeline in the archive.
     public int currentTimeline(Catalog catalog) {
         Snapshot snapshot = context.snapshot();
@@ -116,7 +95,7 @@ public final class BackupServices {
         if (status != null && !status.inRecovery()) {
             return status.timeline().id();
         }
-        Member leader = view().leaderMember();
+        Member leader = cluster().lastView().leaderMember();
         Timeline timeline = leader == null ? null : leader.timeline();
         return timeline == null ? catalog.newestTimeline() : timeline.id();
     }
@@ -176,45 +155,15 @@ public final class BackupServices {
                 server.sessions(), server.settings().roles().superuser(), responseTimeout);
     }
 
-    public BackupRecords records() throws BackupException {
-        AgentSettings settings = context.settings();
-        return new BackupRecords(
-                etcd().kv(), new ClusterKeys(settings.namespace(), settings.scope()));
+    public <T> EtcdRecord<T> record(String name, Class<T> type) {
+        return record(cluster(), name, type);
     }
 
-    /// Returns access to the cluster's current state and its dynamic configuration in etcd.
-    public ControlStore controlStore() throws BackupException {
-        AgentSettings settings = context.settings();
-        return new PatroniControlStore(etcd().kv(), settings.namespace(), settings.scope());
-    }
-
-    private EtcdConnection etcd() throws BackupException {
-        EtcdConnection etcd = context.etcd();
-        if (etcd == null) {
-            throw new BackupException("The agent is not connected to etcd yet.");
-        }
-        return etcd;
-    }
-
-    /// Reads a public endpoint of another member.
-    public <T> T query(Member member, String path, Class<T> type) throws BackupException {
-        var request = new PeerRequest("GET", path, null, null, null);
-        return switch (context.http().send(List.of(member), request, MEMBER_TIMEOUT).getFirst()) {
-            case WebRequests.WebResult.NoResponse(String reason) ->
-                    throw new BackupException(
-                            "%s is unreachable: %s".formatted(member.name(), reason));
-            case WebRequests.WebResult.Responded(int status, String text) -> {
-                JsonNode body = ApiJson.parse(text);
-                if (status == 200 && body.isObject() && !body.has("patroni")) {
-                    yield ApiJson.MAPPER.convertValue(body, type);
-                }
-                throw new BackupException(
-                        status == 503 && body.has("detail")
-                                ? member.name() + ": " + body.path("detail").asText()
-                                : "%s runs Patroni or a release of Tamada without backups. Upgrade it."
-                                        .formatted(member.name()));
-            }
-        };
+    /// Returns a small record about backups, such as the result of the latest test restore. Its key
+    /// is outside the cluster's prefix, so the HA loop does not read it.
+    public static <T> EtcdRecord<T> record(ClusterAccess cluster, String name, Class<T> type) {
+        return new EtcdRecord<>(
+                cluster, Bytes.utf8(cluster.keys().backupRecords.text() + name), type);
     }
 
     /// Starts a durable operation, and returns its ID.
@@ -241,9 +190,6 @@ public final class BackupServices {
         } else {
             LOG.warn("{}", text);
         }
-        ClusterEventRecorder recorder = context.features().find(ClusterEventRecorder.class);
-        if (recorder != null) {
-            recorder.record(kind, name(), text, actor);
-        }
+        cluster().record(kind, name(), text, actor);
     }
 }

@@ -79,9 +79,8 @@ public final class RepositoryOwnership {
                         || !known.at(location).isEmpty()
                         || (known.equals(OwnerTokens.NONE)
                                 && (hasFormerScript
-                                        || services.records().read(SETUP_RECORD, JsonNode.class)
-                                                != null));
-        if (hasWritten && record == null && !services.isPrimaryLeader()) {
+                                        || tokens.find(SETUP_RECORD, JsonNode.class) != null));
+        if (hasWritten && record == null && !services.cluster().isPrimaryLeader()) {
             // The leader runs a release that records no owner, and only a primary can compare WAL.
             return null;
         }

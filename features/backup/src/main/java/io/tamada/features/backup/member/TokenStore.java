@@ -5,12 +5,14 @@ import io.tamada.features.backup.owner.OwnerTokens;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.rest.api.ApiJson;
+import io.tamada.rest.api.UnavailableException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Objects;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /// Keeps the cluster's [OwnerTokens] in etcd and in the state directory of every member. Each
 /// place restores the other, and neither is part of a backup or of a copy of the data directory.
@@ -30,15 +32,14 @@ public final class TokenStore {
     /// Brings etcd and this member up to date with each other, and returns the result.
     public synchronized OwnerTokens synchronize() throws BackupException {
         OwnerTokens shared =
-                Objects.requireNonNullElse(
-                        services.records().read(RECORD, OwnerTokens.class), OwnerTokens.NONE);
+                Objects.requireNonNullElse(find(RECORD, OwnerTokens.class), OwnerTokens.NONE);
         OwnerTokens local = local();
         OwnerTokens merged = shared.merge(local);
         if (!merged.equals(local)) {
             writeLocal(merged);
         }
         if (!merged.equals(shared)) {
-            services.records().write(RECORD, merged);
+            share(merged);
         }
         return merged;
     }
@@ -48,9 +49,25 @@ public final class TokenStore {
     /// @param acquires whether the cluster was not the owner of this repository before.
     public synchronized String issue(String location, boolean acquires) throws BackupException {
         OwnerTokens next = synchronize().issue(location, UUID.randomUUID().toString(), acquires);
-        services.records().write(RECORD, next);
+        share(next);
         writeLocal(next);
         return next.at(location).getLast();
+    }
+
+    <T> @Nullable T find(String record, Class<T> type) throws BackupException {
+        try {
+            return services.record(record, type).find();
+        } catch (UnavailableException failure) {
+            throw new BackupException(failure.getMessage());
+        }
+    }
+
+    private void share(OwnerTokens tokens) throws BackupException {
+        try {
+            services.record(RECORD, OwnerTokens.class).write(tokens);
+        } catch (UnavailableException failure) {
+            throw new BackupException(failure.getMessage());
+        }
     }
 
     /// Returns the tokens that this member knows without etcd.

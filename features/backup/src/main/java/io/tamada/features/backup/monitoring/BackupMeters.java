@@ -53,7 +53,9 @@ public final class BackupMeters {
         Objects.requireNonNull(gauges)
                 .update(
                         isConfigured,
-                        isConfigured && services.isPrimaryLeader() ? state(settings) : null);
+                        isConfigured && services.cluster().isPrimaryLeader()
+                                ? state(settings)
+                                : null);
     }
 
     private BackupGauges.LeaderState state(BackupSettings settings) {
@@ -99,12 +101,12 @@ public final class BackupMeters {
 
     private void syncRecords() throws BackupException {
         Monotonic now = services.context().clock().now();
-        if (!services.isPrimaryLeader()) {
+        if (!services.cluster().isPrimaryLeader()) {
             records.forget();
         } else if (records.isDue(now)) {
             BackupSettings settings = services.settings();
             if (settings.repository() != null) {
-                records.sync(services.records(), now, ownSummary(settings));
+                records.sync(services.cluster(), now, ownSummary(settings));
             }
         }
     }

@@ -1,9 +1,10 @@
 package io.tamada.features.backup.monitoring;
 
 import io.tamada.core.time.Monotonic;
-import io.tamada.features.backup.member.BackupRecords;
+import io.tamada.features.api.ClusterAccess;
+import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.report.ProofResult;
-import io.tamada.features.backup.repository.BackupException;
+import io.tamada.rest.api.UnavailableException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,23 +42,27 @@ final class MonitoredRecords {
     }
 
     /// @param own the summary of this member's latest read of the repository.
-    void sync(BackupRecords records, Monotonic now, @Nullable CatalogSummary own) {
+    void sync(ClusterAccess cluster, Monotonic now, @Nullable CatalogSummary own) {
         try {
             StoredRecords known = stored;
             CatalogSummary summary =
                     known == null
-                            ? records.read(CatalogSummary.RECORD, CatalogSummary.class)
+                            ? BackupServices.record(
+                                            cluster, CatalogSummary.RECORD, CatalogSummary.class)
+                                    .find()
                             : known.summary();
-            ProofResult proof = records.read(ProofResult.RECORD, ProofResult.class);
+            ProofResult proof =
+                    BackupServices.record(cluster, ProofResult.RECORD, ProofResult.class).find();
             stored = new StoredRecords(summary, proof);
             CatalogSummary newest = CatalogSummary.newer(own, summary);
             if (newest != null && !newest.equals(summary)) {
-                records.write(CatalogSummary.RECORD, newest);
+                BackupServices.record(cluster, CatalogSummary.RECORD, CatalogSummary.class)
+                        .write(newest);
                 stored = new StoredRecords(newest, proof);
             }
             nextSync = now.plus(SYNC_INTERVAL);
-        } catch (BackupException failure) {
-            LOG.debug("The metrics of backups are not updated: {}", failure.reason());
+        } catch (UnavailableException failure) {
+            LOG.debug("The metrics of backups are not updated: {}", failure.getMessage());
             nextSync = now.plus(RETRY_INTERVAL);
         }
     }

@@ -29,7 +29,7 @@ final class ProofMarkerStep extends ProofWorkStep {
 
     @Override
     public boolean canRunHere(DurableOperation operation, OperationStep step) {
-        return services.isPrimaryLeader();
+        return services.cluster().isPrimaryLeader();
     }
 
     @Override
@@ -53,7 +53,7 @@ final class ProofMarkerStep extends ProofWorkStep {
                 return "The marker at %s is in the WAL segment %s."
                         .formatted(marker.position(), marker.segment());
             } catch (SqlFailure failure) {
-                if (!services.isPrimaryLeader()) {
+                if (!services.cluster().isPrimaryLeader()) {
                     // The runner gives up the step, and the next leader repeats it.
                     throw new InterruptedException();
                 } else if (attempt == MAX_SQL_ATTEMPTS) {

@@ -35,7 +35,7 @@ final class ProofRestoreStep extends ProofWorkStep {
     @Override
     public boolean canRunHere(DurableOperation operation, OperationStep step) {
         List<String> standbys =
-                services.view().members().stream()
+                services.cluster().lastView().members().stream()
                         .filter(member -> member.identity() != null)
                         .filter(member -> Member.STREAMING.equals(member.replicationState()))
                         .map(member -> member.name().value())
@@ -44,7 +44,7 @@ final class ProofRestoreStep extends ProofWorkStep {
                 step.executed() && services.name().equals(operation.notes().get(MEMBER));
         return hasBegunHere
                 || (standbys.isEmpty()
-                        ? services.isPrimaryLeader()
+                        ? services.cluster().isPrimaryLeader()
                         : standbys.contains(services.name()))
                 || isOverdue(operation);
     }

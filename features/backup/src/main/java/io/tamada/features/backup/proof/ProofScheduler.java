@@ -5,6 +5,7 @@ import io.tamada.features.backup.catalog.Catalog;
 import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.Repository;
+import io.tamada.rest.api.UnavailableException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
@@ -60,14 +61,14 @@ public final class ProofScheduler {
                         id,
                         reason.name().toLowerCase(Locale.ROOT).replace('_', ' '));
             }
-        } catch (BackupException failure) {
+        } catch (BackupException | UnavailableException failure) {
             // A backup or a proof holds the lock, or etcd is unreachable. The proof stays due.
-            LOG.debug("No test restore is started: {}", failure.reason());
+            LOG.debug("No test restore is started: {}", failure.getMessage());
         }
     }
 
-    private ProofRules.@Nullable ProofReason due() throws BackupException {
-        if (!services.isPrimaryLeader()) {
+    private ProofRules.@Nullable ProofReason due() throws UnavailableException {
+        if (!services.cluster().isPrimaryLeader()) {
             return null;
         }
         Repository repository = services.settings().repository();
@@ -79,7 +80,7 @@ public final class ProofScheduler {
         Catalog catalog = services.catalogs().latest().catalog();
         return ProofRules.due(
                 interval,
-                services.records().read(ProofAttempt.RECORD, ProofAttempt.class),
+                services.record(ProofAttempt.RECORD, ProofAttempt.class).find(),
                 new ProofRules.ProofSubject(
                         repository.location(),
                         catalog == null || catalog.backups().isEmpty()

@@ -5,7 +5,6 @@ import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.StepAction;
-import io.tamada.features.operations.model.StepAction.ExecutionResult;
 import io.tamada.features.operations.model.StepCheck;
 import java.util.HashMap;
 import java.util.Map;
@@ -72,7 +71,7 @@ abstract class ProofWorkStep implements StepAction {
     }
 
     @Override
-    public final ExecutionResult execute(DurableOperation operation, OperationStep step)
+    public final void execute(DurableOperation operation, OperationStep step)
             throws InterruptedException {
         Map<String, String> notes = new HashMap<>();
         StepCheck result;
@@ -86,6 +85,5 @@ abstract class ProofWorkStep implements StepAction {
             result = StepCheck.fail(failure.reason());
         }
         outcome = new Outcome(operation.id(), result.noting(notes));
-        return new ExecutionResult.Finished();
     }
 }

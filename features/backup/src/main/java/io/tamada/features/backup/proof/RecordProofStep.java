@@ -3,54 +3,50 @@ package io.tamada.features.backup.proof;
 import io.tamada.core.cluster.EventKind;
 import io.tamada.core.member.Member;
 import io.tamada.core.wal.Timeline;
-import io.tamada.features.backup.member.BackupRecords;
 import io.tamada.features.backup.member.BackupServices;
-import io.tamada.features.backup.member.BackupStep;
 import io.tamada.features.backup.report.ProofResult;
-import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.Repository;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationParameters;
 import io.tamada.features.operations.model.OperationState;
 import io.tamada.features.operations.model.OperationStep;
+import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
+import io.tamada.rest.api.UnavailableException;
 import java.time.Instant;
 import java.util.Map;
 
 /// Records how a proof has ended. It is the last step of a proof that succeeds, and the last undo
 /// action of a proof that fails, times out or is cancelled.
-final class RecordProofStep extends BackupStep {
+record RecordProofStep(BackupServices services) implements StepAction {
 
     static final String ACTION = "record-result";
 
-    RecordProofStep(BackupServices services) {
-        super(services);
-    }
-
     /// Returns 0 if the timeline is unknown.
     static int leaderTimeline(BackupServices services) {
-        Member leader = services.view().leaderMember();
+        Member leader = services.cluster().lastView().leaderMember();
         Timeline timeline = leader == null ? null : leader.timeline();
         return timeline == null ? 0 : timeline.id();
     }
 
     @Override
-    protected StepCheck inspect(DurableOperation operation, OperationStep step)
-            throws BackupException {
-        ProofAttempt last = services.records().read(ProofAttempt.RECORD, ProofAttempt.class);
+    public StepCheck check(DurableOperation operation, OperationStep step)
+            throws UnavailableException {
+        ProofAttempt last = services.record(ProofAttempt.RECORD, ProofAttempt.class).find();
         return last != null && last.operation().equals(operation.id())
                 ? StepCheck.done("The result is recorded.")
                 : StepCheck.execute("Recording the result.");
     }
 
     @Override
-    protected void perform(DurableOperation operation, OperationStep step) throws BackupException {
-        BackupRecords records = services.records();
+    public void execute(DurableOperation operation, OperationStep step)
+            throws UnavailableException {
+
         boolean succeeded = operation.state() == OperationState.RUNNING;
         Instant now = Instant.now();
         int timeline = (int) number(operation, ProofWorkStep.TIMELINE);
         if (!operation.isCancellationAccepted()) {
-            ProofResult previous = records.read(ProofResult.RECORD, ProofResult.class);
+            ProofResult previous = services.record(ProofResult.RECORD, ProofResult.class).find();
             Map<String, String> notes = operation.notes();
             ProofResult result =
                     new ProofResult(
@@ -67,7 +63,7 @@ final class RecordProofStep extends BackupStep {
                                             .result()
                                             .replaceFirst("^Step .*?\\) failed\\. ", ""),
                             succeeded ? now : previous == null ? null : previous.lastSuccessAt());
-            records.write(ProofResult.RECORD, result);
+            services.record(ProofResult.RECORD, ProofResult.class).write(result);
             services.event(
                     succeeded ? EventKind.PROOF_SUCCEEDED : EventKind.PROOF_FAILED,
                     "The test restore on %s has %s. %s"
@@ -77,20 +73,20 @@ final class RecordProofStep extends BackupStep {
                                     result.message()),
                     operation.actor());
         }
-        ProofAttempt last = records.read(ProofAttempt.RECORD, ProofAttempt.class);
+        ProofAttempt last = services.record(ProofAttempt.RECORD, ProofAttempt.class).find();
         Repository repository = services.settings().repository();
-        records.write(
-                ProofAttempt.RECORD,
-                new ProofAttempt(
-                        operation.id(),
-                        now,
-                        succeeded,
-                        repository == null ? "" : repository.location(),
-                        timeline == 0 ? leaderTimeline(services) : timeline,
-                        OperationParameters.of(operation, ProofOperation.ProofRequest.class)
-                                        .afterFailover()
-                                ? now
-                                : last == null ? null : last.lastFailoverProofAt()));
+        services.record(ProofAttempt.RECORD, ProofAttempt.class)
+                .write(
+                        new ProofAttempt(
+                                operation.id(),
+                                now,
+                                succeeded,
+                                repository == null ? "" : repository.location(),
+                                timeline == 0 ? leaderTimeline(services) : timeline,
+                                OperationParameters.of(operation, ProofOperation.ProofRequest.class)
+                                                .afterFailover()
+                                        ? now
+                                        : last == null ? null : last.lastFailoverProofAt()));
     }
 
     private static long number(DurableOperation operation, String note) {

@@ -16,6 +16,7 @@ import io.tamada.features.operations.OperationsFeature;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationState;
 import io.tamada.rest.api.ProblemException;
+import io.tamada.rest.api.UnavailableException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -58,8 +59,8 @@ public final class AutomaticSetup {
         if (initial == null
                 || (worker != null && worker.isAlive())
                 || snapshot.config().equals(declined)
-                || services.view().config() == null
-                || !services.isPrimaryLeader()) {
+                || services.cluster().lastView().config() == null
+                || !services.cluster().isPrimaryLeader()) {
             return;
         }
         if (InitialBackupSettings.appliesTo(snapshot.config())) {
@@ -76,8 +77,8 @@ public final class AutomaticSetup {
     /// A reload that changes the settings ends the attempts, and [#observe] begins new ones.
     private boolean isWanted(InitialBackupSettings initial) {
         return initial.equals(initial())
-                && services.isPrimaryLeader()
-                && services.view().config() != null
+                && services.cluster().isPrimaryLeader()
+                && services.cluster().lastView().config() != null
                 && InitialBackupSettings.appliesTo(services.clusterConfig());
     }
 
@@ -135,15 +136,18 @@ public final class AutomaticSetup {
     private @Nullable String obstacle(InitialBackupSettings initial) {
         try {
             List<MemberReadiness> members = new ArrayList<>();
-            for (Member member : services.view().members()) {
-                members.add(services.query(member, MemberReadiness.PATH, MemberReadiness.class));
+            for (Member member : services.cluster().lastView().members()) {
+                members.add(
+                        services.cluster()
+                                .members()
+                                .get(member, MemberReadiness.PATH, MemberReadiness.class));
             }
             String active = operations().lockHolder(BackupServices.BACKUP_LOCK);
             return active == null
                     ? initial.obstacle(members)
                     : "Operation %s is still active.".formatted(active);
-        } catch (BackupException failure) {
-            return failure.reason();
+        } catch (UnavailableException failure) {
+            return failure.getMessage();
         } catch (ProblemException failure) {
             return "A request to etcd has failed: " + failure.problem().detail();
         }

@@ -7,7 +7,6 @@ import io.tamada.core.member.MemberRole;
 import io.tamada.features.backup.create.BackupRequest;
 import io.tamada.features.backup.create.TakeBackupStep;
 import io.tamada.features.backup.member.BackupServices;
-import io.tamada.features.backup.member.BackupStep;
 import io.tamada.features.backup.report.MemberReadiness;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.operations.model.DurableOperation;
@@ -17,7 +16,7 @@ import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.PlanResult;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
-import io.tamada.rest.api.AccessRole;
+import io.tamada.rest.api.UnavailableException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,9 +41,9 @@ public final class BackupSetupOperation implements OperationKind {
                         CHECK_MEMBERS,
                         new CheckMembersStep(services),
                         RepositoryProbeStep.ACTION,
-                        new RepositoryProbeStep(services),
+                        RepositoryProbeStep.action(services),
                         CreateStanzaStep.ACTION,
-                        new CreateStanzaStep(services),
+                        new CreateStanzaStep(services, services.ownership()),
                         EnableArchivingStep.ACTION,
                         new EnableArchivingStep(services),
                         AWAIT_ARCHIVING,
@@ -92,11 +91,6 @@ public final class BackupSetupOperation implements OperationKind {
     }
 
     @Override
-    public AccessRole role(JsonNode parameters) {
-        return AccessRole.ADMIN;
-    }
-
-    @Override
     public Map<String, StepAction> actions() {
         return actions;
     }
@@ -107,23 +101,23 @@ public final class BackupSetupOperation implements OperationKind {
                 .formatted(CandidateRepository.of(operation).location());
     }
 
-    private static List<MemberReadiness> readiness(BackupServices services) throws BackupException {
+    private static List<MemberReadiness> readiness(BackupServices services)
+            throws UnavailableException {
         List<MemberReadiness> members = new ArrayList<>();
-        for (Member member : services.view().members()) {
-            members.add(services.query(member, MemberReadiness.PATH, MemberReadiness.class));
+        for (Member member : services.cluster().lastView().members()) {
+            members.add(
+                    services.cluster()
+                            .members()
+                            .get(member, MemberReadiness.PATH, MemberReadiness.class));
         }
         return members;
     }
 
-    private static final class CheckMembersStep extends BackupStep {
-
-        CheckMembersStep(BackupServices services) {
-            super(services);
-        }
+    private record CheckMembersStep(BackupServices services) implements StepAction {
 
         @Override
-        protected StepCheck inspect(DurableOperation operation, OperationStep step)
-                throws BackupException {
+        public StepCheck check(DurableOperation operation, OperationStep step)
+                throws UnavailableException {
             List<MemberReadiness> members = readiness(services);
             var request = OperationParameters.of(operation, BackupSetupRequest.class);
             List<String> obstacles =
@@ -142,20 +136,16 @@ public final class BackupSetupOperation implements OperationKind {
 
     /// Waits on the primary, which takes the backup next, until every running server has the
     /// command. A server that is not running gets the command before it starts.
-    private static final class AwaitArchivingStep extends BackupStep {
-
-        AwaitArchivingStep(BackupServices services) {
-            super(services);
-        }
+    private record AwaitArchivingStep(BackupServices services) implements StepAction {
 
         @Override
         public boolean canRunHere(DurableOperation operation, OperationStep step) {
-            return services.isPrimaryLeader();
+            return services.cluster().isPrimaryLeader();
         }
 
         @Override
-        protected StepCheck inspect(DurableOperation operation, OperationStep step)
-                throws BackupException {
+        public StepCheck check(DurableOperation operation, OperationStep step)
+                throws BackupException, UnavailableException {
             if (!CandidateRepository.of(operation).equals(services.settings().repository())) {
                 return StepCheck.waiting("Waiting for the new configuration.");
             }

@@ -1,7 +1,6 @@
 package io.tamada.features.backup.setup;
 
 import io.tamada.features.backup.member.BackupServices;
-import io.tamada.features.backup.member.BackupStep;
 import io.tamada.features.backup.member.RepositoryOwnership;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.PgBackRest;
@@ -9,6 +8,7 @@ import io.tamada.features.backup.repository.StanzaFiles;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationParameters;
 import io.tamada.features.operations.model.OperationStep;
+import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,24 +16,18 @@ import org.jspecify.annotations.Nullable;
 /// Prepares the repository, and names this cluster as its owner. A repository that belongs to the
 /// original of this cluster, or to a copy, requires a takeover. That of an unrelated cluster of the
 /// same name is always refused.
-final class CreateStanzaStep extends BackupStep {
+record CreateStanzaStep(BackupServices services, RepositoryOwnership ownership)
+        implements StepAction {
 
     static final String ACTION = "create-stanza";
 
-    private final RepositoryOwnership ownership;
-
-    CreateStanzaStep(BackupServices services) {
-        super(services);
-        this.ownership = services.ownership();
-    }
-
     @Override
     public boolean canRunHere(DurableOperation operation, OperationStep step) {
-        return services.isPrimaryLeader();
+        return services.cluster().isPrimaryLeader();
     }
 
     @Override
-    protected StepCheck inspect(DurableOperation operation, OperationStep step)
+    public StepCheck check(DurableOperation operation, OperationStep step)
             throws BackupException, InterruptedException {
         return CandidateRepository.use(services, operation, it -> inspect(it, operation, step));
     }
@@ -68,7 +62,7 @@ final class CreateStanzaStep extends BackupStep {
     }
 
     @Override
-    protected void perform(DurableOperation operation, OperationStep step)
+    public void execute(DurableOperation operation, OperationStep step)
             throws BackupException, InterruptedException {
         RepositoryProbeStep.removeFiles(services, operation);
         var _ = CandidateRepository.use(services, operation, it -> acquire(it, operation));

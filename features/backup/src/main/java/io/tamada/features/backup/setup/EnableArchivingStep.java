@@ -2,8 +2,8 @@ package io.tamada.features.backup.setup;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tamada.dcs.PatroniControlStore;
 import io.tamada.features.backup.member.BackupServices;
-import io.tamada.features.backup.member.BackupStep;
 import io.tamada.features.backup.member.DynamicConfigEditor;
 import io.tamada.features.backup.member.RepositoryOwnership;
 import io.tamada.features.backup.repository.BackupException;
@@ -11,13 +11,16 @@ import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
+import io.tamada.features.operations.model.StepDefinition;
+import io.tamada.features.operations.model.StepMove;
+import io.tamada.rest.api.UnavailableException;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Writes the repository and the archive parameters into the dynamic configuration. The undo action
 /// restores the previous values.
-final class EnableArchivingStep extends BackupStep {
+record EnableArchivingStep(BackupServices services) implements StepAction {
 
     static final String ACTION = "enable-archiving";
 
@@ -27,70 +30,64 @@ final class EnableArchivingStep extends BackupStep {
 
     private record PreviousValues(String operation, JsonNode values) {}
 
-    EnableArchivingStep(BackupServices services) {
-        super(services);
-    }
-
     @Override
-    protected StepCheck inspect(DurableOperation operation, OperationStep step)
-            throws BackupException {
+    public StepCheck check(DurableOperation operation, OperationStep step)
+            throws BackupException, UnavailableException {
         return step.executed() && isInEffect(wanted(operation))
                 ? StepCheck.done("The dynamic configuration names the repository.")
                 : StepCheck.execute("Changing the dynamic configuration.");
     }
 
     @Override
-    protected void perform(DurableOperation operation, OperationStep step) throws BackupException {
+    public void execute(DurableOperation operation, OperationStep step)
+            throws BackupException, UnavailableException {
         ObjectNode wanted = wanted(operation);
         if (previous(operation) == null) {
-            services.records().write(PREVIOUS, new PreviousValues(operation.id(), present(wanted)));
+            services.record(PREVIOUS, PreviousValues.class)
+                    .write(new PreviousValues(operation.id(), present(wanted)));
         }
         editor().apply(wanted, operation.actor(), "tamada backup setup");
     }
 
     @Override
     public StepAction undo() {
-        return new BackupStep(services) {
-            @Override
-            protected StepCheck inspect(DurableOperation operation, OperationStep step)
-                    throws BackupException {
-                JsonNode previous = previous(operation);
-                return previous == null || isInEffect(previous)
-                        ? StepCheck.done("The previous configuration is in effect.")
-                        : StepCheck.execute("Restoring the previous configuration.");
-            }
-
-            @Override
-            protected void perform(DurableOperation operation, OperationStep step)
-                    throws BackupException {
-                JsonNode previous = previous(operation);
-                if (previous != null) {
-                    editor().apply(previous, operation.actor(), "the undo of tamada backup setup");
-                }
-            }
-        };
+        return StepDefinition.ofRule(
+                operation -> {
+                    JsonNode previous = previous(operation);
+                    return previous == null || isInEffect(previous)
+                            ? StepMove.done("The previous configuration is in effect.")
+                            : StepMove.execute(
+                                    "Restoring the previous configuration.",
+                                    () ->
+                                            editor().apply(
+                                                            previous,
+                                                            operation.actor(),
+                                                            "the undo of tamada backup setup"));
+                });
     }
 
-    private ObjectNode wanted(DurableOperation operation) throws BackupException {
+    private ObjectNode wanted(DurableOperation operation)
+            throws BackupException, UnavailableException {
         return SetupRules.allSettings(
                 CandidateRepository.of(operation),
                 editor().values(List.of(SetupRules.ARCHIVE_MODE, SetupRules.ARCHIVE_TIMEOUT)));
     }
 
-    private @Nullable JsonNode previous(DurableOperation operation) throws BackupException {
-        PreviousValues stored = services.records().read(PREVIOUS, PreviousValues.class);
+    private @Nullable JsonNode previous(DurableOperation operation) throws UnavailableException {
+        PreviousValues stored = services.record(PREVIOUS, PreviousValues.class).find();
         return stored != null && stored.operation().equals(operation.id()) ? stored.values() : null;
     }
 
-    private boolean isInEffect(JsonNode values) throws BackupException {
+    private boolean isInEffect(JsonNode values) throws BackupException, UnavailableException {
         return present(values).equals(values);
     }
 
-    private ObjectNode present(JsonNode values) throws BackupException {
+    private ObjectNode present(JsonNode values) throws BackupException, UnavailableException {
         return editor().values(values.propertyStream().map(Map.Entry::getKey).toList());
     }
 
-    private DynamicConfigEditor editor() throws BackupException {
-        return new DynamicConfigEditor(services.controlStore());
+    private DynamicConfigEditor editor() throws UnavailableException {
+        return new DynamicConfigEditor(
+                new PatroniControlStore(services.cluster().kv(), services.cluster().keys()));
     }
 }

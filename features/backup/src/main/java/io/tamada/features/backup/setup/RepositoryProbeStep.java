@@ -1,7 +1,6 @@
 package io.tamada.features.backup.setup;
 
 import io.tamada.features.backup.member.BackupServices;
-import io.tamada.features.backup.member.BackupStep;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.PgBackRest;
 import io.tamada.features.backup.repository.Repository;
@@ -10,6 +9,7 @@ import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
+import io.tamada.features.operations.model.StepDefinition;
 import io.tamada.features.operations.model.StepState;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,26 +17,29 @@ import org.slf4j.LoggerFactory;
 
 /// Checks on one member that it can write to the repository, and that it sees what the members
 /// before it have written. A directory that is not mounted on every node fails this check.
-final class RepositoryProbeStep extends BackupStep {
+record RepositoryProbeStep(BackupServices services) implements StepAction {
 
     static final String ACTION = "probe-repository";
-
-    RepositoryProbeStep(BackupServices services) {
-        super(services);
-    }
 
     /// Returns the directory in the repository that holds the probe files of an operation.
     static String directory(DurableOperation operation) {
         return "tamada-probe-" + operation.id();
     }
 
-    @Override
-    public boolean canRunHere(DurableOperation operation, OperationStep step) {
-        return isTargetOrTargetIsGone(step);
+    /// The test files are small, so a repository that is unreachable may keep them after an undo.
+    static StepAction action(BackupServices services) {
+        StepAction removal =
+                (operation, step) -> {
+                    removeFiles(services, operation);
+                    return StepCheck.done(step.message());
+                };
+        return StepDefinition.of(new RepositoryProbeStep(services))
+                .prefersTarget(services.cluster())
+                .undoneBy(StepDefinition.of(removal).prefersTarget(services.cluster()));
     }
 
     @Override
-    protected StepCheck inspect(DurableOperation operation, OperationStep step)
+    public StepCheck check(DurableOperation operation, OperationStep step)
             throws InterruptedException {
         if (!step.target().equals(services.name())) {
             return StepCheck.skip(
@@ -83,7 +86,7 @@ final class RepositoryProbeStep extends BackupStep {
     }
 
     @Override
-    protected void perform(DurableOperation operation, OperationStep step)
+    public void execute(DurableOperation operation, OperationStep step)
             throws BackupException, InterruptedException {
         String name = directory(operation) + "/" + operation.currentIndex();
         try {
@@ -118,24 +121,6 @@ final class RepositoryProbeStep extends BackupStep {
                     "--no-online",
                     "--repo1-path=" + path);
         }
-    }
-
-    /// The test files are small, so a repository that is unreachable may keep them.
-    @Override
-    public StepAction undo() {
-        return new BackupStep(services) {
-            @Override
-            public boolean canRunHere(DurableOperation operation, OperationStep step) {
-                return isTargetOrTargetIsGone(step);
-            }
-
-            @Override
-            protected StepCheck inspect(DurableOperation operation, OperationStep step)
-                    throws InterruptedException {
-                removeFiles(services, operation);
-                return StepCheck.done(step.message());
-            }
-        };
     }
 
     static void removeFiles(BackupServices services, DurableOperation operation)

@@ -3,23 +3,20 @@ package io.tamada.features.backup.archive;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.cluster.EventKind;
-import io.tamada.dcs.ClusterKeys;
-import io.tamada.features.backup.RecordingKv;
-import io.tamada.features.backup.member.BackupRecords;
+import io.tamada.features.api.FakeCluster;
+import io.tamada.features.api.MemoryEtcd;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ArchiveEventsTest {
 
-    private final RecordingKv kv = new RecordingKv();
+    private final FakeCluster cluster = new FakeCluster();
+    private final MemoryEtcd kv = cluster.etcd;
     private final List<EventKind> recorded = new ArrayList<>();
 
     private ArchiveEvents newLeader() {
-        return new ArchiveEvents(
-                "a",
-                (kind, _) -> recorded.add(kind),
-                () -> new BackupRecords(kv, new ClusterKeys("service", "main")));
+        return new ArchiveEvents("a", (kind, _) -> recorded.add(kind), cluster.access("db1"));
     }
 
     @Test
@@ -57,10 +54,10 @@ class ArchiveEventsTest {
     void anUnchangedStateSendsNoRequest() {
         ArchiveEvents leader = newLeader();
         leader.failing("timeout");
-        kv.requests = 0;
+        int before = kv.requests();
 
         leader.failing("timeout");
 
-        assertThat(kv.requests).isZero();
+        assertThat(kv.requests()).isEqualTo(before);
     }
 }

@@ -3,7 +3,6 @@ package io.tamada.features.backup.inplace;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.micronaut.http.annotation.Header;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.EventKind;
@@ -16,15 +15,10 @@ import io.tamada.core.member.MemberState;
 import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
 import io.tamada.core.wal.TimelineHistory;
-import io.tamada.dcs.ClusterKeys;
-import io.tamada.dcs.RestoreBarrierStore;
 import io.tamada.dcs.codec.ClusterConfigCodec;
-import io.tamada.dcs.codec.ClusterViewCodec;
 import io.tamada.dcs.kv.Bytes;
-import io.tamada.dcs.kv.EtcdKv;
-import io.tamada.dcs.kv.KeyRange;
-import io.tamada.dcs.kv.KvResult;
-import io.tamada.dcs.kv.Txn;
+import io.tamada.features.api.ClusterAccess;
+import io.tamada.features.api.FakeCluster;
 import io.tamada.features.backup.catalog.CatalogSketch;
 import io.tamada.features.backup.create.TakeBackupStep;
 import io.tamada.features.backup.repository.BackupException;
@@ -33,11 +27,9 @@ import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationKind;
 import io.tamada.features.operations.model.PlanResult;
 import io.tamada.features.operations.model.StepAction;
-import io.tamada.rest.api.AccessRole;
 import io.tamada.rest.api.ApiJson;
-import java.time.Duration;
+import io.tamada.rest.api.UnavailableException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,11 +39,9 @@ import org.jspecify.annotations.Nullable;
 
 /// A cluster of `db1` and `db2` in memory, with simplified HA loops. It fails the test if data is
 /// replaced while the server runs, or before every commit is archived.
-final class RestoreModel implements EtcdKv, OperationModel {
+final class RestoreModel implements OperationModel {
 
     static final ClusterConfig CONFIG = config("");
-
-    private static final ClusterKeys KEYS = new ClusterKeys("service", "main");
 
     final ModelNode db1 = new ModelNode("db1");
     final ModelNode db2 = new ModelNode("db2");
@@ -60,14 +50,16 @@ final class RestoreModel implements EtcdKv, OperationModel {
     boolean isBackupDamaged;
     boolean isArchiveFailing;
 
-    private final Map<String, KeyValue> keys = new HashMap<>();
+    private final FakeCluster cluster = new FakeCluster();
     private Runnable crashPoint = () -> {};
-    private long revision;
+
     private int clusterTimeline = 1;
     private int commits;
     private int archivedCommits;
 
     RestoreModel() {
+        cluster.view = this::view;
+        cluster.etcd.aroundWrite = () -> crashPoint.run();
         put("initialize", "7450000000000000001");
         put("sync", "{\"leader\":\"db1\",\"sync_standby\":\"db2\"}");
         put("leader", "db1");
@@ -125,14 +117,20 @@ final class RestoreModel implements EtcdKv, OperationModel {
         db1.isHeld = false;
         db1.isUp = !staysAway;
         if (staysAway) {
-            keys.remove("leader");
+            cluster.etcd.remove(FakeCluster.key("leader"));
         }
     }
 
     @Override
     public Map<String, OperationKind> agents() {
         Map<String, OperationKind> agents = new LinkedHashMap<>();
-        running().reversed().forEach(node -> agents.put(node.name, new RestoreWithoutBackup(node)));
+        running()
+                .reversed()
+                .forEach(
+                        node ->
+                                agents.put(
+                                        node.name,
+                                        new RestoreWithoutBackup(cluster.access(node.name), node)));
         return agents;
     }
 
@@ -153,83 +151,23 @@ final class RestoreModel implements EtcdKv, OperationModel {
         for (int id = 1; id < clusterTimeline; id++) {
             history.add(new TimelineHistory.Entry(new Timeline(id), Lsn.ZERO, "", null, null));
         }
-        return new ClusterViewCodec(_ -> {})
-                .decode(revision, keys)
+        return cluster.stored()
                 .withConfig(config)
                 .withHistory(new TimelineHistory(history))
                 .withMembers(running().stream().map(ModelNode::member).toList());
     }
 
     void put(String name, String value) {
-        KeyValue before = keys.get(name);
-        revision++;
-        keys.put(
-                name,
-                new KeyValue(
-                        Bytes.utf8(name),
-                        Bytes.utf8(value),
-                        before == null ? revision : before.createRevision(),
-                        revision,
-                        0));
-    }
-
-    @Override
-    public KvResult<TxnResult> txn(Txn txn, Duration timeout) {
-        boolean holds = txn.compares().stream().allMatch(this::holds);
-        for (Txn.Op change : holds ? txn.then() : txn.otherwise()) {
-            if (change instanceof Txn.Op.Put write) {
-                put(name(write.key()), write.value().text());
-            } else {
-                keys.remove(name(((Txn.Op.Delete) change).key()));
-            }
-        }
-        crashPoint.run();
-        return new KvResult.Answered<>(
-                new TxnResult(new Header(1, 1, revision, 1), holds, List.of()));
-    }
-
-    @Override
-    public KvResult<RangeResult> range(KeyRange range, Duration timeout) {
-        throw new UnsupportedOperationException("The steps read the view.");
-    }
-
-    @Override
-    public KvResult<GrantResult> leaseGrant(long ttlSeconds, Duration timeout) {
-        throw new UnsupportedOperationException("The barrier has no lease.");
-    }
-
-    @Override
-    public KvResult<LeaseRenewal> leaseKeepAliveOnce(long leaseId, Duration timeout) {
-        throw new UnsupportedOperationException("The barrier has no lease.");
-    }
-
-    private boolean holds(Txn.Compare compare) {
-        KeyValue key = keys.get(name(compare.key()));
-        return switch (compare) {
-            case Txn.Compare.CreateRevisionIs is ->
-                    is.revision() == (key == null ? 0 : key.createRevision());
-            case Txn.Compare.ModRevisionIs is ->
-                    is.revision() == (key == null ? 0 : key.modRevision());
-            case Txn.Compare.LeaseIs is -> is.leaseId() == (key == null ? 0 : key.leaseId());
-            case Txn.Compare.ValueIs is -> key != null && key.value().equals(is.value());
-        };
-    }
-
-    private static String name(Bytes key) {
-        return key.text().substring(KEYS.prefix().text().length());
+        cluster.etcd.put(FakeCluster.key(name), value);
     }
 
     /// The operation without its last step, which takes a backup with pgBackRest.
-    private record RestoreWithoutBackup(RestoreSite site) implements OperationKind {
+    private record RestoreWithoutBackup(ClusterAccess access, RestoreSite site)
+            implements OperationKind {
 
         @Override
         public String name() {
             return InPlaceRestoreOperation.KIND;
-        }
-
-        @Override
-        public AccessRole role(JsonNode parameters) {
-            return AccessRole.ADMIN;
         }
 
         @Override
@@ -246,7 +184,7 @@ final class RestoreModel implements EtcdKv, OperationModel {
 
         @Override
         public Map<String, StepAction> actions() {
-            return new InPlaceSteps(site).actions();
+            return new InPlaceSteps(access, site).actions();
         }
 
         @Override
@@ -287,35 +225,15 @@ final class RestoreModel implements EtcdKv, OperationModel {
         }
 
         @Override
-        public String name() {
-            return name;
-        }
-
-        @Override
-        public boolean wasPresent(String member) {
-            return view().member(member) != null;
-        }
-
-        @Override
-        public ClusterView view() {
-            return RestoreModel.this.view();
-        }
-
-        @Override
-        public RestoreBarrierStore barrier() {
-            return new RestoreBarrierStore(RestoreModel.this, KEYS);
-        }
-
-        @Override
         public @Nullable String obstacle(ClusterView view) {
             return null;
         }
 
         @Override
         public void prepareCopy(String operation, InPlaceRestoreRequest request, boolean hasPrimary)
-                throws BackupException {
+                throws BackupException, UnavailableException {
             Timeline claimed = InPlaceRules.unusedTimeline(view(), new CatalogSketch().build());
-            InPlaceSteps.require(barrier().claimTimeline(view(), claimed));
+            ClusterAccess.require(cluster.access(name).barrier().claimTimeline(view(), claimed));
             hasFiles = true;
             mustArchive = hasPrimary;
             crashPoint.run();

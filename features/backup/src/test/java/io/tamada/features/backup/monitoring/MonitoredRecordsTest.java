@@ -2,12 +2,13 @@ package io.tamada.features.backup.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.dcs.ClusterKeys;
+import io.tamada.features.api.ClusterAccess;
 import io.tamada.features.api.ClusterScene;
-import io.tamada.features.backup.RecordingKv;
-import io.tamada.features.backup.member.BackupRecords;
+import io.tamada.features.api.FakeCluster;
+import io.tamada.features.api.MemoryEtcd;
+import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.report.ProofResult;
-import io.tamada.features.backup.repository.BackupException;
+import io.tamada.rest.api.UnavailableException;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -17,8 +18,9 @@ class MonitoredRecordsTest {
     private static final ProofResult PROOF =
             new ProofResult(true, Instant.EPOCH, "b", "", 1, 1, 1, "", null);
 
-    private final RecordingKv kv = new RecordingKv();
-    private final BackupRecords etcd = new BackupRecords(kv, new ClusterKeys("service", "main"));
+    private final FakeCluster cluster = new FakeCluster();
+    private final MemoryEtcd kv = cluster.etcd;
+    private final ClusterAccess etcd = cluster.access("db1");
     private final ClusterScene clock = new ClusterScene();
     private final MonitoredRecords leader = new MonitoredRecords();
 
@@ -47,29 +49,30 @@ class MonitoredRecordsTest {
     @Test
     void anIdleLeaderSendsOneRequestAMinute() {
         run(60, readAt(1));
-        kv.requests = 0;
+        int before = kv.requests();
 
         run(600, readAt(1));
 
-        assertThat(kv.requests).isEqualTo(10);
+        assertThat(kv.requests() - before).isEqualTo(10);
     }
 
     @Test
-    void aNewLeaderAdoptsTheNewerSummaryOfItsPredecessor() throws BackupException {
+    void aNewLeaderAdoptsTheNewerSummaryOfItsPredecessor() throws UnavailableException {
         run(1, readAt(1));
         leader.forget();
-        etcd.write(ProofResult.RECORD, PROOF);
+        BackupServices.record(etcd, ProofResult.RECORD, ProofResult.class).write(PROOF);
         new MonitoredRecords().sync(etcd, clock.now(), readAt(2));
 
         run(1, readAt(1));
 
         assertThat(leader.stored()).isEqualTo(new MonitoredRecords.StoredRecords(readAt(2), PROOF));
-        assertThat(etcd.read(CatalogSummary.RECORD, CatalogSummary.class)).isEqualTo(readAt(2));
+        assertThat(BackupServices.record(etcd, CatalogSummary.RECORD, CatalogSummary.class).find())
+                .isEqualTo(readAt(2));
     }
 
     @Test
-    void theCopiesRemainWhileEtcdIsUnreachable() throws BackupException {
-        etcd.write(ProofResult.RECORD, PROOF);
+    void theCopiesRemainWhileEtcdIsUnreachable() throws UnavailableException {
+        BackupServices.record(etcd, ProofResult.RECORD, ProofResult.class).write(PROOF);
         run(60, readAt(1));
         kv.isDown = true;
 
@@ -78,6 +81,7 @@ class MonitoredRecordsTest {
 
         kv.isDown = false;
         run(10, readAt(2));
-        assertThat(etcd.read(CatalogSummary.RECORD, CatalogSummary.class)).isEqualTo(readAt(2));
+        assertThat(BackupServices.record(etcd, CatalogSummary.RECORD, CatalogSummary.class).find())
+                .isEqualTo(readAt(2));
     }
 }

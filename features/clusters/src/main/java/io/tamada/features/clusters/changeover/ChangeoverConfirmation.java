@@ -10,9 +10,7 @@ import io.tamada.features.clusters.host.NodeAccess;
 import io.tamada.features.clusters.lifecycle.DestroyClusterOperation;
 import io.tamada.features.clusters.lifecycle.LocalClusters;
 import io.tamada.features.clusters.step.BorrowedStep;
-import io.tamada.features.clusters.step.ClusterStep;
-import io.tamada.features.clusters.step.RuleStep;
-import io.tamada.features.clusters.step.StepMove;
+import io.tamada.features.clusters.step.ClusterSteps;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationKind;
 import io.tamada.features.operations.model.OperationParameters;
@@ -20,9 +18,9 @@ import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.PlanResult;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
+import io.tamada.features.operations.model.StepMove;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlSession;
-import io.tamada.rest.api.AccessRole;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.document.ClusterMember;
 import java.io.IOException;
@@ -59,11 +57,6 @@ public final class ChangeoverConfirmation implements OperationKind {
     @Override
     public String name() {
         return Changeover.CONFIRM;
-    }
-
-    @Override
-    public AccessRole role(JsonNode parameters) {
-        return AccessRole.ADMIN;
     }
 
     @Override
@@ -113,8 +106,8 @@ public final class ChangeoverConfirmation implements OperationKind {
         return new PlanResult.Planned(
                 steps,
                 Set.of(
-                        ClusterStep.lockOf(request.replaced()),
-                        ClusterStep.lockOf(request.replacement())),
+                        ClusterSteps.lockOf(request.replaced()),
+                        ClusterSteps.lockOf(request.replacement())),
                 List.of());
     }
 
@@ -137,12 +130,17 @@ public final class ChangeoverConfirmation implements OperationKind {
                                                         new DestroyClusterOperation.DestroyRequest(
                                                                 request(operation).replaced(),
                                                                 /* noBackup= */ false))));
-        actions.put(CHECK, new RuleStep(hasBoth, this::check));
-        actions.put(MOVE_DECLARATIONS, new RuleStep(hasBoth, this::moveDeclarations));
-        actions.put(BACK_UP, new RuleStep(hasBoth, this::backUp));
-        actions.put(EMPTY, new RuleStep(hasBoth, this::emptyHost));
-        actions.put(RELEASE, new RuleStep(hasReplacement, this::release));
+        actions.put(CHECK, ClusterSteps.rule(hasBoth, this::check));
+        actions.put(MOVE_DECLARATIONS, ClusterSteps.rule(hasBoth, this::moveDeclarations));
+        actions.put(BACK_UP, ClusterSteps.rule(hasBoth, this::backUp));
+        actions.put(EMPTY, ClusterSteps.rule(hasBoth, this::emptyHost));
+        actions.put(RELEASE, ClusterSteps.rule(hasReplacement, this::release));
         return actions;
+    }
+
+    @Override
+    public Duration checkInterval(OperationStep step) {
+        return ClusterSteps.checkInterval(step);
     }
 
     @Override
@@ -246,7 +244,7 @@ public final class ChangeoverConfirmation implements OperationKind {
     }
 
     /// Unlike `tamada cluster destroy`, this needs no repository, because the data lives on.
-    private StepMove backUp(DurableOperation operation) throws IOException, InterruptedException {
+    private StepMove backUp(DurableOperation operation) throws Exception {
         String name = request(operation).replaced();
         if (!host.hasCluster(name)
                 || host.backups().repositoryOf(host.node(name).config()) == null) {
@@ -254,14 +252,7 @@ public final class ChangeoverConfirmation implements OperationKind {
         }
         StepAction backup = Objects.requireNonNull(actions().get(DestroyClusterOperation.BACK_UP));
         OperationStep step = Objects.requireNonNull(operation.currentStep());
-        return new StepMove(
-                backup.check(operation, step),
-                () -> {
-                    if (backup.execute(operation, step)
-                            instanceof StepAction.ExecutionResult.Unsuccessful(String reason)) {
-                        throw new IOException(reason);
-                    }
-                });
+        return new StepMove(backup.check(operation, step), () -> backup.execute(operation, step));
     }
 
     /// The settings are removed last, because they keep `tamada db` from creating databases here.

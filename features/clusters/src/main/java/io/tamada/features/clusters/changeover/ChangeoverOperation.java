@@ -11,9 +11,7 @@ import io.tamada.features.clusters.lifecycle.ClusterRequest;
 import io.tamada.features.clusters.lifecycle.CreateClusterOperation;
 import io.tamada.features.clusters.lifecycle.LocalClusters;
 import io.tamada.features.clusters.step.BorrowedStep;
-import io.tamada.features.clusters.step.ClusterStep;
-import io.tamada.features.clusters.step.RuleStep;
-import io.tamada.features.clusters.step.StepMove;
+import io.tamada.features.clusters.step.ClusterSteps;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationKind;
 import io.tamada.features.operations.model.OperationParameters;
@@ -21,8 +19,9 @@ import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.PlanResult;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
+import io.tamada.features.operations.model.StepDefinition;
+import io.tamada.features.operations.model.StepMove;
 import io.tamada.postgres.sql.SqlFailure;
-import io.tamada.rest.api.AccessRole;
 import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
 import java.time.Duration;
@@ -73,11 +72,6 @@ public final class ChangeoverOperation implements OperationKind {
     @Override
     public String name() {
         return Changeover.RUN;
-    }
-
-    @Override
-    public AccessRole role(JsonNode parameters) {
-        return AccessRole.ADMIN;
     }
 
     @Override
@@ -146,7 +140,9 @@ public final class ChangeoverOperation implements OperationKind {
                         FINISH, "", "Move the attachments, and end the replication", STEP_TIMEOUT));
         return new PlanResult.Planned(
                 steps,
-                Set.of(ClusterStep.lockOf(request.source()), ClusterStep.lockOf(request.newName())),
+                Set.of(
+                        ClusterSteps.lockOf(request.source()),
+                        ClusterSteps.lockOf(request.newName())),
                 List.of());
     }
 
@@ -167,12 +163,14 @@ public final class ChangeoverOperation implements OperationKind {
         actions.put(ASSESS, step(hasOld, ChangeoverOperation::assess));
         actions.put(
                 RESERVE,
-                new RuleStep(
-                        hasOld,
-                        ChangeoverSite.using(
-                                sites,
-                                (operation, site) -> site.transfer(request(operation)).reserve()),
-                        step(hasOld, (operation, site) -> release(old(operation, site)))));
+                ClusterSteps.rule(
+                                hasOld,
+                                ChangeoverSite.using(
+                                        sites,
+                                        (operation, site) ->
+                                                site.transfer(request(operation)).reserve()))
+                        .undoneBy(
+                                step(hasOld, (operation, site) -> release(old(operation, site)))));
         actions.put(
                 CONFIGURE,
                 step(hasBoth, (operation, site) -> site.transfer(request(operation)).configure()));
@@ -193,17 +191,24 @@ public final class ChangeoverOperation implements OperationKind {
                                 (operation, site) -> site.transfer(request(operation)).verify())));
         actions.put(
                 SHUT_OUT,
-                new RuleStep(
-                        hasBoth,
-                        ChangeoverSite.using(sites, whileReplicating(ChangeoverOperation::shutOut)),
-                        step(hasOld, (operation, site) -> unlock(old(operation, site)))));
+                ClusterSteps.rule(
+                                hasBoth,
+                                ChangeoverSite.using(
+                                        sites, whileReplicating(ChangeoverOperation::shutOut)))
+                        .undoneBy(step(hasOld, (operation, site) -> unlock(old(operation, site)))));
         actions.put(OPEN, step(hasBoth, ChangeoverOperation::open));
         actions.put(FINISH, step(hasBoth, ChangeoverOperation::finish));
         return actions;
     }
 
-    private RuleStep step(Predicate<DurableOperation> canRunHere, ChangeoverSite.SiteRule rule) {
-        return new RuleStep(canRunHere, ChangeoverSite.using(sites, rule));
+    private StepDefinition step(
+            Predicate<DurableOperation> canRunHere, ChangeoverSite.SiteRule rule) {
+        return ClusterSteps.rule(canRunHere, ChangeoverSite.using(sites, rule));
+    }
+
+    @Override
+    public Duration checkInterval(OperationStep step) {
+        return ClusterSteps.checkInterval(step);
     }
 
     @Override

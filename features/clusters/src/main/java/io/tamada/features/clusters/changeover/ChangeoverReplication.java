@@ -4,7 +4,7 @@ import io.tamada.config.NodeDirectory;
 import io.tamada.features.api.logical.DatabasePair;
 import io.tamada.features.api.logical.RowReplication;
 import io.tamada.features.clusters.host.NodeAccess;
-import io.tamada.features.clusters.step.StepMove;
+import io.tamada.features.operations.model.StepMove;
 import io.tamada.postgres.config.ConnInfo;
 import io.tamada.postgres.files.StateDirectory;
 import io.tamada.postgres.pooler.PoolerRole;

@@ -6,17 +6,15 @@ import io.tamada.features.api.Changeover;
 import io.tamada.features.clusters.changeover.ChangeoverSite.ChangeoverParty;
 import io.tamada.features.clusters.host.HostMachine;
 import io.tamada.features.clusters.lifecycle.LocalClusters;
-import io.tamada.features.clusters.step.ClusterStep;
-import io.tamada.features.clusters.step.RuleStep;
-import io.tamada.features.clusters.step.StepMove;
+import io.tamada.features.clusters.step.ClusterSteps;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationKind;
 import io.tamada.features.operations.model.OperationParameters;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.PlanResult;
 import io.tamada.features.operations.model.StepAction;
+import io.tamada.features.operations.model.StepMove;
 import io.tamada.postgres.sql.SqlFailure;
-import io.tamada.rest.api.AccessRole;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -51,11 +49,6 @@ public final class ChangeoverRollback implements OperationKind {
     }
 
     @Override
-    public AccessRole role(JsonNode parameters) {
-        return AccessRole.ADMIN;
-    }
-
-    @Override
     public PlanResult plan(JsonNode parameters, ClusterView cluster) {
         return OperationParameters.plan(
                 parameters, Changeover.ChangeoverEnding.class, ChangeoverRollback::plan);
@@ -81,8 +74,8 @@ public final class ChangeoverRollback implements OperationKind {
                                                 .formatted(request.replaced()),
                                         STEP_TIMEOUT)),
                         Set.of(
-                                ClusterStep.lockOf(request.replaced()),
-                                ClusterStep.lockOf(request.replacement())),
+                                ClusterSteps.lockOf(request.replaced()),
+                                ClusterSteps.lockOf(request.replacement())),
                         List.of());
     }
 
@@ -95,9 +88,15 @@ public final class ChangeoverRollback implements OperationKind {
                         operation -> sites.get().mayHaveNodeOf(request(operation).replacement()));
         return Map.of(
                 SHUT_OUT,
-                new RuleStep(hasBoth, ChangeoverSite.using(sites, ChangeoverRollback::shutOut)),
+                ClusterSteps.rule(
+                        hasBoth, ChangeoverSite.using(sites, ChangeoverRollback::shutOut)),
                 REOPEN,
-                new RuleStep(hasOld, ChangeoverSite.using(sites, ChangeoverRollback::reopen)));
+                ClusterSteps.rule(hasOld, ChangeoverSite.using(sites, ChangeoverRollback::reopen)));
+    }
+
+    @Override
+    public Duration checkInterval(OperationStep step) {
+        return ClusterSteps.checkInterval(step);
     }
 
     @Override

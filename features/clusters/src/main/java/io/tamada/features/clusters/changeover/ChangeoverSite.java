@@ -2,9 +2,9 @@ package io.tamada.features.clusters.changeover;
 
 import io.tamada.features.api.Changeover;
 import io.tamada.features.api.ChangeoverSettings;
-import io.tamada.features.clusters.step.StepMove;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.StepAction;
+import io.tamada.features.operations.model.StepMove;
 import io.tamada.postgres.sql.SqlFailure;
 import java.io.IOException;
 import java.util.List;

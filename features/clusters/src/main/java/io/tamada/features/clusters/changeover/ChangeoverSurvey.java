@@ -64,7 +64,7 @@ public record ChangeoverSurvey(HostMachine host, Changeover.ChangeoverRequest re
 
     private @Nullable ClusterRequest examine(Diagnosis diagnosis)
             throws IOException, SqlFailure, InterruptedException {
-        ClusterInventory inventory = host.registry().read();
+        ClusterInventory inventory = host.inventory();
         String obstacle = obstacle(inventory);
         if (obstacle != null) {
             diagnosis.fail("cluster", obstacle, "");

@@ -46,9 +46,7 @@ public record ChangeoverUpkeep(HostMachine host, ChangeoverCluster replaced) {
         ChangeoverSettings settings = replaced.settings();
         String target = settings.target();
         ClusterInfo info =
-                target == null
-                        ? null
-                        : new ClusterInspector(host).find(host.registry().read(), target);
+                target == null ? null : new ClusterInspector(host).find(host.inventory(), target);
         if (info == null || !info.state().equals(ClusterInfo.RUNNING) || !settings.isReplaced()) {
             return;
         }

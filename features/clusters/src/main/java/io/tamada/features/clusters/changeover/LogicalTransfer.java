@@ -23,7 +23,7 @@ import io.tamada.features.clusters.host.NodeAccess;
 import io.tamada.features.clusters.inventory.ClusterInventory;
 import io.tamada.features.clusters.inventory.DedicatedCluster;
 import io.tamada.features.clusters.step.OperationLauncher;
-import io.tamada.features.clusters.step.StepMove;
+import io.tamada.features.operations.model.StepMove;
 import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlSession;
@@ -140,7 +140,7 @@ final class LogicalTransfer implements ChangeoverSite.ChangeoverTransfer, AutoCl
                             ChangeoverParameters.newServerRestartQuery(),
                             "The settings are in effect.");
         }
-        ClusterInventory inventory = host.registry().read();
+        ClusterInventory inventory = host.inventory();
         DedicatedCluster before = inventory.find(old.name());
         DedicatedCluster after = inventory.find(target.name());
         if (after == null) {
@@ -364,8 +364,12 @@ final class LogicalTransfer implements ChangeoverSite.ChangeoverTransfer, AutoCl
         void apply(CopyCompletion completion) throws IOException, SqlFailure, InterruptedException;
     }
 
+    private interface SideWork {
+        void apply() throws IOException, SqlFailure, InterruptedException;
+    }
+
     /// @param meanwhile runs in this thread.
-    private void forEachDatabase(CompletionWork work, StepMove.MoveChange meanwhile)
+    private void forEachDatabase(CompletionWork work, SideWork meanwhile)
             throws IOException, SqlFailure, InterruptedException {
         try (var tasks = new CopyTasks<CopyCompletion>()) {
             List<Future<CopyCompletion>> running = new ArrayList<>();

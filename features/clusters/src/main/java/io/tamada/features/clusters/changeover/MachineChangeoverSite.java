@@ -44,7 +44,7 @@ final class MachineChangeoverSite implements ChangeoverSite {
 
     @Override
     public boolean isSuccessor(String cluster, String other) throws IOException {
-        ClusterInventory inventory = host.registry().read();
+        ClusterInventory inventory = host.inventory();
         DedicatedCluster record = inventory.find(cluster);
         DedicatedCluster otherRecord = inventory.find(other);
         return !host.isHost(cluster)

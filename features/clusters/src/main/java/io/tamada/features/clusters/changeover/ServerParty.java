@@ -9,7 +9,7 @@ import io.tamada.features.api.logical.ExtensionCopy;
 import io.tamada.features.api.logical.RowReplication;
 import io.tamada.features.clusters.host.HostMachine;
 import io.tamada.features.clusters.host.NodeAccess;
-import io.tamada.features.clusters.step.StepMove;
+import io.tamada.features.operations.model.StepMove;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlSession;
 import java.io.IOException;

@@ -38,7 +38,7 @@ public final class ClusterInspector {
     }
 
     public ClusterInfo.ClusterListing list() throws IOException {
-        ClusterInventory inventory = host.registry().read();
+        ClusterInventory inventory = host.inventory();
         List<ClusterInfo> all = new ArrayList<>(List.of(related(describeHost(false), inventory)));
         for (DedicatedCluster cluster : inventory.clusters()) {
             all.add(related(describe(cluster, false, true), inventory));

@@ -142,7 +142,7 @@ public final class ClusterRelay implements HostedClusters {
 
     private ClusterInventory inventory() {
         try {
-            return host.registry().read();
+            return host.inventory();
         } catch (IOException failure) {
             // The databases of a cluster that has never been a host do not depend on etcd.
             if (Files.notExists(host.directory())) {

@@ -7,10 +7,11 @@ import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.EventKind;
 import io.tamada.core.loop.Snapshot;
-import io.tamada.features.api.ClusterEventRecorder;
+import io.tamada.features.api.EtcdRecord;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.api.SharedRepository;
-import io.tamada.features.clusters.inventory.ClusterRegistry;
+import io.tamada.features.clusters.inventory.ClusterInventory;
+import io.tamada.features.clusters.inventory.DedicatedCluster;
 import io.tamada.features.clusters.inventory.ServiceRequest;
 import io.tamada.node.EtcdTrust;
 import io.tamada.node.NodeSecret;
@@ -30,6 +31,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// This machine as a member of the host cluster.
@@ -45,20 +47,37 @@ public final class HostMachine {
 
     private final FeatureContext context;
     private final Path file;
-    private final ClusterRegistry registry;
+    private final EtcdRecord<ClusterInventory> registry;
 
     public HostMachine(FeatureContext context, Path file) {
         this.context = context;
         this.file = file;
-        this.registry = new ClusterRegistry(context);
+        this.registry =
+                new EtcdRecord<>(
+                        context.cluster(),
+                        context.cluster().keys().dedicatedClusters,
+                        ClusterInventory.class,
+                        ClusterInventory.FORMAT);
     }
 
     public FeatureContext context() {
         return context;
     }
 
-    public ClusterRegistry registry() {
-        return registry;
+    public ClusterInventory inventory() throws IOException {
+        return registry.read(ClusterInventory.EMPTY);
+    }
+
+    /// Applies the change atomically, and returns the result. It may be computed more than once.
+    public ClusterInventory updateInventory(UnaryOperator<ClusterInventory> change)
+            throws IOException {
+        return registry.update(ClusterInventory.EMPTY, change);
+    }
+
+    /// Changes the record of one cluster, if it exists.
+    public void updateCluster(String id, UnaryOperator<DedicatedCluster> change)
+            throws IOException {
+        var _ = updateInventory(inventory -> inventory.changed(id, change));
     }
 
     public String name() {
@@ -83,7 +102,7 @@ public final class HostMachine {
 
     /// Whether the host cluster or a dedicated cluster, on any machine, has this name.
     public boolean hasCluster(String name) throws IOException {
-        return isHost(name) || registry.read().find(name) != null;
+        return isHost(name) || inventory().find(name) != null;
     }
 
     /// Returns the configuration file of this machine's node of the host cluster or of a dedicated
@@ -137,10 +156,7 @@ public final class HostMachine {
     }
 
     public void record(EventKind kind, String text, String actor) {
-        ClusterEventRecorder recorder = context.features().find(ClusterEventRecorder.class);
-        if (recorder != null) {
-            recorder.record(kind, "", text, actor);
-        }
+        context.cluster().record(kind, "", text, actor);
     }
 
     /// Whether new nodes get a systemd unit, which enforces their limits.

@@ -40,7 +40,7 @@ public final class InheritedBackups {
         if (location == null || !host.backups().isUnconfigured(NodeAccess.of(config).config())) {
             return;
         }
-        host.registry().change(cluster.id(), it -> it.withBackupLocation(location));
+        host.updateCluster(cluster.id(), it -> it.withBackupLocation(location));
         SharedRepository.SetupInvocation setup = host.backups().prepareSetup(location);
         host.run(config, setup.arguments(), setup.variables());
         LOG.info("The dedicated cluster {} is backed up to {}", cluster.name(), location);
@@ -61,7 +61,7 @@ public final class InheritedBackups {
         ClusterInventory inventory =
                 stored.remembering(copy).equals(stored)
                         ? stored
-                        : host.registry().update(all -> all.remembering(copy));
+                        : host.updateInventory(all -> all.remembering(copy));
         if (!inventory.withKeptBackups().equals(copy)) {
             Files.createDirectories(Objects.requireNonNull(file.getParent()));
             var _ = DurableFiles.replace(file, ApiJson.text(inventory.withKeptBackups()) + "\n");
@@ -84,6 +84,6 @@ public final class InheritedBackups {
                     "The backups in {} have expired, but are kept, because another cluster has added a backup",
                     location);
         }
-        var _ = host.registry().update(all -> all.withoutBackupsOf(destroyed.id()));
+        var _ = host.updateInventory(all -> all.withoutBackupsOf(destroyed.id()));
     }
 }

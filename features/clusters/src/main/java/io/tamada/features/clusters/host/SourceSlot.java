@@ -69,7 +69,7 @@ public final class SourceSlot {
                 return;
             }
         }
-        var _ = host.registry().update(all -> all.without(released));
+        var _ = host.updateInventory(all -> all.without(released));
     }
 
     /// Waits until a released slot has been removed, unless its source is down.
@@ -77,7 +77,7 @@ public final class SourceSlot {
     /// @param result the message of the step that is otherwise complete.
     public static StepCheck checkRemoval(HostMachine host, String slot, String result)
             throws IOException {
-        ClusterInventory inventory = host.registry().read();
+        ClusterInventory inventory = host.inventory();
         for (ClusterInventory.ReleasedSlot released : inventory.releasedSlots()) {
             if (released.slot().equals(slot)) {
                 // The request makes the machines read the inventory now.

@@ -46,6 +46,8 @@ public record ClusterInventory(
     public record ReleasedSlot(String source, String slot) {}
 
     public ClusterInventory {
+        // A document without this list is damaged.
+        Objects.requireNonNull(destroyed);
         releasedSlots = Objects.requireNonNullElse(releasedSlots, List.of());
         boolean hasOrigins = clusters.stream().anyMatch(it -> it.origin() != null);
         format = hasOrigins || !releasedSlots.isEmpty() ? FORMAT : 1;

@@ -10,7 +10,7 @@ import io.tamada.features.clusters.host.HostReport;
 import io.tamada.features.clusters.inventory.ClusterInfo;
 import io.tamada.features.clusters.inventory.DedicatedCluster;
 import io.tamada.features.clusters.inventory.DedicatedSettings;
-import io.tamada.features.clusters.step.ClusterStep;
+import io.tamada.features.clusters.step.ClusterSteps;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationKind;
 import io.tamada.features.operations.model.OperationParameters;
@@ -18,7 +18,6 @@ import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.PlanResult;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
-import io.tamada.rest.api.AccessRole;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -93,17 +92,13 @@ public final class CreateClusterOperation implements OperationKind {
                         kind.origin.copiesData()
                                 ? HostMachine.COMMAND_TIMEOUT
                                 : Duration.ofMinutes(5)));
-        return new PlanResult.Planned(steps, Set.of(ClusterStep.lockOf(request.name())), List.of());
+        return new PlanResult.Planned(
+                steps, Set.of(ClusterSteps.lockOf(request.name())), List.of());
     }
 
     @Override
     public String name() {
         return kind.operation;
-    }
-
-    @Override
-    public AccessRole role(JsonNode parameters) {
-        return AccessRole.ADMIN;
     }
 
     @Override
@@ -118,11 +113,16 @@ public final class CreateClusterOperation implements OperationKind {
                 PLACE,
                 new PlacementStep(kind, host, local),
                 RESERVE,
-                new SlotReservationStep(host, local),
+                ClusterSteps.undoneByEarlierSteps(new SlotReservationStep(host, local)),
                 COPY,
-                new DataCopyStep(host),
+                ClusterSteps.undoneByEarlierSteps(new DataCopyStep(host)),
                 START,
-                new NodeStartStep());
+                ClusterSteps.undoneByEarlierSteps(new NodeStartStep()));
+    }
+
+    @Override
+    public Duration checkInterval(OperationStep step) {
+        return ClusterSteps.checkInterval(step);
     }
 
     @Override
@@ -130,7 +130,7 @@ public final class CreateClusterOperation implements OperationKind {
         String unlimited = operation.notes().getOrDefault(WITHOUT_LIMITS, "");
         return "The cluster %s %s.%s"
                 .formatted(
-                        ClusterStep.nameOf(operation),
+                        ClusterSteps.nameOf(operation),
                         kind == CreationKind.FOLLOW
                                 ? "follows " + operation.parameters().path("source").asText()
                                 : "is writable",
@@ -140,24 +140,16 @@ public final class CreateClusterOperation implements OperationKind {
                                         .formatted(unlimited));
     }
 
-    private final class NodeStartStep extends ClusterStep {
-
-        /// The agents need several seconds of processor time before the first of them responds.
-        @Override
-        protected Duration pauseAfter(StepCheck waiting) {
-            return waiting.message().matches("Waiting for the (primary|leader) .*")
-                    ? Duration.ofSeconds(1)
-                    : super.pauseAfter(waiting);
-        }
+    private final class NodeStartStep implements StepAction {
 
         @Override
         public boolean canRunHere(DurableOperation operation, OperationStep step) {
-            return kind != CreationKind.FORK || local.mayHaveNodeOf(nameOf(operation));
+            return kind != CreationKind.FORK || local.mayHaveNodeOf(ClusterSteps.nameOf(operation));
         }
 
         @Override
-        protected StepCheck inspect(DurableOperation operation) throws IOException {
-            DedicatedCluster cluster = host.registry().read().find(nameOf(operation));
+        public StepCheck check(DurableOperation operation, OperationStep step) throws IOException {
+            DedicatedCluster cluster = host.inventory().find(ClusterSteps.nameOf(operation));
             if (cluster == null) {
                 return StepCheck.fail("The record of the cluster is gone.");
             } else if (cluster.created()) {
@@ -190,17 +182,17 @@ public final class CreateClusterOperation implements OperationKind {
         }
 
         @Override
-        protected void apply(DurableOperation operation) throws IOException {
+        public void execute(DurableOperation operation, OperationStep step) throws IOException {
             if (kind == CreationKind.FORK) {
-                ForkLogins.replace(host.node(nameOf(operation)));
+                ForkLogins.replace(host.node(ClusterSteps.nameOf(operation)));
             }
-            host.registry().change(operation.id(), DedicatedCluster::asCreated);
+            host.updateCluster(operation.id(), DedicatedCluster::asCreated);
             String source = operation.parameters().path("source").asText();
             host.record(
                     EventKind.CLUSTER_CREATED,
                     "The cluster %s has been created%s."
                             .formatted(
-                                    nameOf(operation),
+                                    ClusterSteps.nameOf(operation),
                                     switch (kind) {
                                         case CREATE -> "";
                                         case FOLLOW -> " as a follower of " + source;

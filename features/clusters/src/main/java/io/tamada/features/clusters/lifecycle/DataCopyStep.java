@@ -15,10 +15,11 @@ import io.tamada.features.clusters.host.SourceIdentity;
 import io.tamada.features.clusters.inventory.ClusterInfo;
 import io.tamada.features.clusters.inventory.ClusterOrigin;
 import io.tamada.features.clusters.inventory.DedicatedCluster;
-import io.tamada.features.clusters.step.ClusterStep;
+import io.tamada.features.clusters.step.ClusterSteps;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationParameters;
 import io.tamada.features.operations.model.OperationStep;
+import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
 import io.tamada.node.LastKnownConfig;
 import io.tamada.platform.files.DurableFiles;
@@ -47,7 +48,7 @@ import org.jspecify.annotations.Nullable;
 /// Fills the data directory of a new follower or fork on its first machine, which also has a node
 /// of the source. The copy is complete, and has its own configuration, before any node is started.
 /// The data is removed together with the cluster's record, so this step has nothing to undo.
-final class DataCopyStep extends ClusterStep {
+final class DataCopyStep implements StepAction {
 
     /// The note of the operation that names the first machine.
     static final String FIRST_MACHINE = "first_machine";
@@ -97,8 +98,8 @@ final class DataCopyStep extends ClusterStep {
     }
 
     @Override
-    protected StepCheck inspect(DurableOperation operation) throws IOException {
-        DedicatedCluster cluster = host.registry().read().find(nameOf(operation));
+    public StepCheck check(DurableOperation operation, OperationStep step) throws IOException {
+        DedicatedCluster cluster = host.inventory().find(ClusterSteps.nameOf(operation));
         if (cluster == null) {
             return StepCheck.fail("The record of the cluster is gone.");
         } else if (!cluster.awaitsData()) {
@@ -112,7 +113,7 @@ final class DataCopyStep extends ClusterStep {
         // A failover of the source must not use up the attempts of this step.
         String source = Objects.requireNonNull(cluster.origin()).source();
         if (!operation.parameters().hasNonNull("at")) {
-            ClusterInfo info = new ClusterInspector(host).find(host.registry().read(), source);
+            ClusterInfo info = new ClusterInspector(host).find(host.inventory(), source);
             if (info != null && info.leader() == null) {
                 return StepCheck.waiting("Waiting for a primary in %s.".formatted(source));
             }
@@ -121,9 +122,9 @@ final class DataCopyStep extends ClusterStep {
     }
 
     @Override
-    protected void apply(DurableOperation operation)
+    public void execute(DurableOperation operation, OperationStep step)
             throws IOException, SecretStoreException, InterruptedException {
-        DedicatedCluster cluster = host.registry().read().find(nameOf(operation));
+        DedicatedCluster cluster = host.inventory().find(ClusterSteps.nameOf(operation));
         if (cluster == null || !cluster.awaitsData()) {
             return;
         }
@@ -161,7 +162,7 @@ final class DataCopyStep extends ClusterStep {
         // An agent prefers this file to the initial settings in its configuration file.
         var _ = DurableFiles.replace(data.resolve("patroni.dynamic.json"), config.toString());
         DurableFiles.deleteTree(work);
-        host.registry().change(cluster.id(), it -> it.withOrigin(ClusterOrigin::withData));
+        host.updateCluster(cluster.id(), it -> it.withOrigin(ClusterOrigin::withData));
     }
 
     private static void takeBaseBackup(
@@ -261,7 +262,7 @@ final class DataCopyStep extends ClusterStep {
     private ObjectNode standbyCluster(NodeAccess source, DedicatedCluster follower)
             throws IOException {
         ClusterInfo info =
-                new ClusterInspector(host).find(host.registry().read(), source.agent().scope());
+                new ClusterInspector(host).find(host.inventory(), source.agent().scope());
         if (info == null || info.leader() == null) {
             throw new IOException(
                     "The cluster %s has no primary.".formatted(source.agent().scope()));

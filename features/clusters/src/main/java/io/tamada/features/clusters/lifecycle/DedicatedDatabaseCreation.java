@@ -6,8 +6,7 @@ import io.tamada.core.cluster.ClusterView;
 import io.tamada.features.api.HostedClusters;
 import io.tamada.features.clusters.host.ClusterRelay;
 import io.tamada.features.clusters.host.HostMachine;
-import io.tamada.features.clusters.step.ClusterStep;
-import io.tamada.features.clusters.step.RelayedStep;
+import io.tamada.features.clusters.step.ClusterSteps;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationKind;
 import io.tamada.features.operations.model.OperationParameters;
@@ -15,7 +14,6 @@ import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.PlanResult;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
-import io.tamada.rest.api.AccessRole;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -53,11 +51,6 @@ public final class DedicatedDatabaseCreation implements OperationKind {
     @Override
     public String name() {
         return HostedClusters.CREATE_DATABASE;
-    }
-
-    @Override
-    public AccessRole role(JsonNode parameters) {
-        return AccessRole.ADMIN;
     }
 
     /// Returns what is wrong with the name of a database, or null.
@@ -100,19 +93,24 @@ public final class DedicatedDatabaseCreation implements OperationKind {
     }
 
     @Override
+    public Duration checkInterval(OperationStep step) {
+        return ClusterSteps.checkInterval(step);
+    }
+
+    @Override
     public String summary(DurableOperation operation) {
         return creation.summary(operation);
     }
 
-    private final class DatabaseCreationStep extends RelayedStep {
+    private final class DatabaseCreationStep implements StepAction {
 
         /// The cluster marks the database as dedicated last, after it has installed the extensions.
         @Override
-        protected StepCheck inspect(DurableOperation operation) {
+        public StepCheck check(DurableOperation operation, OperationStep step) {
             String database = operation.parameters().path("database").asText();
             JsonNode list =
                     relay.send(
-                            ClusterStep.nameOf(operation),
+                            ClusterSteps.nameOf(operation),
                             HostedClusters.RelayedRequest.get("/v1/databases"));
             return list.path("databases")
                             .valueStream()
@@ -125,12 +123,12 @@ public final class DedicatedDatabaseCreation implements OperationKind {
         }
 
         @Override
-        protected void apply(DurableOperation operation) {
+        public void execute(DurableOperation operation, OperationStep step) {
             ObjectNode body = operation.parameters().deepCopy();
             body.set("name", body.path("database"));
             var _ =
                     relay.send(
-                            ClusterStep.nameOf(operation),
+                            ClusterSteps.nameOf(operation),
                             new HostedClusters.RelayedRequest(
                                     "POST",
                                     "/v1/databases?dedicated=true",

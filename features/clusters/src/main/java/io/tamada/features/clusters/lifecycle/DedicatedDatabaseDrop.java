@@ -6,8 +6,7 @@ import io.tamada.core.cluster.ClusterView;
 import io.tamada.features.api.HostedClusters;
 import io.tamada.features.clusters.host.ClusterRelay;
 import io.tamada.features.clusters.host.HostMachine;
-import io.tamada.features.clusters.step.ClusterStep;
-import io.tamada.features.clusters.step.RelayedStep;
+import io.tamada.features.clusters.step.ClusterSteps;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationKind;
 import io.tamada.features.operations.model.OperationParameters;
@@ -15,7 +14,6 @@ import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.PlanResult;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
-import io.tamada.rest.api.AccessRole;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -45,11 +43,6 @@ public final class DedicatedDatabaseDrop implements OperationKind {
     @Override
     public String name() {
         return HostedClusters.DROP_DATABASE;
-    }
-
-    @Override
-    public AccessRole role(JsonNode parameters) {
-        return AccessRole.ADMIN;
     }
 
     @Override
@@ -87,12 +80,17 @@ public final class DedicatedDatabaseDrop implements OperationKind {
     }
 
     @Override
+    public Duration checkInterval(OperationStep step) {
+        return ClusterSteps.checkInterval(step);
+    }
+
+    @Override
     public String summary(DurableOperation operation) {
         return destruction.summary(operation);
     }
 
     /// Records the operation in the database's catalog, after which `db undrop` is refused.
-    private final class DropCommitStep extends RelayedStep {
+    private final class DropCommitStep implements StepAction {
 
         private final boolean commits;
 
@@ -106,10 +104,10 @@ public final class DedicatedDatabaseDrop implements OperationKind {
         }
 
         @Override
-        protected StepCheck inspect(DurableOperation operation) {
+        public StepCheck check(DurableOperation operation, OperationStep step) {
             JsonNode details =
                     relay.send(
-                            ClusterStep.nameOf(operation),
+                            ClusterSteps.nameOf(operation),
                             HostedClusters.RelayedRequest.get(path(operation)));
             if (details.at("/drop/removal_operation").asText().equals(operation.id()) != commits) {
                 return StepCheck.execute("Updating the record of the database.");
@@ -119,10 +117,10 @@ public final class DedicatedDatabaseDrop implements OperationKind {
         }
 
         @Override
-        protected void apply(DurableOperation operation) {
+        public void execute(DurableOperation operation, OperationStep step) {
             var _ =
                     relay.send(
-                            ClusterStep.nameOf(operation),
+                            ClusterSteps.nameOf(operation),
                             HostedClusters.RelayedRequest.of(
                                     "POST",
                                     path(operation) + "/removal",

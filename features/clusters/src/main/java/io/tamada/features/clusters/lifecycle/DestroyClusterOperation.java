@@ -9,7 +9,7 @@ import io.tamada.features.clusters.host.ClusterRelay;
 import io.tamada.features.clusters.host.HostMachine;
 import io.tamada.features.clusters.host.NodeAccess;
 import io.tamada.features.clusters.inventory.ClusterInventory;
-import io.tamada.features.clusters.step.ClusterStep;
+import io.tamada.features.clusters.step.ClusterSteps;
 import io.tamada.features.operations.DependencyStatus;
 import io.tamada.features.operations.command.OperationDocument;
 import io.tamada.features.operations.model.DurableOperation;
@@ -20,7 +20,6 @@ import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.PlanResult;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
-import io.tamada.rest.api.AccessRole;
 import io.tamada.rest.api.ProblemException;
 import java.io.IOException;
 import java.time.Duration;
@@ -70,18 +69,13 @@ public final class DestroyClusterOperation implements OperationKind {
                                         "Take a final backup",
                                         HostMachine.COMMAND_TIMEOUT),
                                 remove),
-                Set.of(ClusterStep.lockOf(request.name())),
+                Set.of(ClusterSteps.lockOf(request.name())),
                 List.of());
     }
 
     @Override
     public String name() {
         return KIND;
-    }
-
-    @Override
-    public AccessRole role(JsonNode parameters) {
-        return AccessRole.ADMIN;
     }
 
     @Override
@@ -94,59 +88,49 @@ public final class DestroyClusterOperation implements OperationKind {
     public Map<String, StepAction> actions() {
         return Map.of(
                 BACK_UP,
-                new DependencyGuard(new FinalBackupStep(), host),
+                guarded(new FinalBackupStep()),
                 REMOVE,
-                new DependencyGuard(new RemovalStep(host, false), host));
+                guarded(new RemovalStep(host, false)));
+    }
+
+    @Override
+    public Duration checkInterval(OperationStep step) {
+        return ClusterSteps.checkInterval(step);
     }
 
     @Override
     public String summary(DurableOperation operation) {
-        return "The cluster %s no longer exists.".formatted(ClusterStep.nameOf(operation));
+        return "The cluster %s no longer exists.".formatted(ClusterSteps.nameOf(operation));
     }
 
     /// Fails a step that has not begun if an unconfirmed operation depends on the cluster. The
     /// confirmation of a changeover borrows the steps, and is the way to remove the cluster.
-    private record DependencyGuard(StepAction action, HostMachine host) implements StepAction {
+    private StepAction guarded(StepAction action) {
+        return ClusterSteps.undoneByEarlierSteps(action)
+                .checkedBy(
+                        (operation, step) -> {
+                            String conflict =
+                                    step.executed() || operation.kind().equals(Changeover.CONFIRM)
+                                            ? null
+                                            : conflict(ClusterSteps.nameOf(operation));
+                            return conflict == null
+                                    ? action.check(operation, step)
+                                    : StepCheck.fail(conflict);
+                        });
+    }
 
-        @Override
-        public boolean canRunHere(DurableOperation operation, OperationStep step) {
-            return action.canRunHere(operation, step);
-        }
-
-        @Override
-        public StepCheck check(DurableOperation operation, OperationStep step)
-                throws InterruptedException {
-            String conflict =
-                    step.executed() || operation.kind().equals(Changeover.CONFIRM)
-                            ? null
-                            : conflict(ClusterStep.nameOf(operation));
-            return conflict == null ? action.check(operation, step) : StepCheck.fail(conflict);
-        }
-
-        private @Nullable String conflict(String name) {
-            var request = HostedClusters.RelayedRequest.get(DependencyStatus.PATH);
-            try {
-                return DependencyStatus.conflictWithDestruction(
-                        name, new ClusterRelay(host).send(name, request));
-            } catch (ProblemException _) {
-                // It must be possible to destroy a cluster whose nodes are lost.
-                return null;
-            }
-        }
-
-        @Override
-        public ExecutionResult execute(DurableOperation operation, OperationStep step)
-                throws InterruptedException {
-            return action.execute(operation, step);
-        }
-
-        @Override
-        public StepAction undo() {
-            return action.undo();
+    private @Nullable String conflict(String name) {
+        var request = HostedClusters.RelayedRequest.get(DependencyStatus.PATH);
+        try {
+            return DependencyStatus.conflictWithDestruction(
+                    name, new ClusterRelay(host).send(name, request));
+        } catch (ProblemException _) {
+            // It must be possible to destroy a cluster whose nodes are lost.
+            return null;
         }
     }
 
-    private final class FinalBackupStep extends ClusterStep {
+    private final class FinalBackupStep implements StepAction {
 
         private static String note(DurableOperation operation) {
             return "final backup of operation " + operation.id();
@@ -155,26 +139,28 @@ public final class DestroyClusterOperation implements OperationKind {
         /// Any agent can report that a cluster does not exist.
         @Override
         public boolean canRunHere(DurableOperation operation, OperationStep step) {
-            return local.mayHaveNodeOf(nameOf(operation));
+            return local.mayHaveNodeOf(ClusterSteps.nameOf(operation));
         }
 
         @Override
-        protected StepCheck inspect(DurableOperation operation) throws IOException {
-            ClusterInventory inventory = host.registry().read();
-            if (inventory.find(nameOf(operation)) == null) {
+        public StepCheck check(DurableOperation operation, OperationStep step) throws IOException {
+            ClusterInventory inventory = host.inventory();
+            if (inventory.find(ClusterSteps.nameOf(operation)) == null) {
                 return StepCheck.fail(
-                        "There is no dedicated cluster named %s.".formatted(nameOf(operation)));
+                        "There is no dedicated cluster named %s."
+                                .formatted(ClusterSteps.nameOf(operation)));
             }
             String obstacle =
                     RemovalStep.obstacle(
-                            nameOf(operation), inventory.dependentsOf(nameOf(operation)));
+                            ClusterSteps.nameOf(operation),
+                            inventory.dependentsOf(ClusterSteps.nameOf(operation)));
             if (obstacle != null) {
                 return StepCheck.fail(obstacle);
             }
             NodeAccess node;
             ClusterConfig config;
             try {
-                node = host.node(nameOf(operation));
+                node = host.node(ClusterSteps.nameOf(operation));
                 config = node.config();
             } catch (IOException failure) {
                 return refusal(String.valueOf(failure.getMessage()).replaceFirst("\\.?$", "."));
@@ -205,9 +191,10 @@ public final class DestroyClusterOperation implements OperationKind {
         }
 
         @Override
-        protected void apply(DurableOperation operation) throws IOException, InterruptedException {
+        public void execute(DurableOperation operation, OperationStep step)
+                throws IOException, InterruptedException {
             host.run(
-                    host.requireConfig(nameOf(operation)),
+                    host.requireConfig(ClusterSteps.nameOf(operation)),
                     List.of("backup", "create", "--full", "--note=" + note(operation)),
                     Map.of());
         }

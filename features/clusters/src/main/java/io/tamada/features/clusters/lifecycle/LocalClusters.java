@@ -93,13 +93,13 @@ public final class LocalClusters {
 
     /// @throws IOException if the inventory cannot be read.
     public void reconcile() throws IOException, InterruptedException {
-        ClusterInventory inventory = host.registry().read();
+        ClusterInventory inventory = host.inventory();
         for (DedicatedCluster copy : copies()) {
             if (inventory.isDestroyed(copy.id())) {
                 attempt(copy, () -> remove(copy));
             } else if (inventory.find(copy.name()) == null) {
                 // etcd has lost the record.
-                inventory = host.registry().update(present -> present.with(copy));
+                inventory = host.updateInventory(present -> present.with(copy));
             }
         }
         lastRead = inventory;

@@ -17,7 +17,7 @@ import io.tamada.features.clusters.inventory.DedicatedSettings;
 import io.tamada.features.clusters.inventory.PortBlock;
 import io.tamada.features.clusters.inventory.ResourcePlan;
 import io.tamada.features.clusters.lifecycle.ClusterRequest.Placement;
-import io.tamada.features.clusters.step.ClusterStep;
+import io.tamada.features.clusters.step.ClusterSteps;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationParameters;
 import io.tamada.features.operations.model.OperationStep;
@@ -36,7 +36,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Chooses the machines and the ports of a new cluster, and stores its secret and its record.
-final class PlacementStep extends ClusterStep {
+final class PlacementStep implements StepAction {
 
     private static final int SECRET_BYTES = 24;
 
@@ -65,9 +65,9 @@ final class PlacementStep extends ClusterStep {
     }
 
     @Override
-    protected StepCheck inspect(DurableOperation operation) throws IOException {
-        ClusterInventory inventory = host.registry().read();
-        DedicatedCluster existing = inventory.find(nameOf(operation));
+    public StepCheck check(DurableOperation operation, OperationStep step) throws IOException {
+        ClusterInventory inventory = host.inventory();
+        DedicatedCluster existing = inventory.find(ClusterSteps.nameOf(operation));
         if (existing != null && existing.id().equals(operation.id())) {
             return StepCheck.done(
                             "PostgreSQL %d will run on %s, with the ports %d to %d."
@@ -88,7 +88,7 @@ final class PlacementStep extends ClusterStep {
             throws IOException {
         ClusterRequest request = requestOf(operation);
         DedicatedSettings settings = DedicatedSettings.of(host.config());
-        String name = nameOf(operation);
+        String name = ClusterSteps.nameOf(operation);
         ResourcePlan plan = request.planIn(settings);
         if (inventory.find(name) != null || host.isHost(name)) {
             return new Proposal(null, "A cluster named %s already exists.".formatted(name));
@@ -256,8 +256,9 @@ final class PlacementStep extends ClusterStep {
 
     /// If another operation takes the ports first, nothing is stored, and the step is repeated.
     @Override
-    protected void apply(DurableOperation operation) throws IOException, SecretStoreException {
-        DedicatedCluster cluster = propose(operation, host.registry().read()).cluster();
+    public void execute(DurableOperation operation, OperationStep step)
+            throws IOException, SecretStoreException {
+        DedicatedCluster cluster = propose(operation, host.inventory()).cluster();
         if (cluster == null) {
             return;
         }
@@ -269,7 +270,7 @@ final class PlacementStep extends ClusterStep {
         } else if (store.get(entry) == null) {
             store.put(entry, HexFormat.of().formatHex(SecretCipher.randomBytes(SECRET_BYTES)));
         }
-        var _ = host.registry().update(inventory -> inventory.with(cluster));
+        var _ = host.updateInventory(inventory -> inventory.with(cluster));
     }
 
     @Override

@@ -11,8 +11,10 @@ import io.tamada.features.clusters.host.SourceSlot;
 import io.tamada.features.clusters.inventory.ClusterInventory;
 import io.tamada.features.clusters.inventory.DedicatedCluster;
 import io.tamada.features.clusters.inventory.DedicatedSettings;
-import io.tamada.features.clusters.step.ClusterStep;
+import io.tamada.features.clusters.step.ClusterSteps;
 import io.tamada.features.operations.model.DurableOperation;
+import io.tamada.features.operations.model.OperationStep;
+import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
 import java.io.IOException;
 import java.time.Duration;
@@ -25,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Marks a cluster as destroyed, and waits until the running machines have deleted it. A machine
 /// that is down does so when it returns.
-public final class RemovalStep extends ClusterStep {
+public final class RemovalStep implements StepAction {
 
     private final HostMachine host;
     private final boolean isUndo;
@@ -39,13 +41,13 @@ public final class RemovalStep extends ClusterStep {
 
     private @Nullable DedicatedCluster target(
             ClusterInventory inventory, DurableOperation operation) {
-        DedicatedCluster cluster = inventory.find(nameOf(operation));
+        DedicatedCluster cluster = inventory.find(ClusterSteps.nameOf(operation));
         return cluster == null || (isUndo && !cluster.id().equals(operation.id())) ? null : cluster;
     }
 
     @Override
-    protected StepCheck inspect(DurableOperation operation) throws IOException {
-        ClusterInventory inventory = host.registry().read();
+    public StepCheck check(DurableOperation operation, OperationStep step) throws IOException {
+        ClusterInventory inventory = host.inventory();
         DedicatedCluster cluster = target(inventory, operation);
         if (cluster != null) {
             String source = cluster.followed();
@@ -60,7 +62,7 @@ public final class RemovalStep extends ClusterStep {
         }
         List<ClusterInventory.DestroyedCluster> destroyed =
                 inventory.destroyed().stream()
-                        .filter(it -> it.name().equals(nameOf(operation)))
+                        .filter(it -> it.name().equals(ClusterSteps.nameOf(operation)))
                         .toList();
         if (destroyed.isEmpty()) {
             return StepCheck.skip("There is nothing to remove.");
@@ -99,20 +101,19 @@ public final class RemovalStep extends ClusterStep {
     }
 
     @Override
-    protected void apply(DurableOperation operation) throws IOException, SecretStoreException {
-        DedicatedCluster cluster = target(host.registry().read(), operation);
+    public void execute(DurableOperation operation, OperationStep step)
+            throws IOException, SecretStoreException {
+        DedicatedCluster cluster = target(host.inventory(), operation);
         if (cluster == null) {
             return;
         }
         Duration retention = DedicatedSettings.of(host.config()).backupRetention();
         ClusterInventory after =
-                host.registry()
-                        .update(
-                                all ->
-                                        all.dependentsOf(cluster.name()).isEmpty()
-                                                ? all.destroying(
-                                                        cluster.id(), Instant.now(), retention)
-                                                : all);
+                host.updateInventory(
+                        all ->
+                                all.dependentsOf(cluster.name()).isEmpty()
+                                        ? all.destroying(cluster.id(), Instant.now(), retention)
+                                        : all);
         if (!after.isDestroyed(cluster.id())) {
             return;
         }

@@ -9,15 +9,16 @@ import io.tamada.features.clusters.host.HostMachine;
 import io.tamada.features.clusters.host.NodeAccess;
 import io.tamada.features.clusters.host.SourceIdentity;
 import io.tamada.features.clusters.host.SourceSlot;
-import io.tamada.features.clusters.step.ClusterStep;
+import io.tamada.features.clusters.step.ClusterSteps;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationStep;
+import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
 import java.io.IOException;
 
 /// Creates the slot of a new follower on its source. The slot is released together with the
 /// follower's record, so this step has nothing to undo.
-final class SlotReservationStep extends ClusterStep {
+final class SlotReservationStep implements StepAction {
 
     private final HostMachine host;
     private final LocalClusters local;
@@ -32,7 +33,7 @@ final class SlotReservationStep extends ClusterStep {
     }
 
     private static String slotOf(DurableOperation operation) {
-        return FollowerSlots.nameOf(nameOf(operation), operation.id());
+        return FollowerSlots.nameOf(ClusterSteps.nameOf(operation), operation.id());
     }
 
     @Override
@@ -41,7 +42,7 @@ final class SlotReservationStep extends ClusterStep {
     }
 
     @Override
-    protected StepCheck inspect(DurableOperation operation) throws IOException {
+    public StepCheck check(DurableOperation operation, OperationStep step) throws IOException {
         String name = sourceOf(operation);
         NodeAccess source = host.node(name);
         ClusterConfig config = source.config();
@@ -85,7 +86,7 @@ final class SlotReservationStep extends ClusterStep {
     }
 
     @Override
-    protected void apply(DurableOperation operation) throws IOException {
+    public void execute(DurableOperation operation, OperationStep step) throws IOException {
         NodeAccess source = host.node(sourceOf(operation));
         source.patchConfig(SourceSlot.addition(source.config(), slotOf(operation)));
     }

@@ -10,10 +10,8 @@ import io.tamada.features.clusters.host.NodeAccess;
 import io.tamada.features.clusters.host.SourceSlot;
 import io.tamada.features.clusters.inventory.ClusterOrigin;
 import io.tamada.features.clusters.inventory.DedicatedCluster;
-import io.tamada.features.clusters.step.ClusterStep;
+import io.tamada.features.clusters.step.ClusterSteps;
 import io.tamada.features.clusters.step.OperationLauncher;
-import io.tamada.features.clusters.step.RuleStep;
-import io.tamada.features.clusters.step.StepMove;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationKind;
 import io.tamada.features.operations.model.OperationParameters;
@@ -22,7 +20,7 @@ import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.PlanResult;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
-import io.tamada.rest.api.AccessRole;
+import io.tamada.features.operations.model.StepMove;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.document.ClusterMember;
 import java.io.IOException;
@@ -87,18 +85,13 @@ public final class UnfollowOperation implements OperationKind {
                                 "",
                                 "Remove the logins of the attached applications from the source",
                                 STEP_TIMEOUT)),
-                Set.of(ClusterStep.lockOf(request.name())),
+                Set.of(ClusterSteps.lockOf(request.name())),
                 List.of());
     }
 
     @Override
     public String name() {
         return KIND;
-    }
-
-    @Override
-    public AccessRole role(JsonNode parameters) {
-        return AccessRole.ADMIN;
     }
 
     @Override
@@ -109,37 +102,43 @@ public final class UnfollowOperation implements OperationKind {
     @Override
     public Map<String, StepAction> actions() {
         Predicate<DurableOperation> hasNode =
-                operation -> local.mayHaveNodeOf(ClusterStep.nameOf(operation));
+                operation -> local.mayHaveNodeOf(ClusterSteps.nameOf(operation));
         return Map.of(
                 HOLD,
-                new RuleStep(hasNode, this::hold, new RuleStep(hasNode, this::restoreWorkers)),
+                ClusterSteps.rule(hasNode, this::hold)
+                        .undoneBy(ClusterSteps.rule(hasNode, this::restoreWorkers)),
                 PROMOTE,
-                new RuleStep(hasNode, this::promote),
+                ClusterSteps.rule(hasNode, this::promote),
                 DISABLE,
-                new RuleStep(hasNode, this::disableSubscriptions),
+                ClusterSteps.rule(hasNode, this::disableSubscriptions),
                 ROTATE,
-                new RuleStep(hasNode, this::rotate),
+                ClusterSteps.rule(hasNode, this::rotate),
                 RELEASE,
-                new RuleStep(hasNode, this::release),
+                ClusterSteps.rule(hasNode, this::release),
                 REVOKE,
-                new RuleStep(hasNode, this::revokeLogins));
+                ClusterSteps.rule(hasNode, this::revokeLogins));
+    }
+
+    @Override
+    public Duration checkInterval(OperationStep step) {
+        return ClusterSteps.checkInterval(step);
     }
 
     @Override
     public String summary(DurableOperation operation) {
         return "The cluster %s is independent and writable."
-                .formatted(ClusterStep.nameOf(operation));
+                .formatted(ClusterSteps.nameOf(operation));
     }
 
     private NodeAccess node(DurableOperation operation) throws IOException {
-        return host.node(ClusterStep.nameOf(operation));
+        return host.node(ClusterSteps.nameOf(operation));
     }
 
     /// A subscription that started after the promotion would consume changes that are meant for the
     /// source. It cannot be disabled before, because the follower is read-only.
     private StepMove hold(DurableOperation operation) throws IOException {
-        String name = ClusterStep.nameOf(operation);
-        DedicatedCluster cluster = host.registry().read().find(name);
+        String name = ClusterSteps.nameOf(operation);
+        DedicatedCluster cluster = host.inventory().find(name);
         if (cluster == null || cluster.followed() == null) {
             return StepMove.fail("There is no follower named %s.".formatted(name));
         }
@@ -248,7 +247,7 @@ public final class UnfollowOperation implements OperationKind {
     }
 
     private StepMove release(DurableOperation operation) throws IOException {
-        DedicatedCluster cluster = host.registry().read().find(ClusterStep.nameOf(operation));
+        DedicatedCluster cluster = host.inventory().find(ClusterSteps.nameOf(operation));
         if (cluster == null) {
             return StepMove.fail("The record of the cluster is gone.");
         } else if (cluster.followed() == null) {
@@ -259,18 +258,18 @@ public final class UnfollowOperation implements OperationKind {
         return StepMove.execute(
                 "Releasing the slot.",
                 () -> {
-                    var _ = host.registry().update(all -> all.unfollowing(cluster.id()));
+                    var _ = host.updateInventory(all -> all.unfollowing(cluster.id()));
                 });
     }
 
     private StepMove revokeLogins(DurableOperation operation) throws IOException {
-        DedicatedCluster cluster = host.registry().read().find(ClusterStep.nameOf(operation));
+        DedicatedCluster cluster = host.inventory().find(ClusterSteps.nameOf(operation));
         ClusterOrigin origin = cluster == null ? null : cluster.origin();
         if (origin == null) {
             return StepMove.fail("The record of the cluster is gone.");
         }
         var attachments =
-                new FollowerAttachments(host, origin.source(), ClusterStep.nameOf(operation));
+                new FollowerAttachments(host, origin.source(), ClusterSteps.nameOf(operation));
         return new StepMove(
                 attachments.checkRevocation(
                         Objects.requireNonNull(operation.currentStep()).failures() > 1),

@@ -3,7 +3,6 @@ package io.tamada.features.clusters.step;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.StepAction;
-import io.tamada.features.operations.model.StepAction.ExecutionResult;
 import io.tamada.features.operations.model.StepCheck;
 import io.tamada.rest.api.ApiJson;
 import java.util.function.Function;
@@ -24,15 +23,13 @@ public record BorrowedStep(StepAction action, Function<DurableOperation, Object>
     }
 
     @Override
-    public StepCheck check(DurableOperation operation, OperationStep step)
-            throws InterruptedException {
+    public StepCheck check(DurableOperation operation, OperationStep step) throws Exception {
         return action.check(translated(operation), step);
     }
 
     @Override
-    public ExecutionResult execute(DurableOperation operation, OperationStep step)
-            throws InterruptedException {
-        return action.execute(translated(operation), step);
+    public void execute(DurableOperation operation, OperationStep step) throws Exception {
+        action.execute(translated(operation), step);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.tamada.features.clusters.step;
 
 import io.tamada.features.clusters.host.HostMachine;
 import io.tamada.features.clusters.host.NodeAccess;
+import io.tamada.features.operations.model.StepMove;
 import io.tamada.rest.document.ClusterMember;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -8,14 +8,14 @@ import io.tamada.features.api.Changeover;
 import io.tamada.features.api.ChangeoverSettings;
 import io.tamada.features.clusters.lifecycle.ClusterRequest;
 import io.tamada.features.clusters.lifecycle.CreateClusterOperation;
-import io.tamada.features.clusters.step.RuleStep;
-import io.tamada.features.clusters.step.StepMove;
+import io.tamada.features.clusters.step.ClusterSteps;
 import io.tamada.features.operations.OperationModel;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationKind;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.PlanResult;
 import io.tamada.features.operations.model.StepAction;
+import io.tamada.features.operations.model.StepMove;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -250,11 +250,11 @@ final class ChangeoverModel
     @Override
     public Map<String, StepAction> creationActions() {
         StepAction creation =
-                new RuleStep(
-                        _ -> true,
-                        _ -> once(fresh.exists, () -> fresh.exists = true),
-                        new RuleStep(
-                                _ -> true, _ -> once(!fresh.exists, () -> fresh.exists = false)));
+                ClusterSteps.rule(_ -> true, _ -> once(fresh.exists, () -> fresh.exists = true))
+                        .undoneBy(
+                                ClusterSteps.rule(
+                                        _ -> true,
+                                        _ -> once(!fresh.exists, () -> fresh.exists = false)));
         var plan = (PlanResult.Planned) CreateClusterOperation.plan(creation(), view());
         return plan.steps().stream()
                 .collect(Collectors.toMap(OperationStep::action, _ -> creation));

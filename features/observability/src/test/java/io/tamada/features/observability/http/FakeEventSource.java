@@ -6,7 +6,6 @@ import io.tamada.features.observability.events.EventSource;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /// Serves what a test has stored, and is the only running feature.
 final class FakeEventSource implements EventSource, RunningFeatures {
@@ -44,7 +43,7 @@ final class FakeEventSource implements EventSource, RunningFeatures {
     }
 
     @Override
-    public <T> @Nullable T find(Class<T> type) {
-        return type.isInstance(this) ? type.cast(this) : null;
+    public <T> List<T> all(Class<T> type) {
+        return type.isInstance(this) ? List.of(type.cast(this)) : List.of();
     }
 }

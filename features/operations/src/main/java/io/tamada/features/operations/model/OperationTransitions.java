@@ -65,22 +65,16 @@ public final class OperationTransitions {
         };
     }
 
-    /// Applies the result of an execution to the current step. The step is never complete here.
-    public static StepTransition afterExecution(
-            DurableOperation operation, StepAction.ExecutionResult result) {
+    /// Counts a failed execution of the current step. Only the next check can fail the step.
+    public static StepTransition afterFailedExecution(DurableOperation operation, String reason) {
         OperationStep step = current(operation);
-        return switch (result) {
-            case StepAction.ExecutionResult.Finished() ->
-                    new StepTransition(operation, FollowUp.WAIT);
-            case StepAction.ExecutionResult.Unsuccessful(String reason) ->
-                    new StepTransition(
-                            replace(
-                                    operation,
-                                    step.withFailures(step.failures() + 1)
-                                            .withError(bounded(reason))
-                                            .withMessage(bounded(reason))),
-                            FollowUp.BACK_OFF);
-        };
+        return new StepTransition(
+                replace(
+                        operation,
+                        step.withFailures(step.failures() + 1)
+                                .withError(bounded(reason))
+                                .withMessage(bounded(reason))),
+                FollowUp.BACK_OFF);
     }
 
     /// Fails the current step because its timeout has expired.

@@ -1,5 +1,7 @@
 package io.tamada.features.operations.model;
 
+import java.io.IOException;
+
 /// The implementation of a step. The runner calls [#check], calls [#execute] if the check asks for
 /// it, and checks again. Only a check can complete a step, so every step is verified.
 ///
@@ -7,17 +9,15 @@ package io.tamada.features.operations.model;
 /// keeps no state in memory between calls, and must be safe to execute again. The thread is
 /// interrupted when the operation is cancelled, when the step times out, and when the runner loses
 /// its lease; both methods must then return or throw promptly.
+///
+/// Both methods may throw a checked exception or a `ProblemException`, whose message is shown to
+/// the operator. A check that throws is repeated until the step times out, but a refusal with
+/// another status than 503 fails the step. An execution that throws is attempted three times.
+/// [StepDefinition] builds an action from functions.
 public interface StepAction {
 
     /// The undo action of a step that leaves nothing to reverse.
     StepAction NOTHING_TO_UNDO = (_, step) -> StepCheck.done(step.message());
-
-    /// What an execution has reported. Whether it has had its effect is for the next check to say.
-    sealed interface ExecutionResult {
-        record Finished() implements ExecutionResult {}
-
-        record Unsuccessful(String reason) implements ExecutionResult {}
-    }
 
     /// Whether this agent may work on the step now, for example because it is the leader. Unlike
     /// [OperationStep#node], the result may change, and another agent then takes over. The method
@@ -27,13 +27,11 @@ public interface StepAction {
     }
 
     /// Compares the real state with the goal of the step, and changes nothing.
-    StepCheck check(DurableOperation operation, OperationStep step) throws InterruptedException;
+    StepCheck check(DurableOperation operation, OperationStep step) throws Exception;
 
     /// Does the work. An action that only checks or waits does not implement this method.
-    default ExecutionResult execute(DurableOperation operation, OperationStep step)
-            throws InterruptedException {
-        return new ExecutionResult.Unsuccessful(
-                "The action " + step.action() + " cannot be executed.");
+    default void execute(DurableOperation operation, OperationStep step) throws Exception {
+        throw new IOException("The action " + step.action() + " cannot be executed.");
     }
 
     /// Returns the action that reverses this one. It must also cope with an execution that was

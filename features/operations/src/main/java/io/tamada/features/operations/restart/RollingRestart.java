@@ -4,46 +4,51 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;
+import io.tamada.features.api.ClusterAccess;
+import io.tamada.features.api.MemberClient;
+import io.tamada.features.api.MemberResponse;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationKind;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.PlanResult;
 import io.tamada.features.operations.model.StepAction;
-import io.tamada.features.operations.model.StepAction.ExecutionResult;
 import io.tamada.features.operations.model.StepCheck;
+import io.tamada.features.operations.model.StepDefinition;
+import io.tamada.features.operations.model.StepMove;
 import io.tamada.features.operations.model.StepState;
-import io.tamada.features.operations.restart.ClusterAccess.MemberResponse;
 import io.tamada.rest.api.AccessRole;
 import io.tamada.rest.api.ApiJson;
+import io.tamada.rest.api.UnavailableException;
 import io.tamada.rest.control.JsonBody;
 import io.tamada.rest.control.TrialStartCheck;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /// Restarts the servers of a cluster one at a time. This class collects the facts for
 /// [RollingRestartRules], and sends the requests that an operator would send by hand.
 public final class RollingRestart implements OperationKind {
 
-    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration START_CHECK_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration MEMBERSHIP_CHECK_INTERVAL = Duration.ofSeconds(1);
-    private static final StepCheck NO_ETCD = StepCheck.waiting("Waiting for etcd.");
 
     private final ClusterAccess cluster;
     private final Map<String, StepAction> actions;
 
     public RollingRestart(ClusterAccess cluster) {
         this.cluster = cluster;
-        StepAction memberAction = new MemberAction(RollingRestartRules::decide);
+        StepAction memberAction =
+                memberAction(RollingRestartRules::decide)
+                        .undoneBy(memberAction(RollingRestartRules::undo));
         this.actions =
                 Map.of(
                         RollingRestartPlanner.CHECK, this::checkMembers,
@@ -93,12 +98,9 @@ public final class RollingRestart implements OperationKind {
                 + skipped;
     }
 
-    private StepCheck checkMembers(DurableOperation operation, OperationStep step) {
-        ClusterSurvey survey = survey();
-        if (survey == null) {
-            return NO_ETCD;
-        }
-        RollingRestartRules rules = new RollingRestartRules(operation, step, survey);
+    private StepCheck checkMembers(DurableOperation operation, OperationStep step)
+            throws UnavailableException {
+        RollingRestartRules rules = new RollingRestartRules(operation, step, survey());
         StepCheck check = rules.recordStartTimes();
         List<String> problems =
                 check.finding() == StepCheck.StepFinding.DONE
@@ -113,38 +115,33 @@ public final class RollingRestart implements OperationKind {
             return List.of();
         }
         List<Member> asked = members.stream().filter(Member::isTamada).toList();
-        List<MemberResponse> responses =
-                cluster.send(
-                        asked,
-                        "POST",
-                        TrialStartCheck.PATH,
-                        "{}",
-                        actor(operation),
-                        START_CHECK_TIMEOUT);
         List<String> problems = new ArrayList<>();
-        for (int i = 0; i < asked.size(); i++) {
-            TrialStartCheck.TrialStartResult result =
-                    TrialStartCheck.TrialStartResult.parse(responses.get(i).body());
+        for (MemberResponse response :
+                cluster.members()
+                        .send(
+                                asked,
+                                "POST",
+                                TrialStartCheck.PATH,
+                                "{}",
+                                actor(operation),
+                                START_CHECK_TIMEOUT)) {
+            var result = TrialStartCheck.TrialStartResult.parse(response.body());
             if (result != null && result.fails()) {
                 problems.add(
                         "PostgreSQL on %s would not start again: %s. Fix the problem, or use --skip-start-check."
-                                .formatted(asked.get(i).name(), result.summary()));
+                                .formatted(response.member().name(), result.summary()));
             }
         }
         return problems;
     }
 
-    private @Nullable ClusterSurvey survey() {
+    private ClusterSurvey survey() throws UnavailableException {
         ClusterView view = cluster.view();
-        if (view == null) {
-            return null;
-        }
-        List<MemberResponse> responses =
-                cluster.send(view.members(), "GET", "/patroni", null, "", STATUS_TIMEOUT);
         Map<String, ServerReport> reports = new HashMap<>();
-        for (int i = 0; i < responses.size(); i++) {
-            Member member = view.members().get(i);
-            ObjectNode status = JsonBody.parse(responses.get(i).body());
+        for (MemberResponse response :
+                cluster.members().get(view.members(), "/patroni", MemberClient.QUERY_TIMEOUT)) {
+            Member member = response.member();
+            ObjectNode status = JsonBody.parse(response.body());
             if (status != null && status.has("state")) {
                 reports.put(member.name().value(), ServerReport.of(status, member));
             }
@@ -152,16 +149,15 @@ public final class RollingRestart implements OperationKind {
         return new ClusterSurvey(view, reports);
     }
 
-    private ExecutionResult send(
-            DurableOperation operation, OperationStep step, MemberCommand command)
-            throws InterruptedException {
+    private void send(DurableOperation operation, OperationStep step, MemberCommand command)
+            throws IOException, InterruptedException {
         boolean isSwitchover =
                 command.method().equals("POST") && command.path().equals("/switchover");
         // A restart runs the trial start itself. A switchover would only warn.
         List<String> problems =
                 isSwitchover ? startProblems(operation, List.of(command.member())) : List.of();
         if (!problems.isEmpty()) {
-            return new ExecutionResult.Unsuccessful(problems.getFirst());
+            throw new IOException(problems.getFirst());
         }
         Map<String, Object> body = new HashMap<>(command.body());
         body.putAll(command.extensions());
@@ -175,11 +171,11 @@ public final class RollingRestart implements OperationKind {
         // The request of a previous runner may still be in progress.
         if (response.status() / 100 == 2
                 || response.body().contains("restart already in progress")) {
-            return new ExecutionResult.Finished();
+            return;
         }
         String request =
                 "%s %s on %s".formatted(command.method(), command.path(), command.member().name());
-        return new ExecutionResult.Unsuccessful(
+        throw new IOException(
                 response.status() == 0
                         ? "%s got no response: %s".formatted(request, response.body())
                         : "%s returned %d: %s"
@@ -201,7 +197,8 @@ public final class RollingRestart implements OperationKind {
         FutureTask<MemberResponse> request =
                 new FutureTask<>(
                         () ->
-                                cluster.send(
+                                cluster.members()
+                                        .send(
                                                 List.of(command.member()),
                                                 command.method(),
                                                 command.path(),
@@ -215,9 +212,8 @@ public final class RollingRestart implements OperationKind {
                 try {
                     return request.get(MEMBERSHIP_CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
                 } catch (TimeoutException _) {
-                    ClusterView view = cluster.view();
-                    if (view != null && view.member(command.member().name()) == null) {
-                        return new MemberResponse(0, "its agent has stopped");
+                    if (cluster.wasAbsent(command.member().name().value())) {
+                        return new MemberResponse(command.member(), 0, "its agent has stopped");
                     }
                 }
             }
@@ -232,39 +228,19 @@ public final class RollingRestart implements OperationKind {
         return "operation %s by %s".formatted(operation.id(), operation.actor());
     }
 
-    private final class MemberAction implements StepAction {
-
-        private final Function<RollingRestartRules, RestartDecision> rule;
-
-        MemberAction(Function<RollingRestartRules, RestartDecision> rule) {
-            this.rule = rule;
-        }
-
-        @Override
-        public StepCheck check(DurableOperation operation, OperationStep step) {
-            return decide(operation, step).check();
-        }
-
-        /// Decides again, so that a runner that was frozen does not act on old facts.
-        @Override
-        public ExecutionResult execute(DurableOperation operation, OperationStep step)
-                throws InterruptedException {
-            MemberCommand command = decide(operation, step).command();
-            return command == null
-                    ? new ExecutionResult.Finished()
-                    : send(operation, step, command);
-        }
-
-        @Override
-        public StepAction undo() {
-            return new MemberAction(RollingRestartRules::undo);
-        }
-
-        private RestartDecision decide(DurableOperation operation, OperationStep step) {
-            ClusterSurvey survey = survey();
-            return survey == null
-                    ? RestartDecision.of(NO_ETCD)
-                    : rule.apply(new RollingRestartRules(operation, step, survey));
-        }
+    private StepDefinition memberAction(Function<RollingRestartRules, RestartDecision> rule) {
+        return StepDefinition.ofRule(
+                operation -> {
+                    OperationStep step = Objects.requireNonNull(operation.currentStep());
+                    RestartDecision decision =
+                            rule.apply(new RollingRestartRules(operation, step, survey()));
+                    return new StepMove(
+                            decision.check(),
+                            () ->
+                                    send(
+                                            operation,
+                                            step,
+                                            Objects.requireNonNull(decision.command())));
+                });
     }
 }

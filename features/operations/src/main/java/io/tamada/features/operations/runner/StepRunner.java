@@ -10,7 +10,7 @@ import io.tamada.features.operations.model.OperationTransitions;
 import io.tamada.features.operations.model.OperationTransitions.FollowUp;
 import io.tamada.features.operations.model.OperationTransitions.StepTransition;
 import io.tamada.features.operations.model.StepAction;
-import io.tamada.features.operations.model.StepAction.ExecutionResult;
+import io.tamada.features.operations.model.StepCalls;
 import io.tamada.features.operations.model.StepCheck;
 import io.tamada.features.operations.store.OperationStore;
 import io.tamada.features.operations.store.OperationStoreException;
@@ -126,20 +126,18 @@ final class StepRunner {
         if (saved == null) {
             return CHECK_INTERVAL;
         }
-        if (checked.followUp() != FollowUp.EXECUTE) {
+        if (checked.followUp() == FollowUp.WAIT) {
+            return kind.checkInterval(Objects.requireNonNull(saved.operation().currentStep()));
+        } else if (checked.followUp() != FollowUp.EXECUTE) {
             return delay(checked);
         }
 
         DurableOperation begun = saved.operation();
-        ExecutionResult result =
+        StepTransition executed =
                 call(
-                        () -> action.execute(begun, Objects.requireNonNull(begun.currentStep())),
-                        ExecutionResult.Unsuccessful::new);
-        if (result == null) {
-            return CHECK_INTERVAL;
-        }
-        StepTransition executed = OperationTransitions.afterExecution(begun, result);
-        return save(saved, executed) == null ? CHECK_INTERVAL : delay(executed);
+                        () -> StepCalls.execute(action, begun),
+                        bug -> OperationTransitions.afterFailedExecution(begun, bug));
+        return executed == null || save(saved, executed) == null ? CHECK_INTERVAL : delay(executed);
     }
 
     /// Returns null if the check was interrupted for another reason than the timeout.
@@ -154,7 +152,7 @@ final class StepRunner {
                             clock.now().plus(step.timeout()));
             activeStep = active;
         }
-        StepCheck check = call(() -> action.check(operation, step), StepCheck::fail);
+        StepCheck check = call(() -> StepCalls.check(action, operation), StepCheck::fail);
         StepTransition checked =
                 check == null ? null : OperationTransitions.afterCheck(operation, check);
         boolean unfinished = checked == null || active.isCurrentIn(checked.operation());

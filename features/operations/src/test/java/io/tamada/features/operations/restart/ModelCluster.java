@@ -12,10 +12,11 @@ import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberRole;
 import io.tamada.core.member.MemberTags;
 import io.tamada.features.api.ClusterScene;
+import io.tamada.features.api.FakeCluster;
 import io.tamada.features.operations.OperationModel;
 import io.tamada.features.operations.model.OperationKind;
+import io.tamada.platform.http.WebRequests;
 import io.tamada.rest.control.JsonBody;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -24,11 +25,10 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// A cluster whose members answer the requests of a rolling restart. At first `a` is the leader. A
 /// server that was stopped passes through its stages of recovery, one for each status request.
-final class ModelCluster implements ClusterAccess, OperationModel {
+final class ModelCluster implements OperationModel {
 
     private static final int STARTING = 6;
     private static final int NOT_STREAMING = 4;
@@ -114,34 +114,30 @@ final class ModelCluster implements ClusterAccess, OperationModel {
 
     @Override
     public Map<String, OperationKind> agents() {
-        return Map.of(leader(), new RollingRestart(this));
+        var cluster = new FakeCluster();
+        cluster.view = this::view;
+        cluster.handler =
+                (member, request) ->
+                        answer(
+                                member,
+                                request.method() + " " + request.path(),
+                                Objects.requireNonNull(
+                                        JsonBody.parse(
+                                                Objects.requireNonNullElse(request.body(), "{}"))));
+        return Map.of(leader(), new RollingRestart(cluster.access(leader())));
     }
 
-    @Override
-    public List<MemberResponse> send(
-            List<Member> members,
-            String method,
-            String path,
-            @Nullable String body,
-            String actor,
-            Duration timeout) {
-        JsonNode request = Objects.requireNonNull(JsonBody.parse(body == null ? "{}" : body));
-        return members.stream()
-                .map(member -> answer(member, method + " " + path, request))
-                .toList();
-    }
-
-    private MemberResponse answer(Member member, String request, JsonNode body) {
+    private WebRequests.WebResult answer(Member member, String request, JsonNode body) {
         String name = member.name().value();
         ModelServer server = server(name);
         if (server.unreachable) {
-            return new MemberResponse(0, "no answer within 3 s");
+            return new WebRequests.WebResult.NoResponse("no answer within 3 s");
         }
         if (request.equals("GET /patroni")) {
-            return new MemberResponse(200, status(member, server).toString());
+            return new WebRequests.WebResult.Responded(200, status(member, server).toString());
         }
         if (request.equals("POST /start-check")) {
-            return new MemberResponse(
+            return new WebRequests.WebResult.Responded(
                     200,
                     "{\"problems\": [%s]}"
                             .formatted(
@@ -152,14 +148,14 @@ final class ModelCluster implements ClusterAccess, OperationModel {
         if (request.equals("DELETE /switchover")) {
             commands.add("withdraw");
             scene.view = scene.view.withFailover(null);
-            return new MemberResponse(200, "");
+            return new WebRequests.WebResult.Responded(200, "");
         }
         bodies.add(body.toString());
         if (name.equals(leader()) && !refusal.isEmpty()) {
-            return new MemberResponse(503, refusal);
+            return new WebRequests.WebResult.Responded(503, refusal);
         }
         if (!member.isTamada() && body.has("skip_start_check")) {
-            return new MemberResponse(
+            return new WebRequests.WebResult.Responded(
                     400, "Unknown filter for the scheduled restart: skip_start_check");
         }
         assertThat(servers.values())
@@ -169,7 +165,7 @@ final class ModelCluster implements ClusterAccess, OperationModel {
             commands.add("switchover %s %s".formatted(name, body.path("candidate").asText()));
             promote(body.path("candidate").asText());
             if (member.role() == MemberRole.STANDBY_LEADER) {
-                return new MemberResponse(200, "");
+                return new WebRequests.WebResult.Responded(200, "");
             }
         } else {
             assertThat(body.path("role").asText()).isEqualTo(member.role().text());
@@ -178,7 +174,7 @@ final class ModelCluster implements ClusterAccess, OperationModel {
         server.starts++;
         server.version = 170_005;
         server.recovery = STARTING;
-        return new MemberResponse(200, "");
+        return new WebRequests.WebResult.Responded(200, "");
     }
 
     private ObjectNode status(Member member, ModelServer server) {

@@ -13,6 +13,7 @@ import io.tamada.core.member.MemberTags;
 import io.tamada.core.member.PendingRestart;
 import io.tamada.dcs.codec.ClusterConfigCodec;
 import io.tamada.dcs.kv.Bytes;
+import io.tamada.features.api.FakeCluster;
 import io.tamada.features.operations.ModelRun;
 import io.tamada.features.operations.ModelScenario;
 import io.tamada.features.operations.model.DurableOperation;
@@ -242,7 +243,7 @@ class RollingRestartScenariosTest {
         DurableOperation finished = run(operation);
 
         assertSucceeds(finished, "restart b", "switchover c b");
-        assertThat(new RollingRestart(cluster).summary(finished))
+        assertThat(new RollingRestart(new FakeCluster().access("a")).summary(finished))
                 .isEqualTo("Restarted b, c. a was not restarted, because its agent is down.");
     }
 

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.core.time.Monotonic;
 import io.tamada.dcs.ClusterKeys;
 import io.tamada.features.api.FeatureThreads;
-import io.tamada.features.operations.MemoryEtcd;
+import io.tamada.features.api.MemoryEtcd;
 import io.tamada.features.operations.SampleKind;
 import io.tamada.features.operations.model.OperationState;
 import io.tamada.features.operations.model.OperationStep;

@@ -7,7 +7,7 @@ import io.tamada.core.port.TimeSource;
 import io.tamada.core.time.Monotonic;
 import io.tamada.dcs.ClusterKeys;
 import io.tamada.features.api.FeatureThreads;
-import io.tamada.features.operations.MemoryEtcd;
+import io.tamada.features.api.MemoryEtcd;
 import io.tamada.features.operations.SampleKind;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationState;

@@ -15,7 +15,7 @@ import io.tamada.dcs.kv.KeyRange;
 import io.tamada.dcs.kv.KvResult;
 import io.tamada.dcs.kv.Txn;
 import io.tamada.dcs.kv.Txn.Op;
-import io.tamada.features.operations.MemoryEtcd;
+import io.tamada.features.api.MemoryEtcd;
 import io.tamada.features.operations.SampleKind;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationState;

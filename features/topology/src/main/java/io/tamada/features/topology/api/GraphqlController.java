@@ -46,7 +46,7 @@ final class GraphqlController {
             caller.audit().omit();
         }
         TopologyService service = TopologyService.of(features);
-        Snapshot snapshot = service.gateway().context().snapshot();
+        Snapshot snapshot = service.site().context().snapshot();
         if (snapshot == null
                 || !ClusterConfigCodec.values(snapshot.config()).get(TopologySettings.GRAPHQL)) {
             throw new ProblemException(

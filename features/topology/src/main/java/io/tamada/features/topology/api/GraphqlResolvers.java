@@ -10,6 +10,7 @@ import io.tamada.features.topology.plan.MonthlyCost;
 import io.tamada.features.topology.plan.TopologySettings;
 import io.tamada.platform.settings.SettingValues;
 import io.tamada.rest.api.ApiJson;
+import io.tamada.rest.api.UnavailableException;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,7 +64,7 @@ final class GraphqlResolvers {
         return service.named(arguments.path("serviceId").asText());
     }
 
-    Object topology(JsonNode arguments) {
+    Object topology(JsonNode arguments) throws UnavailableException {
         TopologyService named = service(arguments);
         if (topology == null) {
             topology = named.topology();
@@ -71,7 +72,7 @@ final class GraphqlResolvers {
         return topology;
     }
 
-    Object enablePooling(JsonNode arguments) {
+    Object enablePooling(JsonNode arguments) throws UnavailableException {
         var body = CAMEL_CASE.convertValue(arguments.path("config"), StageBodies.PoolingBody.class);
         TopologyService.StartedChange started = service(arguments).start(body.request(), actor);
         MonthlyCost cost = started.plan().cost();
@@ -84,7 +85,7 @@ final class GraphqlResolvers {
                 cost == null ? null : cost.total());
     }
 
-    Object addReplica(JsonNode arguments) {
+    Object addReplica(JsonNode arguments) throws UnavailableException {
         boolean routes = arguments.path("enableHAProxy").asBoolean();
         var body =
                 new StageBodies.ReplicasBody(arguments.path("count").asInt(), null, null, routes);
@@ -112,14 +113,14 @@ final class GraphqlResolvers {
 
     /// If no HAProxy is running yet, it will run on the leader's node. The ports are those of this
     /// node, which are usually the same everywhere.
-    private ProxyEndpoints proxyEndpoints() {
+    private ProxyEndpoints proxyEndpoints() throws UnavailableException {
         TopologyDocument.RoutingLayer routing = service.topology().routing();
         if (routing.rwEndpoint() != null) {
             return new ProxyEndpoints(
                     routing.rwEndpoint(), routing.roEndpoint(), routing.statsEndpoint());
         }
-        ClusterShape shape = service.gateway().shape(/* probesEtcd= */ false);
-        String node = Objects.requireNonNullElse(shape.leader(), service.gateway().name());
+        ClusterShape shape = service.site().shape(/* probesEtcd= */ false);
+        String node = Objects.requireNonNullElse(shape.leader(), service.site().cluster().name());
         SettingValues ports = settings().values();
         return new ProxyEndpoints(
                 shape.addressOf(node, ports.get(TopologySettings.WRITE_PORT)),
@@ -127,7 +128,7 @@ final class GraphqlResolvers {
                 shape.addressOf(node, ports.get(TopologySettings.STATISTICS_PORT)));
     }
 
-    Object enableHighAvailability(JsonNode arguments) {
+    Object enableHighAvailability(JsonNode arguments) throws UnavailableException {
         var body =
                 CAMEL_CASE.convertValue(
                         arguments.path("config"), StageBodies.HighAvailabilityBody.class);
@@ -136,15 +137,15 @@ final class GraphqlResolvers {
                 true,
                 started.operation().id(),
                 Math.ceilDiv(started.plan().estimatedSeconds(), 60),
-                service.gateway().scope());
+                service.site().scope());
     }
 
-    Object switchOver(JsonNode arguments) {
+    Object switchOver(JsonNode arguments) throws UnavailableException {
         return service(arguments).switchOver(arguments.path("targetNode").asText(), actor);
     }
 
     private AgentSettings settings() {
-        return service.gateway().context().settings();
+        return service.site().context().settings();
     }
 
     private String ownAddress(int port) {

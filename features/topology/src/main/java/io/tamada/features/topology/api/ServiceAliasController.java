@@ -12,6 +12,7 @@ import io.tamada.rest.api.AccessRole;
 import io.tamada.rest.api.Caller;
 import io.tamada.rest.api.RequiresAccess;
 import io.tamada.rest.api.RequiresRole;
+import io.tamada.rest.api.UnavailableException;
 
 /// Serves the topology under the paths of a hosting platform. The project is not checked, and the
 /// service is the name of the cluster.
@@ -33,14 +34,16 @@ final class ServiceAliasController {
     /// Is an alias of `GET /v1/topology`.
     @Get("/topology")
     @RequiresAccess(AccessLevel.PUBLIC)
-    TopologyDocument getServiceTopology(String projectId, String serviceId) {
+    TopologyDocument getServiceTopology(String projectId, String serviceId)
+            throws UnavailableException {
         return service(serviceId).topology();
     }
 
     /// Is an alias of `GET /v1/topology/health`.
     @Get("/health")
     @RequiresAccess(AccessLevel.PUBLIC)
-    StageBodies.TopologyHealth getServiceHealth(String projectId, String serviceId) {
+    StageBodies.TopologyHealth getServiceHealth(String projectId, String serviceId)
+            throws UnavailableException {
         return service(serviceId).health();
     }
 
@@ -49,7 +52,8 @@ final class ServiceAliasController {
     @RequiresRole(AccessRole.ADMIN)
     @Status(HttpStatus.ACCEPTED)
     TopologyService.StartedChange changeServicePooling(
-            Caller caller, String projectId, String serviceId, @Body StageBodies.PoolingBody body) {
+            Caller caller, String projectId, String serviceId, @Body StageBodies.PoolingBody body)
+            throws UnavailableException {
         return service(serviceId).start(body.request(), caller.actor());
     }
 
@@ -58,10 +62,8 @@ final class ServiceAliasController {
     @RequiresRole(AccessRole.ADMIN)
     @Status(HttpStatus.ACCEPTED)
     TopologyService.StartedChange changeServiceReplicas(
-            Caller caller,
-            String projectId,
-            String serviceId,
-            @Body StageBodies.ReplicasBody body) {
+            Caller caller, String projectId, String serviceId, @Body StageBodies.ReplicasBody body)
+            throws UnavailableException {
         return service(serviceId).start(body.request(), caller.actor());
     }
 
@@ -73,7 +75,8 @@ final class ServiceAliasController {
             Caller caller,
             String projectId,
             String serviceId,
-            @Body StageBodies.HighAvailabilityBody body) {
+            @Body StageBodies.HighAvailabilityBody body)
+            throws UnavailableException {
         return service(serviceId).start(body.request(), caller.actor());
     }
 
@@ -84,7 +87,8 @@ final class ServiceAliasController {
             Caller caller,
             String projectId,
             String serviceId,
-            @Body StageBodies.TargetNodeBody body) {
+            @Body StageBodies.TargetNodeBody body)
+            throws UnavailableException {
         return service(serviceId).switchOver(body.targetNode(), caller.actor());
     }
 }

@@ -17,6 +17,7 @@ import io.tamada.rest.api.RequiresAccess;
 import io.tamada.rest.api.RequiresRole;
 import io.tamada.rest.api.RevealsPassword;
 import io.tamada.rest.api.Unaudited;
+import io.tamada.rest.api.UnavailableException;
 
 /// Shows and changes the topology.
 @Controller(TopologyDocument.PATH)
@@ -36,21 +37,21 @@ final class TopologyController {
     /// Returns the stage of the cluster and the state of its layers.
     @Get
     @RequiresAccess(AccessLevel.PUBLIC)
-    TopologyDocument getTopology() {
+    TopologyDocument getTopology() throws UnavailableException {
         return service().topology();
     }
 
     /// Lists the role, the state and the lag of every node.
     @Get("/health")
     @RequiresAccess(AccessLevel.PUBLIC)
-    StageBodies.TopologyHealth getTopologyHealth() {
+    StageBodies.TopologyHealth getTopologyHealth() throws UnavailableException {
         return service().health();
     }
 
     /// Lists the changes of the topology that are possible now.
     @Get("/plans")
     @RequiresAccess(AccessLevel.PUBLIC)
-    TopologyService.PossibleChanges listTopologyPlans() {
+    TopologyService.PossibleChanges listTopologyPlans() throws UnavailableException {
         return service().plans();
     }
 
@@ -58,7 +59,7 @@ final class TopologyController {
     @Post("/plan")
     @RequiresRole(AccessRole.VIEWER)
     @Unaudited
-    TopologyPlan planTopologyChange(@Body TopologyRequest request) {
+    TopologyPlan planTopologyChange(@Body TopologyRequest request) throws UnavailableException {
         return service().plan(request);
     }
 
@@ -66,7 +67,8 @@ final class TopologyController {
     @Post
     @RequiresRole(AccessRole.ADMIN)
     @Status(HttpStatus.ACCEPTED)
-    TopologyService.StartedChange changeTopology(Caller caller, @Body TopologyRequest request) {
+    TopologyService.StartedChange changeTopology(Caller caller, @Body TopologyRequest request)
+            throws UnavailableException {
         return service().start(request, caller.actor());
     }
 
@@ -74,7 +76,8 @@ final class TopologyController {
     @Post("/pooling")
     @RequiresRole(AccessRole.ADMIN)
     @Status(HttpStatus.ACCEPTED)
-    TopologyService.StartedChange changePooling(Caller caller, @Body StageBodies.PoolingBody body) {
+    TopologyService.StartedChange changePooling(Caller caller, @Body StageBodies.PoolingBody body)
+            throws UnavailableException {
         return service().start(body.request(), caller.actor());
     }
 
@@ -82,8 +85,8 @@ final class TopologyController {
     @Post("/replicas")
     @RequiresRole(AccessRole.ADMIN)
     @Status(HttpStatus.ACCEPTED)
-    TopologyService.StartedChange changeReplicas(
-            Caller caller, @Body StageBodies.ReplicasBody body) {
+    TopologyService.StartedChange changeReplicas(Caller caller, @Body StageBodies.ReplicasBody body)
+            throws UnavailableException {
         return service().start(body.request(), caller.actor());
     }
 
@@ -92,7 +95,8 @@ final class TopologyController {
     @RequiresRole(AccessRole.ADMIN)
     @Status(HttpStatus.ACCEPTED)
     TopologyService.StartedChange changeHighAvailability(
-            Caller caller, @Body StageBodies.HighAvailabilityBody body) {
+            Caller caller, @Body StageBodies.HighAvailabilityBody body)
+            throws UnavailableException {
         return service().start(body.request(), caller.actor());
     }
 
@@ -100,7 +104,7 @@ final class TopologyController {
     @Post("/switchover")
     @RequiresRole(AccessRole.OPERATOR)
     StageBodies.SwitchoverDocument switchOverToNode(
-            Caller caller, @Body StageBodies.TargetNodeBody body) {
+            Caller caller, @Body StageBodies.TargetNodeBody body) throws UnavailableException {
         return service().switchOver(body.targetNode(), caller.actor());
     }
 
@@ -108,7 +112,7 @@ final class TopologyController {
     @Post("/join-command")
     @RequiresRole(AccessRole.ADMIN)
     @RevealsPassword
-    JoinTokens.JoinInvitation getJoinCommand() {
+    JoinTokens.JoinInvitation getJoinCommand() throws UnavailableException {
         return service().invitation();
     }
 }

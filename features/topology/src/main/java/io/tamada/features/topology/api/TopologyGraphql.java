@@ -14,12 +14,12 @@ import graphql.schema.idl.SchemaGenerator;
 import graphql.schema.idl.SchemaParser;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.ProblemException;
+import io.tamada.rest.api.UnavailableException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.BiFunction;
 
 /// Connects the schema `topology.graphqls` to [GraphqlResolvers].
 final class TopologyGraphql {
@@ -94,9 +94,12 @@ final class TopologyGraphql {
         }
     }
 
+    private interface FieldResolver {
+        Object apply(GraphqlResolvers resolvers, JsonNode arguments) throws UnavailableException;
+    }
+
     /// A refusal becomes a GraphQL error with the code that the REST API would return.
-    private static DataFetcher<DataFetcherResult<Object>> field(
-            BiFunction<GraphqlResolvers, JsonNode, Object> resolver) {
+    private static DataFetcher<DataFetcherResult<Object>> field(FieldResolver resolver) {
         return environment -> {
             DataFetcherResult.Builder<Object> result = DataFetcherResult.newResult();
             try {
@@ -106,11 +109,15 @@ final class TopologyGraphql {
                                 resolvers, ApiJson.MAPPER.valueToTree(environment.getArguments()));
                 return result.data(GraphqlResolvers.CAMEL_CASE.convertValue(value, Object.class))
                         .build();
-            } catch (ProblemException refusal) {
+            } catch (ProblemException | UnavailableException failure) {
+                String code =
+                        failure instanceof ProblemException refusal
+                                ? refusal.problem().code()
+                                : "unavailable";
                 return result.error(
                                 GraphqlErrorBuilder.newError(environment)
-                                        .message("%s", refusal.problem().detail())
-                                        .extensions(Map.of("code", refusal.problem().code()))
+                                        .message("%s", failure.getMessage())
+                                        .extensions(Map.of("code", code))
                                         .build())
                         .build();
             }

@@ -22,6 +22,7 @@ import io.tamada.rest.api.Caller;
 import io.tamada.rest.api.ProblemException;
 import io.tamada.rest.api.RequiresAccess;
 import io.tamada.rest.api.RequiresRole;
+import io.tamada.rest.api.UnavailableException;
 import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,10 +51,10 @@ final class TopologyNodeController {
     @Post(LeaveStep.PATH)
     @RequiresRole(AccessRole.ADMIN)
     @Status(HttpStatus.ACCEPTED)
-    NodeReport leaveCluster(Caller caller) {
+    NodeReport leaveCluster(Caller caller) throws UnavailableException {
         TopologyFeature feature = features.get(TopologyFeature.class);
-        NodeServices node = feature.gateway().context().node();
-        if (node == null || feature.gateway().isLeader(feature.gateway().view())) {
+        NodeServices node = feature.site().context().node();
+        if (node == null || feature.site().isLeader(feature.site().cluster().view())) {
             throw PlanRefusal.impossible("Only a standby with managed etcd can be asked to leave.")
                     .problem();
         }
@@ -69,9 +70,10 @@ final class TopologyNodeController {
     /// Exchanges a join token for the encrypted secrets of the cluster. `tamada setup` calls this.
     @Post(JoinToken.PATH)
     @RequiresAccess(AccessLevel.TOKEN)
-    JoinToken.JoinResponse redeemJoinToken(Caller caller, @Body JoinToken.JoinRequest request) {
+    JoinToken.JoinResponse redeemJoinToken(Caller caller, @Body JoinToken.JoinRequest request)
+            throws UnavailableException {
         JoinToken.JoinResponse response =
-                new JoinTokens(features.get(TopologyFeature.class).gateway()).redeem(request);
+                new JoinTokens(features.get(TopologyFeature.class).site()).redeem(request);
         if (response == null) {
             LOG.warn("{} was refused: the join token is not valid", caller);
             throw new ProblemException(

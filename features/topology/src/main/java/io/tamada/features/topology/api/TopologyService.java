@@ -8,9 +8,9 @@ import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.PlanResult;
 import io.tamada.features.topology.change.ChangeHistory;
 import io.tamada.features.topology.change.ChangePlanning;
-import io.tamada.features.topology.change.ClusterGateway;
 import io.tamada.features.topology.change.JoinTokens;
 import io.tamada.features.topology.change.TopologyOperation;
+import io.tamada.features.topology.change.TopologySite;
 import io.tamada.features.topology.plan.ClusterShape;
 import io.tamada.features.topology.plan.MonthlyCost;
 import io.tamada.features.topology.plan.PlanRefusal;
@@ -21,6 +21,7 @@ import io.tamada.features.topology.runtime.TopologyFeature;
 import io.tamada.platform.settings.ClusterSettings;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.ProblemException;
+import io.tamada.rest.api.UnavailableException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Implements the requests of the REST and GraphQL endpoints. Its methods throw a
 /// [ProblemException] if a request is refused.
-public record TopologyService(ClusterGateway gateway) {
+public record TopologyService(TopologySite site) {
 
     /// An operation that has been started, and its plan.
     public record StartedChange(OperationDocument operation, TopologyPlan plan) {}
@@ -39,34 +40,33 @@ public record TopologyService(ClusterGateway gateway) {
     public record PossibleChanges(@Nullable MonthlyCost monthlyCost, List<TopologyPlan> plans) {}
 
     static TopologyService of(RunningFeatures features) {
-        return new TopologyService(features.get(TopologyFeature.class).gateway());
+        return new TopologyService(features.get(TopologyFeature.class).site());
     }
 
     /// Returns this service if the name is that of this cluster.
     TopologyService named(String service) {
-        if (!service.equals(gateway.scope())) {
+        if (!service.equals(site.scope())) {
             throw new ProblemException(
                     404,
                     "not_found",
                     "There is no such service. The service ID is the name of the cluster, "
-                            + gateway.scope()
+                            + site.scope()
                             + ".");
         }
         return this;
     }
 
-    TopologyDocument topology() {
+    TopologyDocument topology() throws UnavailableException {
         // An operation that has succeeded must not be shown with the shape that preceded it.
-        ChangeHistory history = ChangeHistory.read(gateway);
-        ClusterShape shape = gateway.shape(/* probesEtcd= */ false);
-        return TopologyDocument.of(shape, history, gateway.etcdVersion(shape.etcd()));
+        ChangeHistory history = ChangeHistory.read(site);
+        ClusterShape shape = site.shape(/* probesEtcd= */ false);
+        return TopologyDocument.of(shape, history, site.etcdVersion(shape.etcd()));
     }
 
-    StageBodies.TopologyHealth health() {
-        ClusterShape shape = gateway.shape(/* probesEtcd= */ false);
+    StageBodies.TopologyHealth health() throws UnavailableException {
+        ClusterShape shape = site.shape(/* probesEtcd= */ false);
         return new StageBodies.TopologyHealth(
-                gateway.scope(),
-                shape.nodes().stream().map(node -> healthOf(node, shape)).toList());
+                site.scope(), shape.nodes().stream().map(node -> healthOf(node, shape)).toList());
     }
 
     private static StageBodies.TopologyMember healthOf(String node, ClusterShape shape) {
@@ -80,8 +80,8 @@ public record TopologyService(ClusterGateway gateway) {
                 shape.lagBytes(node));
     }
 
-    PossibleChanges plans() {
-        ChangePlanning planning = ChangePlanning.survey(gateway);
+    PossibleChanges plans() throws UnavailableException {
+        ChangePlanning planning = ChangePlanning.survey(site);
         ClusterShape shape = planning.shape();
         List<TopologyRequest> requests = new ArrayList<>();
         if (shape.footprint().stage() < 3 || !shape.values().get(ClusterSettings.ROUTING_ENABLED)) {
@@ -104,21 +104,21 @@ public record TopologyService(ClusterGateway gateway) {
                 // POST /v1/topology/plan gives the reason.
             }
         }
-        long dataBytes = gateway.primary().sizes(shape.view()).dataBytes();
+        long dataBytes = site.primary().sizes(shape.view()).dataBytes();
         return new PossibleChanges(MonthlyCost.of(shape.footprint(), dataBytes), plans);
     }
 
-    TopologyPlan plan(TopologyRequest request) {
+    TopologyPlan plan(TopologyRequest request) throws UnavailableException {
         try {
-            ChangePlanning planning = ChangePlanning.survey(gateway);
+            ChangePlanning planning = ChangePlanning.survey(site);
             return planning.describe(request, planning.verifiedChange(request));
         } catch (PlanRefusal refusal) {
             throw refusal.problem();
         }
     }
 
-    StartedChange start(TopologyRequest request, String actor) {
-        String running = gateway.operations().lockHolder(PlanResult.Planned.SERVERS_LOCK);
+    StartedChange start(TopologyRequest request, String actor) throws UnavailableException {
+        String running = site.operations().lockHolder(PlanResult.Planned.SERVERS_LOCK);
         if (running != null) {
             throw new ProblemException(
                     409,
@@ -128,14 +128,15 @@ public record TopologyService(ClusterGateway gateway) {
         }
         TopologyPlan plan = plan(request);
         String id =
-                gateway.operations()
+                site.operations()
                         .submit(TopologyOperation.KIND, ApiJson.MAPPER.valueToTree(request), actor);
-        DurableOperation operation = Objects.requireNonNull(gateway.operations().find(id));
+        DurableOperation operation = Objects.requireNonNull(site.operations().find(id));
         return new StartedChange(OperationDocument.of(operation, null, plan.warnings()), plan);
     }
 
-    StageBodies.SwitchoverDocument switchOver(String target, String actor) {
-        ClusterView view = gateway.view();
+    StageBodies.SwitchoverDocument switchOver(String target, String actor)
+            throws UnavailableException {
+        ClusterView view = site.cluster().view();
         if (view.member(target) == null) {
             throw ProblemException.invalidRequest(
                     "target_node: found no running member of this name, expected one of "
@@ -146,21 +147,21 @@ public record TopologyService(ClusterGateway gateway) {
             throw PlanRefusal.impossible("The cluster has no leader. Run tamada failover.")
                     .problem();
         }
-        gateway.switchOver(leader.name().value(), target, actor);
-        Member next = gateway.view().leaderMember();
+        site.switchOver(leader.name().value(), target, actor);
+        Member next = site.cluster().view().leaderMember();
         String newLeader = next == null ? "" : next.name().value();
         return new StageBodies.SwitchoverDocument(
                 newLeader.equals(target), leader.name().value(), newLeader);
     }
 
-    JoinTokens.JoinInvitation invitation() {
-        String node = ChangeHistory.read(gateway).awaitedNode();
+    JoinTokens.JoinInvitation invitation() throws UnavailableException {
+        String node = ChangeHistory.read(site).awaitedNode();
         if (node == null) {
             throw PlanRefusal.impossible(
                             "No expansion is waiting for a node. Run tamada expand first.")
                     .problem();
         }
-        JoinTokens.JoinInvitation invitation = new JoinTokens(gateway).invite(node);
+        JoinTokens.JoinInvitation invitation = new JoinTokens(site).invite(node);
         if (invitation == null) {
             throw new ProblemException(
                     409,

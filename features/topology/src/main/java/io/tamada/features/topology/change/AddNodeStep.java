@@ -8,11 +8,12 @@ import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
 import io.tamada.features.topology.plan.ClusterShape;
+import io.tamada.rest.api.UnavailableException;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /// Has a node created, by the provisioner or by the operator, and waits until it streams.
-final class AddNodeStep extends TopologyStep {
+final class AddNodeStep implements StepAction {
 
     static final String JOIN_HINT = "tamada expand join-command shows how";
 
@@ -22,33 +23,37 @@ final class AddNodeStep extends TopologyStep {
     /// Each phase counts as more progress than any number of bytes in the phase before.
     private static final long PHASE = 1L << 60;
 
+    private final TopologySite site;
+    private final ProgressWatch watch;
     private final Provisioner provisioner;
     private final StepAction undo;
 
-    AddNodeStep(ClusterGateway gateway, Provisioner provisioner, StepAction undo) {
-        super(gateway);
+    AddNodeStep(TopologySite site, Provisioner provisioner, StepAction undo) {
+        this.site = site;
+        this.watch = new ProgressWatch(site.context().clock());
         this.provisioner = provisioner;
         this.undo = undo;
     }
 
     @Override
     public boolean canRunHere(DurableOperation operation, OperationStep step) {
-        return NodeTarget.of(step).canRunOn(gateway.context());
+        return NodeTarget.of(step).canRunOn(site.context());
     }
 
     @Override
-    StepCheck inspect(DurableOperation operation, OperationStep step) {
+    public StepCheck check(DurableOperation operation, OperationStep step)
+            throws UnavailableException {
         String node = NodeTarget.of(step).node();
-        ClusterShape shape = gateway.shape(/* probesEtcd= */ false);
-        Provisioner.CallState call = provisioner.state(keyOf(operation));
+        ClusterShape shape = site.shape(/* probesEtcd= */ false);
+        Provisioner.CallState call = provisioner.state(ProgressWatch.keyOf(operation));
         boolean hasJoined = shape.nodes().contains(node);
         boolean isReady = isCaughtUp(shape, node);
         if (!step.executed()) {
             return StepCheck.execute("Preparing to add %s.".formatted(node));
         } else if (isReady && call != Provisioner.CallState.RUNNING) {
-            new JoinTokens(gateway).revoke(node);
+            new JoinTokens(site).revoke(node);
             return StepCheck.done(node + " is streaming from the primary.");
-        } else if (Provisioner.isConfigured(gateway.context())
+        } else if (Provisioner.isConfigured(site.context())
                 && (call == Provisioner.CallState.FAILED
                         || (call == Provisioner.CallState.NONE && !hasJoined))) {
             return StepCheck.execute("Calling the provisioner for %s.".formatted(node));
@@ -71,11 +76,11 @@ final class AddNodeStep extends TopologyStep {
                             ? "Waiting for the provisioner to exit."
                             : "Waiting for %s to catch up.".formatted(node);
         } else {
-            PrimaryQueries.CloneProgress clone = gateway.primary().cloneProgress(shape.view());
+            PrimaryQueries.CloneProgress clone = site.primary().cloneProgress(shape.view());
             progress = PHASE + clone.copiedBytes();
             message = describe(node, member, clone);
         }
-        String stall = stall(operation, shape, isReady ? 2 * PHASE : progress);
+        String stall = watch.stall(operation, shape, isReady ? 2 * PHASE : progress);
         return stall == null
                 ? StepCheck.waiting(message)
                 : StepCheck.fail(stall + " " + message.replace("; " + JOIN_HINT, ""));
@@ -103,13 +108,13 @@ final class AddNodeStep extends TopologyStep {
     }
 
     @Override
-    void apply(DurableOperation operation, OperationStep step) throws IOException {
-        if (Provisioner.isConfigured(gateway.context())) {
+    public void execute(DurableOperation operation, OperationStep step) throws IOException {
+        if (Provisioner.isConfigured(site.context())) {
             String node = NodeTarget.of(step).node();
-            provisioner.reportFailure(keyOf(operation));
-            JoinTokens.JoinInvitation invitation = new JoinTokens(gateway).invite(node);
+            provisioner.reportFailure(ProgressWatch.keyOf(operation));
+            JoinTokens.JoinInvitation invitation = new JoinTokens(site).invite(node);
             provisioner.start(
-                    keyOf(operation),
+                    ProgressWatch.keyOf(operation),
                     Provisioner.ADD,
                     node,
                     invitation == null ? "" : invitation.command());

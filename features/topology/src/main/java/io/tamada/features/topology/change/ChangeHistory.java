@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 /// @param latest null if etcd has none.
 public record ChangeHistory(@Nullable DurableOperation latest) {
 
-    public static ChangeHistory read(ClusterGateway gateway) {
-        List<DurableOperation> changes = gateway.operations().listOfKind(TopologyOperation.KIND);
+    public static ChangeHistory read(TopologySite site) {
+        List<DurableOperation> changes = site.operations().listOfKind(TopologyOperation.KIND);
         return new ChangeHistory(changes.isEmpty() ? null : changes.getLast());
     }
 

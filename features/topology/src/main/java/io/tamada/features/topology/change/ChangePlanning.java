@@ -1,6 +1,9 @@
 package io.tamada.features.topology.change;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.features.api.HostedClusters;
+import io.tamada.features.api.MemberClient;
+import io.tamada.features.api.MemberResponse;
 import io.tamada.features.api.SharedRepository;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.topology.plan.ClusterShape;
@@ -9,16 +12,17 @@ import io.tamada.features.topology.plan.TopologyChange;
 import io.tamada.features.topology.plan.TopologyPlan;
 import io.tamada.features.topology.plan.TopologyPlanner;
 import io.tamada.features.topology.plan.TopologyRequest;
+import io.tamada.rest.api.UnavailableException;
 import java.time.Instant;
 import java.util.List;
 
 /// Collects what [TopologyPlanner] needs to know, and plans requests with it.
 public record ChangePlanning(
-        ClusterGateway gateway, ClusterShape shape, TopologyPlanner.PlanConditions conditions) {
+        TopologySite site, ClusterShape shape, TopologyPlanner.PlanConditions conditions) {
 
-    public static ChangePlanning survey(ClusterGateway gateway) {
-        ClusterShape shape = gateway.shape(/* probesEtcd= */ false);
-        var host = gateway.context().features().find(HostedClusters.ClusterHost.class);
+    public static ChangePlanning survey(TopologySite site) throws UnavailableException {
+        ClusterShape shape = site.shape(/* probesEtcd= */ false);
+        var host = site.context().features().find(HostedClusters.ClusterHost.class);
         HostedClusters hosted = host == null ? null : host.hostedClusters();
         String fixed = null;
         if (host != null && host.isDedicated()) {
@@ -33,10 +37,10 @@ public record ChangePlanning(
                         : "The machines also run dedicated clusters, whose data could be lost. Destroy those clusters first, or remove one node at a time with tamada node remove.";
         Instant now = Instant.now();
         return new ChangePlanning(
-                gateway,
+                site,
                 shape,
                 new TopologyPlanner.PlanConditions(
-                        now, ChangeHistory.read(gateway).checkpoint(now), fixed, needed));
+                        now, ChangeHistory.read(site).checkpoint(now), fixed, needed));
     }
 
     public TopologyChange change(TopologyRequest request) throws PlanRefusal {
@@ -48,19 +52,23 @@ public record ChangePlanning(
         TopologyChange change = change(request);
         if (!shape.config().pooling().enabled()
                 && change.appliedTo(shape.footprint()).config().pooling().enabled()) {
-            for (var response :
-                    gateway.ask(
+            for (MemberResponse response :
+                    site.cluster()
+                            .members()
+                            .send(
                                     shape.view().members(),
                                     "POST",
                                     "/pooler",
-                                    "{\"step\": \"requirements\"}")
-                            .entrySet()) {
-                if (response.getValue().hasNonNull("missing")) {
+                                    "{\"step\": \"requirements\"}",
+                                    null,
+                                    MemberClient.QUERY_TIMEOUT)) {
+                JsonNode report = response.as(JsonNode.class);
+                if (report != null && report.hasNonNull("missing")) {
                     throw PlanRefusal.impossible(
                             "%s cannot run the poolers: %s"
                                     .formatted(
-                                            response.getKey(),
-                                            response.getValue().path("missing").asText()));
+                                            response.member().name(),
+                                            report.path("missing").asText()));
                 }
             }
         }
@@ -70,11 +78,11 @@ public record ChangePlanning(
     public TopologyPlan describe(TopologyRequest request, TopologyChange change) {
         List<String> steps =
                 steps(request, change).stream().map(OperationStep::description).toList();
-        return gateway.primary().sizes(shape.view()).describe(request, change, shape, steps);
+        return site.primary().sizes(shape.view()).describe(request, change, shape, steps);
     }
 
     List<OperationStep> steps(TopologyRequest request, TopologyChange change) {
-        SharedRepository backups = gateway.context().features().find(SharedRepository.class);
+        SharedRepository backups = site.context().features().find(SharedRepository.class);
         boolean backsUp =
                 !Boolean.TRUE.equals(request.noBackup())
                         && backups != null

@@ -6,6 +6,7 @@ import io.tamada.features.operations.model.OperationState;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
+import io.tamada.features.operations.model.StepDefinition;
 import io.tamada.features.topology.plan.StageNames;
 import io.tamada.rest.api.ApiJson;
 import java.util.List;
@@ -13,7 +14,7 @@ import java.util.Map;
 
 /// Takes the backup with which a change begins. Its undo action, which is the last one to run,
 /// records the rollback as an event.
-final class CheckpointStep extends TopologyStep {
+record CheckpointStep(TopologySite site) implements StepAction {
 
     /// The note with the label of the backup.
     static final String BACKUP_LABEL = "backup_label";
@@ -21,16 +22,12 @@ final class CheckpointStep extends TopologyStep {
     private static final String BACKUP_KIND = "backup";
     private static final String ROLLBACK_RECORDED = "rollback_recorded";
 
-    CheckpointStep(ClusterGateway gateway) {
-        super(gateway);
-    }
-
     private static String noteOf(DurableOperation operation) {
         return "checkpoint of operation " + operation.id();
     }
 
     @Override
-    StepCheck inspect(DurableOperation operation, OperationStep step) {
+    public StepCheck check(DurableOperation operation, OperationStep step) {
         ChangeSummary summary = ChangeSummary.of(operation);
         String recorded =
                 "The cluster is at %s.".formatted(StageNames.withNumber(summary.fromStage()));
@@ -38,7 +35,7 @@ final class CheckpointStep extends TopologyStep {
             // Only a step that has been executed is undone.
             return step.executed() ? StepCheck.done(recorded) : StepCheck.execute(recorded);
         }
-        List<DurableOperation> backups = gateway.operations().listOfKind(BACKUP_KIND);
+        List<DurableOperation> backups = site.operations().listOfKind(BACKUP_KIND);
         for (DurableOperation backup : backups) {
             if (backup.parameters().path("note").asText().equals(noteOf(operation))) {
                 return resultOf(backup);
@@ -66,10 +63,10 @@ final class CheckpointStep extends TopologyStep {
     }
 
     @Override
-    void apply(DurableOperation operation, OperationStep step) {
+    public void execute(DurableOperation operation, OperationStep step) {
         if (ChangeSummary.of(operation).backsUp()) {
             var _ =
-                    gateway.operations()
+                    site.operations()
                             .submit(
                                     BACKUP_KIND,
                                     ApiJson.MAPPER
@@ -81,29 +78,26 @@ final class CheckpointStep extends TopologyStep {
 
     @Override
     public StepAction undo() {
-        return new TopologyStep(gateway) {
-            @Override
-            StepCheck inspect(DurableOperation operation, OperationStep step) {
-                String leftovers = operation.notes().get(UndoAddNodeStep.LEFTOVERS);
-                String message =
-                        leftovers == null
-                                ? "The change has been rolled back. No data was deleted."
-                                : "The change has been rolled back in part. No data was deleted."
-                                        + leftovers;
-                return operation.notes().containsKey(ROLLBACK_RECORDED)
-                        ? StepCheck.done(message)
-                        : StepCheck.execute("Recording the rollback.")
-                                .noting(Map.of(ROLLBACK_RECORDED, "true"));
-            }
-
-            @Override
-            void apply(DurableOperation operation, OperationStep step) {
-                record(
-                        EventKind.TOPOLOGY_ROLLED_BACK,
-                        "%s was rolled back. %s"
-                                .formatted(ChangeSummary.of(operation).text(), operation.result()),
-                        operation);
-            }
-        };
+        return StepDefinition.of(
+                (operation, _) -> {
+                    String leftovers = operation.notes().get(UndoAddNodeStep.LEFTOVERS);
+                    String message =
+                            leftovers == null
+                                    ? "The change has been rolled back. No data was deleted."
+                                    : "The change has been rolled back in part. No data was deleted."
+                                            + leftovers;
+                    return operation.notes().containsKey(ROLLBACK_RECORDED)
+                            ? StepCheck.done(message)
+                            : StepCheck.execute("Recording the rollback.")
+                                    .noting(Map.of(ROLLBACK_RECORDED, "true"));
+                },
+                operation ->
+                        site.record(
+                                EventKind.TOPOLOGY_ROLLED_BACK,
+                                "%s was rolled back. %s"
+                                        .formatted(
+                                                ChangeSummary.of(operation).text(),
+                                                operation.result()),
+                                operation));
     }
 }

@@ -1,27 +1,35 @@
 package io.tamada.features.topology.change;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.EventKind;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationStep;
+import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
 import io.tamada.features.topology.plan.ClusterShape;
 import io.tamada.features.topology.plan.TopologyHealthRules;
+import io.tamada.rest.api.UnavailableException;
 import java.util.Map;
 
 /// Waits until the cluster works as configured, and records the change as an event.
-final class HealthCheckStep extends TopologyStep {
+final class HealthCheckStep implements StepAction {
 
     /// The note that the cluster has not become healthy although the change cannot be undone.
     private static final String GIVEN_UP = "unhealthy";
 
     private static final String RECORDED = "change_recorded";
 
-    HealthCheckStep(ClusterGateway gateway) {
-        super(gateway);
+    private final TopologySite site;
+    private final ProgressWatch watch;
+
+    HealthCheckStep(TopologySite site) {
+        this.site = site;
+        this.watch = new ProgressWatch(site.context().clock());
     }
 
     @Override
-    StepCheck inspect(DurableOperation operation, OperationStep step) {
+    public StepCheck check(DurableOperation operation, OperationStep step)
+            throws UnavailableException {
         if (operation.notes().containsKey(RECORDED)) {
             String problem = operation.notes().get(GIVEN_UP);
             return problem == null
@@ -30,17 +38,20 @@ final class HealthCheckStep extends TopologyStep {
                             "The change cannot be undone, and the cluster is not healthy: "
                                     + problem);
         }
-        ClusterShape shape = gateway.shape(/* probesEtcd= */ true);
+        ClusterShape shape = site.shape(/* probesEtcd= */ true);
         String problem =
                 TopologyHealthRules.problem(
                         shape,
                         ChangeSummary.of(operation).nodes(),
-                        gateway.ask(shape.view().members(), "GET", "/pooler", null).keySet());
+                        site.cluster()
+                                .members()
+                                .collect(shape.view().members(), "/pooler", JsonNode.class)
+                                .keySet());
         StepCheck record = StepCheck.execute("Recording the change.");
         if (problem == null) {
             return record.noting(Map.of(RECORDED, "true"));
         }
-        String stall = stall(operation, shape, 0);
+        String stall = watch.stall(operation, shape, 0);
         if (stall == null) {
             return StepCheck.waiting(problem);
         }
@@ -50,7 +61,7 @@ final class HealthCheckStep extends TopologyStep {
     }
 
     @Override
-    void apply(DurableOperation operation, OperationStep step) {
-        record(EventKind.TOPOLOGY_CHANGED, ChangeSummary.of(operation).text(), operation);
+    public void execute(DurableOperation operation, OperationStep step) {
+        site.record(EventKind.TOPOLOGY_CHANGED, ChangeSummary.of(operation).text(), operation);
     }
 }

@@ -7,11 +7,14 @@ import io.tamada.core.membership.NodeRecord;
 import io.tamada.core.port.EtcdCluster.EtcdResult;
 import io.tamada.core.time.Monotonic;
 import io.tamada.dcs.EtcdDepartures;
+import io.tamada.features.api.ClusterAccess;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationStep;
+import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
 import io.tamada.features.topology.plan.ClusterShape;
 import io.tamada.features.topology.plan.NodeReport;
+import io.tamada.rest.api.UnavailableException;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The step runs past a point of no return or during a rollback, where a failure would be repeated
 /// forever. If it cannot succeed, it is therefore skipped with advice for the operator.
-public final class LeaveStep extends TopologyStep {
+public final class LeaveStep implements StepAction {
 
     public static final String PATH = NodeReport.PATH + "/leave";
 
@@ -29,17 +32,21 @@ public final class LeaveStep extends TopologyStep {
 
     private static final Duration REPEAT_INTERVAL = Duration.ofSeconds(20);
 
+    private final TopologySite site;
+    private final ProgressWatch watch;
     private String askedStep = "";
     private @Nullable Monotonic askedAt;
 
-    LeaveStep(ClusterGateway gateway) {
-        super(gateway);
+    LeaveStep(TopologySite site) {
+        this.site = site;
+        this.watch = new ProgressWatch(site.context().clock());
     }
 
     @Override
-    synchronized StepCheck inspect(DurableOperation operation, OperationStep step) {
+    public synchronized StepCheck check(DurableOperation operation, OperationStep step)
+            throws UnavailableException {
         String node = NodeTarget.of(step).node();
-        ClusterShape shape = gateway.shape(/* probesEtcd= */ true);
+        ClusterShape shape = site.shape(/* probesEtcd= */ true);
         String leader = shape.leader();
         if (node.equals(leader)) {
             return StepCheck.skip(
@@ -50,7 +57,7 @@ public final class LeaveStep extends TopologyStep {
             return StepCheck.done(node + " has left the cluster.");
         }
         String obstacle = obstacle(operation, node, shape, isGone);
-        String stall = stall(operation, shape, 0);
+        String stall = watch.stall(operation, shape, 0);
         if (stall != null) {
             return StepCheck.skip(
                     "%s could not be removed. %s Stop it, and run tamada node remove %1$s."
@@ -68,9 +75,9 @@ public final class LeaveStep extends TopologyStep {
             return "Waiting for a running primary, because %s may have the most recent data."
                     .formatted(node);
         }
-        Monotonic now = gateway.context().clock().now();
+        Monotonic now = site.context().clock().now();
         boolean wasAsked =
-                askedStep.equals(keyOf(operation))
+                askedStep.equals(ProgressWatch.keyOf(operation))
                         && askedAt != null
                         && now.isBefore(askedAt.plus(REPEAT_INTERVAL));
         if (!isGone && (wasAsked || recordsOf(node, shape).stream().anyMatch(NodeRecord::leaves))) {
@@ -91,9 +98,10 @@ public final class LeaveStep extends TopologyStep {
     }
 
     @Override
-    synchronized void apply(DurableOperation operation, OperationStep step) {
+    public synchronized void execute(DurableOperation operation, OperationStep step)
+            throws UnavailableException {
         String node = NodeTarget.of(step).node();
-        ClusterShape shape = gateway.shape(/* probesEtcd= */ true);
+        ClusterShape shape = site.shape(/* probesEtcd= */ true);
         if (shape.leader() == null || node.equals(shape.leader())) {
             return;
         }
@@ -103,19 +111,19 @@ public final class LeaveStep extends TopologyStep {
                 && !records.isEmpty()
                 && shape.reports().containsKey(node)
                 && step.failures() < ATTEMPTS) {
-            gateway.send(member, "POST", PATH, "{}", operation.actor());
+            site.cluster().members().change(member, "POST", PATH, "{}", operation.actor());
         } else if (records.isEmpty() || shape.etcd().keepsMajorityWithout(records)) {
             var departures =
                     new EtcdDepartures(
-                            gateway.etcd().kv(),
-                            gateway.context().settings().namespace(),
-                            gateway.scope());
-            if (!(departures.evict(new MemberName(node), records, ClusterGateway.ETCD_TIMEOUT)
+                            site.cluster().kv(),
+                            site.context().settings().namespace(),
+                            site.scope());
+            if (!(departures.evict(new MemberName(node), records, ClusterAccess.ETCD_TIMEOUT)
                     instanceof EtcdResult.Done<Boolean>)) {
-                throw ClusterGateway.etcdUnavailable();
+                throw new UnavailableException("etcd is not responding.");
             }
         }
-        askedStep = keyOf(operation);
-        askedAt = gateway.context().clock().now();
+        askedStep = ProgressWatch.keyOf(operation);
+        askedAt = site.context().clock().now();
     }
 }

@@ -2,43 +2,49 @@ package io.tamada.features.topology.change;
 
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationStep;
+import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
 import io.tamada.features.topology.plan.ClusterShape;
+import io.tamada.rest.api.UnavailableException;
 import java.io.IOException;
 
 /// Calls the provisioner to stop or to delete a node that has left the cluster. The cluster does
 /// not depend on the result, so the step is skipped with advice if the provisioner keeps failing.
-final class MachineStep extends TopologyStep {
+final class MachineStep implements StepAction {
 
     private static final int ATTEMPTS = 3;
 
+    private final TopologySite site;
+    private final ProgressWatch watch;
     private final Provisioner provisioner;
     private final String verb;
 
-    MachineStep(ClusterGateway gateway, Provisioner provisioner, String verb) {
-        super(gateway);
+    MachineStep(TopologySite site, Provisioner provisioner, String verb) {
+        this.site = site;
+        this.watch = new ProgressWatch(site.context().clock());
         this.provisioner = provisioner;
         this.verb = verb;
     }
 
     @Override
     public boolean canRunHere(DurableOperation operation, OperationStep step) {
-        return NodeTarget.of(step).canRunOn(gateway.context());
+        return NodeTarget.of(step).canRunOn(site.context());
     }
 
     @Override
-    StepCheck inspect(DurableOperation operation, OperationStep step) {
+    public StepCheck check(DurableOperation operation, OperationStep step)
+            throws UnavailableException {
         String node = NodeTarget.of(step).node();
-        ClusterShape shape = gateway.shape(/* probesEtcd= */ false);
+        ClusterShape shape = site.shape(/* probesEtcd= */ false);
         String advice = " If the machine of %s exists, %s it yourself.".formatted(node, verb);
         if (!shape.view().hasLeft(node) || shape.nodes().contains(node)) {
             return StepCheck.skip(
                     "%s is still in the cluster, so the provisioner is not called."
                             .formatted(node));
-        } else if (!Provisioner.isConfigured(gateway.context())) {
+        } else if (!Provisioner.isConfigured(site.context())) {
             return StepCheck.skip("No node with a provisioner is running." + advice);
         }
-        return switch (provisioner.state(keyOf(operation))) {
+        return switch (provisioner.state(ProgressWatch.keyOf(operation))) {
             case SUCCEEDED ->
                     StepCheck.done(
                             (verb.equals(Provisioner.STOP)
@@ -46,7 +52,7 @@ final class MachineStep extends TopologyStep {
                                             : "The provisioner has deleted %s.")
                                     .formatted(node));
             case RUNNING -> {
-                String stall = stall(operation, shape, 0);
+                String stall = watch.stall(operation, shape, 0);
                 if (stall == null) {
                     yield StepCheck.waiting(
                             "Waiting for the provisioner to %s %s.".formatted(verb, node));
@@ -63,8 +69,8 @@ final class MachineStep extends TopologyStep {
     }
 
     @Override
-    void apply(DurableOperation operation, OperationStep step) throws IOException {
-        provisioner.reportFailure(keyOf(operation));
-        provisioner.start(keyOf(operation), verb, NodeTarget.of(step).node(), "");
+    public void execute(DurableOperation operation, OperationStep step) throws IOException {
+        provisioner.reportFailure(ProgressWatch.keyOf(operation));
+        provisioner.start(ProgressWatch.keyOf(operation), verb, NodeTarget.of(step).node(), "");
     }
 }

@@ -1,7 +1,5 @@
 package io.tamada.features.topology.change;
 
-import io.tamada.core.cluster.ClusterView;
-import io.tamada.core.loop.Snapshot;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.rest.api.ApiJson;
@@ -19,9 +17,7 @@ record NodeTarget(String node, List<String> provisioners) {
     /// An agent without a provisioner takes the step only while no agent with one is running, so
     /// that the operation can end even if those nodes are lost.
     boolean canRunOn(FeatureContext context) {
-        Snapshot snapshot = context.snapshot();
-        ClusterView view = snapshot == null ? null : snapshot.view();
-        return provisioners.contains(context.settings().name().value())
-                || (view != null && provisioners.stream().allMatch(it -> view.member(it) == null));
+        return provisioners.contains(context.cluster().name())
+                || provisioners.stream().allMatch(context.cluster()::wasAbsent);
     }
 }

@@ -8,21 +8,13 @@ import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
 import io.tamada.features.topology.plan.SettingsEdit;
 import io.tamada.rest.api.ApiJson;
+import io.tamada.rest.api.UnavailableException;
 import java.util.Map;
 
 /// Changes the dynamic configuration. The previous values are stored in a note first.
-final class SettingsStep extends TopologyStep {
-
-    private final boolean restores;
-
-    SettingsStep(ClusterGateway gateway) {
-        this(gateway, /* restores= */ false);
-    }
-
-    private SettingsStep(ClusterGateway gateway, boolean restores) {
-        super(gateway);
-        this.restores = restores;
-    }
+///
+/// @param restores whether the step is the undo action.
+record SettingsStep(TopologySite site, boolean restores) implements StepAction {
 
     /// Returns the edit that reverses the step with this action.
     static SettingsEdit previous(DurableOperation operation, String action) {
@@ -34,8 +26,9 @@ final class SettingsStep extends TopologyStep {
     }
 
     @Override
-    StepCheck inspect(DurableOperation operation, OperationStep step) {
-        ClusterConfig config = gateway.view().config();
+    public StepCheck check(DurableOperation operation, OperationStep step)
+            throws UnavailableException {
+        ClusterConfig config = site.cluster().view().config();
         if (config == null) {
             return StepCheck.waiting("etcd has no dynamic configuration.");
         }
@@ -51,12 +44,12 @@ final class SettingsStep extends TopologyStep {
     }
 
     @Override
-    void apply(DurableOperation operation, OperationStep step) {
-        gateway.edit(wanted(operation, step), operation.actor());
+    public void execute(DurableOperation operation, OperationStep step) {
+        site.edit(wanted(operation, step), operation.actor());
     }
 
     @Override
     public StepAction undo() {
-        return new SettingsStep(gateway, /* restores= */ true);
+        return new SettingsStep(site, /* restores= */ true);
     }
 }

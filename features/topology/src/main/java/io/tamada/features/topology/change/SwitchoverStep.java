@@ -4,18 +4,17 @@ import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationStep;
+import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
+import io.tamada.rest.api.UnavailableException;
 
 /// Makes the node that is to stay the leader. A rollback leaves the leader where it is.
-final class SwitchoverStep extends TopologyStep {
-
-    SwitchoverStep(ClusterGateway gateway) {
-        super(gateway);
-    }
+record SwitchoverStep(TopologySite site) implements StepAction {
 
     @Override
-    StepCheck inspect(DurableOperation operation, OperationStep step) {
-        ClusterView view = gateway.view();
+    public StepCheck check(DurableOperation operation, OperationStep step)
+            throws UnavailableException {
+        ClusterView view = site.cluster().view();
         Member primary = view.runningPrimary();
         if (primary == null || view.failover() != null) {
             return StepCheck.waiting(
@@ -27,10 +26,11 @@ final class SwitchoverStep extends TopologyStep {
     }
 
     @Override
-    void apply(DurableOperation operation, OperationStep step) {
-        Member primary = gateway.view().runningPrimary();
+    public void execute(DurableOperation operation, OperationStep step)
+            throws UnavailableException {
+        Member primary = site.cluster().view().runningPrimary();
         if (primary != null) {
-            gateway.switchOver(primary.name().value(), step.target(), operation.actor());
+            site.switchOver(primary.name().value(), step.target(), operation.actor());
         }
     }
 }

@@ -17,8 +17,9 @@ import io.tamada.features.topology.plan.StageNames;
 import io.tamada.features.topology.plan.TopologyChange;
 import io.tamada.features.topology.plan.TopologyRequest;
 import io.tamada.features.topology.plan.TopologySettings;
-import io.tamada.rest.api.AccessRole;
 import io.tamada.rest.api.ApiJson;
+import io.tamada.rest.api.ProblemException;
+import io.tamada.rest.api.UnavailableException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,40 +50,35 @@ public final class TopologyOperation implements OperationKind {
     /// A backup or a clone may take days. These steps watch their own progress instead.
     private static final Duration NO_TIMEOUT = Duration.ofDays(30);
 
-    private final ClusterGateway gateway;
+    private final TopologySite site;
     private final Map<String, StepAction> actions;
 
-    public TopologyOperation(ClusterGateway gateway) {
-        this.gateway = gateway;
-        var provisioner = new Provisioner(gateway.context());
-        var leave = new LeaveStep(gateway);
-        var stop = new MachineStep(gateway, provisioner, Provisioner.STOP);
-        var settings = new SettingsStep(gateway);
+    public TopologyOperation(TopologySite site) {
+        this.site = site;
+        var provisioner = new Provisioner(site.context());
+        var leave = new LeaveStep(site);
+        var stop = new MachineStep(site, provisioner, Provisioner.STOP);
+        var settings = new SettingsStep(site, /* restores= */ false);
         this.actions =
                 Map.of(
-                        CHECKPOINT, new CheckpointStep(gateway),
+                        CHECKPOINT, new CheckpointStep(site),
                         FIRST_SETTINGS, settings,
-                        SWITCHOVER, new SwitchoverStep(gateway),
+                        SWITCHOVER, new SwitchoverStep(site),
                         ADD_NODE,
                                 new AddNodeStep(
-                                        gateway,
+                                        site,
                                         provisioner,
-                                        new UndoAddNodeStep(gateway, provisioner, leave, stop)),
+                                        new UndoAddNodeStep(site, provisioner, leave, stop)),
                         LEAVE, leave,
                         STOP_MACHINE, stop,
-                        REMOVE_MACHINE, new MachineStep(gateway, provisioner, Provisioner.REMOVE),
+                        REMOVE_MACHINE, new MachineStep(site, provisioner, Provisioner.REMOVE),
                         LAST_SETTINGS, settings,
-                        HEALTH_CHECK, new HealthCheckStep(gateway));
+                        HEALTH_CHECK, new HealthCheckStep(site));
     }
 
     @Override
     public String name() {
         return KIND;
-    }
-
-    @Override
-    public AccessRole role(JsonNode parameters) {
-        return AccessRole.ADMIN;
     }
 
     @Override
@@ -97,7 +93,7 @@ public final class TopologyOperation implements OperationKind {
 
     private PlanResult plan(TopologyRequest request) {
         try {
-            ChangePlanning planning = ChangePlanning.survey(gateway);
+            ChangePlanning planning = ChangePlanning.survey(site);
             TopologyChange change = planning.verifiedChange(request);
             return new PlanResult.Planned(
                     planning.steps(request, change),
@@ -105,6 +101,8 @@ public final class TopologyOperation implements OperationKind {
                     change.warnings());
         } catch (PlanRefusal refusal) {
             return refusal.result();
+        } catch (UnavailableException failure) {
+            throw ProblemException.unavailable(failure.getMessage());
         }
     }
 
@@ -180,6 +178,12 @@ public final class TopologyOperation implements OperationKind {
                             "Change " + String.join(", ", edit.values().keySet()),
                             timeout));
         }
+    }
+
+    /// A check asks etcd and every member, which would slow down a node that is starting.
+    @Override
+    public Duration checkInterval(OperationStep step) {
+        return Duration.ofMillis(650);
     }
 
     /// Repeats the messages of the steps that have given up, because they need the operator.

@@ -2,27 +2,19 @@ package io.tamada.features.topology.change;
 
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationStep;
+import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
+import io.tamada.rest.api.UnavailableException;
 import java.io.IOException;
 import java.util.Map;
 
 /// Takes a new node out of the cluster again, and has it stopped. Its data is kept.
-final class UndoAddNodeStep extends TopologyStep {
+record UndoAddNodeStep(
+        TopologySite site, Provisioner provisioner, LeaveStep leave, MachineStep stop)
+        implements StepAction {
 
     /// The note with what a rollback could not do.
     static final String LEFTOVERS = "leftovers";
-
-    private final Provisioner provisioner;
-    private final LeaveStep leave;
-    private final MachineStep stop;
-
-    UndoAddNodeStep(
-            ClusterGateway gateway, Provisioner provisioner, LeaveStep leave, MachineStep stop) {
-        super(gateway);
-        this.provisioner = provisioner;
-        this.leave = leave;
-        this.stop = stop;
-    }
 
     @Override
     public boolean canRunHere(DurableOperation operation, OperationStep step) {
@@ -30,15 +22,16 @@ final class UndoAddNodeStep extends TopologyStep {
     }
 
     @Override
-    StepCheck inspect(DurableOperation operation, OperationStep step) {
-        provisioner.killUnless(keyOf(operation));
-        new JoinTokens(gateway).revoke(NodeTarget.of(step).node());
-        StepCheck left = leave.inspect(operation, step);
+    public StepCheck check(DurableOperation operation, OperationStep step)
+            throws UnavailableException {
+        provisioner.killUnless(ProgressWatch.keyOf(operation));
+        new JoinTokens(site).revoke(NodeTarget.of(step).node());
+        StepCheck left = leave.check(operation, step);
         StepCheck result =
                 left.finding() != StepCheck.StepFinding.DONE
                                 || NodeTarget.of(step).provisioners().isEmpty()
                         ? left
-                        : stop.inspect(operation, step);
+                        : stop.check(operation, step);
         String earlier = operation.notes().getOrDefault(LEFTOVERS, "");
         return result.finding() == StepCheck.StepFinding.SKIP
                 ? result.noting(Map.of(LEFTOVERS, earlier + " " + result.message()))
@@ -46,11 +39,11 @@ final class UndoAddNodeStep extends TopologyStep {
     }
 
     @Override
-    void apply(DurableOperation operation, OperationStep step) throws IOException {
-        if (leave.inspect(operation, step).finding() == StepCheck.StepFinding.DONE) {
-            stop.apply(operation, step);
+    public void execute(DurableOperation operation, OperationStep step) throws IOException {
+        if (leave.check(operation, step).finding() == StepCheck.StepFinding.DONE) {
+            stop.execute(operation, step);
         } else {
-            leave.apply(operation, step);
+            leave.execute(operation, step);
         }
     }
 }

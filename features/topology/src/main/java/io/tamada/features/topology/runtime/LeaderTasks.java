@@ -5,13 +5,14 @@ import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.time.Monotonic;
 import io.tamada.dcs.codec.ClusterConfigCodec;
 import io.tamada.features.operations.model.PlanResult;
-import io.tamada.features.topology.change.ClusterGateway;
+import io.tamada.features.topology.change.TopologySite;
 import io.tamada.features.topology.plan.FailbackTimer;
 import io.tamada.features.topology.plan.SettingsEdit;
 import io.tamada.features.topology.plan.TopologySettings;
 import io.tamada.platform.settings.ClusterSettings;
 import io.tamada.platform.settings.SettingValues;
 import io.tamada.rest.api.ProblemException;
+import io.tamada.rest.api.UnavailableException;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -26,26 +27,26 @@ final class LeaderTasks {
 
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(10);
 
-    private final ClusterGateway gateway;
+    private final TopologySite site;
     private final FailbackTimer failback = new FailbackTimer();
     private @Nullable Monotonic nextPoolingAttempt;
 
-    LeaderTasks(ClusterGateway gateway) {
-        this.gateway = gateway;
+    LeaderTasks(TopologySite site) {
+        this.site = site;
     }
 
     void observe(ClusterView view, SettingValues values, Monotonic now) {
-        boolean isLeader = gateway.isLeader(view);
+        boolean isLeader = site.isLeader(view);
         String preferred = isLeader ? values.find(TopologySettings.PREFERRED_NODE) : null;
         if (failback.isDue(view, preferred, values.get(TopologySettings.HOLD_DOWN), now)
                 && preferred != null) {
-            var _ = gateway.context().threads().start("failback", () -> failBack(preferred));
+            var _ = site.context().threads().start("failback", () -> failBack(preferred));
         }
         if (isLeader
                 && hasGracePeriodEnded(values)
                 && (nextPoolingAttempt == null || now.isAtOrAfter(nextPoolingAttempt))) {
             nextPoolingAttempt = now.plus(RETRY_INTERVAL);
-            var _ = gateway.context().threads().start("grace-period", this::endPooling);
+            var _ = site.context().threads().start("grace-period", this::endPooling);
         }
     }
 
@@ -57,10 +58,10 @@ final class LeaderTasks {
 
     private void failBack(String preferred) {
         try {
-            String operation = gateway.operations().lockHolder(PlanResult.Planned.SERVERS_LOCK);
+            String operation = site.operations().lockHolder(PlanResult.Planned.SERVERS_LOCK);
             if (operation == null) {
                 LOG.info("Switching over to the preferred member {}", preferred);
-                gateway.switchOver(gateway.name(), preferred, "automatic failback");
+                site.switchOver(site.cluster().name(), preferred, "automatic failback");
             } else {
                 LOG.info(
                         "The failback to {} is postponed, because operation {} is running",
@@ -77,15 +78,15 @@ final class LeaderTasks {
 
     private void endPooling() {
         try {
-            ClusterConfig config = gateway.view().config();
+            ClusterConfig config = site.cluster().view().config();
             if (config != null && hasGracePeriodEnded(ClusterConfigCodec.values(config))) {
-                gateway.edit(
+                site.edit(
                         SettingsEdit.NONE
                                 .set(ClusterSettings.POOLING_ENABLED.key(), false)
                                 .remove(TopologySettings.POOLING_END.key()),
                         "end of the grace period");
             }
-        } catch (ProblemException failure) {
+        } catch (ProblemException | UnavailableException failure) {
             LOG.warn("Pooling cannot be turned off yet: {}", failure.getMessage());
         }
     }

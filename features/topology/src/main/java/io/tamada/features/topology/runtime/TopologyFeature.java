@@ -8,20 +8,24 @@ import io.tamada.features.api.ClientPorts;
 import io.tamada.features.api.Diagnosis;
 import io.tamada.features.api.Feature;
 import io.tamada.features.api.FeatureContext;
-import io.tamada.features.topology.change.ClusterGateway;
+import io.tamada.features.operations.OperationKindSource;
+import io.tamada.features.operations.model.OperationKind;
 import io.tamada.features.topology.change.Provisioner;
+import io.tamada.features.topology.change.TopologyOperation;
+import io.tamada.features.topology.change.TopologySite;
 import io.tamada.features.topology.plan.NodeReport;
 import io.tamada.features.topology.plan.TopologySettings;
 import io.tamada.platform.settings.ClusterSettings;
 import io.tamada.platform.settings.SettingValues;
 import java.io.IOException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Runs this node's HAProxy and the leader's timed tasks. It has no thread while they are unused.
-public final class TopologyFeature implements Feature, ClientPorts.ProxyPorts {
+public final class TopologyFeature implements Feature, OperationKindSource, ClientPorts.ProxyPorts {
 
     private final FeatureContext context;
-    private final ClusterGateway gateway;
+    private final TopologySite site;
     private final NodeRouting routing;
     private final LeaderTasks tasks;
 
@@ -30,13 +34,18 @@ public final class TopologyFeature implements Feature, ClientPorts.ProxyPorts {
 
     public TopologyFeature(FeatureContext context) {
         this.context = context;
-        this.gateway = new ClusterGateway(context);
+        this.site = new TopologySite(context);
         this.routing = new NodeRouting(context);
-        this.tasks = new LeaderTasks(gateway);
+        this.tasks = new LeaderTasks(site);
     }
 
-    public ClusterGateway gateway() {
-        return gateway;
+    public TopologySite site() {
+        return site;
+    }
+
+    @Override
+    public List<OperationKind> kinds() {
+        return List.of(new TopologyOperation(site));
     }
 
     public NodeReport report() {
@@ -84,7 +93,7 @@ public final class TopologyFeature implements Feature, ClientPorts.ProxyPorts {
         }
         Snapshot snapshot = context.snapshot();
         ClusterView view = snapshot == null ? null : snapshot.view();
-        if (snapshot == null || view == null || !gateway.isLeader(view)) {
+        if (snapshot == null || view == null || !site.isLeader(view)) {
             return;
         }
         if (!snapshot.config().automaticFailover()) {

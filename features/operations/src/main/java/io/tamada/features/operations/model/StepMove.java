@@ -1,9 +1,4 @@
-package io.tamada.features.clusters.step;
-
-import io.tamada.features.operations.model.DurableOperation;
-import io.tamada.features.operations.model.StepCheck;
-import io.tamada.postgres.sql.SqlFailure;
-import java.io.IOException;
+package io.tamada.features.operations.model;
 
 /// What a step has found, together with the change that it would make next.
 ///
@@ -11,13 +6,12 @@ import java.io.IOException;
 public record StepMove(StepCheck check, MoveChange change) {
 
     public interface MoveChange {
-        void apply() throws IOException, SqlFailure, InterruptedException;
+        void apply() throws Exception;
     }
 
     /// Compares the real state with the goal of a step.
     public interface MoveRule {
-        StepMove decide(DurableOperation operation)
-                throws IOException, SqlFailure, InterruptedException;
+        StepMove decide(DurableOperation operation) throws Exception;
     }
 
     public static StepMove of(StepCheck check) {

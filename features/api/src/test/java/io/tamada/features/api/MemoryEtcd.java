@@ -1,8 +1,9 @@
-package io.tamada.features.operations;
+package io.tamada.features.api;
 
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.dcs.kv.EtcdKv;
 import io.tamada.dcs.kv.EtcdKv.GrantResult;
+import io.tamada.dcs.kv.EtcdKv.Header;
 import io.tamada.dcs.kv.EtcdKv.KeyValue;
 import io.tamada.dcs.kv.EtcdKv.LeaseRenewal;
 import io.tamada.dcs.kv.EtcdKv.RangeResult;
@@ -32,6 +33,24 @@ public final class MemoryEtcd implements EtcdKv {
     /// Runs before and after each transaction that contains a write. It may throw.
     public Runnable aroundWrite = () -> {};
 
+    /// Whether every request times out without an effect.
+    public volatile boolean isDown;
+
+    /// Writes a key as another client would.
+    public synchronized void put(Bytes key, String value) {
+        revision++;
+        var _ = apply(new Op.Put(key, Bytes.utf8(value), 0));
+    }
+
+    public synchronized void remove(Bytes key) {
+        revision++;
+        keys.remove(key);
+    }
+
+    public synchronized long revision() {
+        return revision;
+    }
+
     public synchronized void expireLeases() {
         leases.clear();
         keys.values().removeIf(key -> key.leaseId() != 0);
@@ -45,13 +64,17 @@ public final class MemoryEtcd implements EtcdKv {
     @Override
     public synchronized KvResult<RangeResult> range(KeyRange range, Duration timeout) {
         requests++;
-        return new KvResult.Answered<>(new RangeResult(header(), get(range)));
+        return isDown
+                ? new KvResult.Unknown<>("timeout")
+                : new KvResult.Answered<>(new RangeResult(header(), get(range)));
     }
 
     @Override
     public synchronized KvResult<TxnResult> txn(Txn txn, Duration timeout) {
         requests++;
-        if (txn.then().stream().allMatch(Op.Get.class::isInstance)) {
+        if (isDown) {
+            return new KvResult.Unknown<>("timeout");
+        } else if (txn.then().stream().allMatch(Op.Get.class::isInstance)) {
             return new KvResult.Answered<>(apply(txn));
         }
         aroundWrite.run();
@@ -100,7 +123,7 @@ public final class MemoryEtcd implements EtcdKv {
         };
     }
 
-    private List<KeyValue> get(KeyRange range) {
+    synchronized List<KeyValue> get(KeyRange range) {
         return keys.values().stream()
                 .filter(
                         entry ->

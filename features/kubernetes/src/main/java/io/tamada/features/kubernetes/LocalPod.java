@@ -3,29 +3,22 @@ package io.tamada.features.kubernetes;
 import io.tamada.command.EtcdMembershipReader;
 import io.tamada.config.AgentSettings;
 import io.tamada.core.cluster.ClusterView;
-import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.membership.EtcdMembership;
 import io.tamada.core.time.Monotonic;
 import io.tamada.dcs.grpc.EtcdConnection;
 import io.tamada.features.api.FeatureContext;
-import io.tamada.features.api.MemberRequests;
+import io.tamada.features.api.MemberResponse;
 import io.tamada.node.NodeServices;
-import io.tamada.platform.http.PeerRequest;
-import io.tamada.platform.http.WebRequests;
-import io.tamada.rest.api.ApiJson;
-import io.tamada.rest.api.ProblemException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Reads and changes the cluster for the tasks of a pod. Its methods throw a [ProblemException] if
-/// etcd or a member is unavailable, or refuses a request.
-record PodCluster(FeatureContext context, NodeServices node) {
-
+/// This pod, and what it knows of the other pods.
+record LocalPod(FeatureContext context, NodeServices node) {
     static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(1);
 
@@ -39,24 +32,6 @@ record PodCluster(FeatureContext context, NodeServices node) {
 
     Monotonic now() {
         return context.clock().now();
-    }
-
-    /// Returns what the HA loop has read last.
-    ClusterView view() {
-        Snapshot snapshot = context.snapshot();
-        return snapshot == null || snapshot.view() == null ? ClusterView.EMPTY : snapshot.view();
-    }
-
-    EtcdConnection etcd() {
-        EtcdConnection etcd = context.etcd();
-        if (etcd == null) {
-            throw etcdUnavailable();
-        }
-        return etcd;
-    }
-
-    static ProblemException etcdUnavailable() {
-        return ProblemException.unavailable("etcd is not responding.");
     }
 
     /// Returns null if etcd is unreachable.
@@ -75,19 +50,12 @@ record PodCluster(FeatureContext context, NodeServices node) {
     Map<MemberName, PodStatus> otherPods(ClusterView view) {
         List<Member> others =
                 view.members().stream().filter(it -> !it.name().equals(self())).toList();
-        List<WebRequests.WebResult> results =
-                context.http()
-                        .send(
-                                others,
-                                new PeerRequest("GET", PodStatus.PATH, null, null, null),
-                                STATUS_TIMEOUT);
         Map<MemberName, PodStatus> pods = new HashMap<>();
-        for (int i = 0; i < others.size(); i++) {
-            if (results.get(i) instanceof WebRequests.WebResult.Responded(int status, String text)
-                    && status == 200) {
-                pods.put(
-                        others.get(i).name(),
-                        ApiJson.MAPPER.convertValue(ApiJson.parse(text), PodStatus.class));
+        for (MemberResponse response :
+                context.cluster().members().get(others, PodStatus.PATH, STATUS_TIMEOUT)) {
+            PodStatus status = response.as(PodStatus.class);
+            if (status != null) {
+                pods.put(response.member().name(), status);
             }
         }
         return pods;
@@ -95,8 +63,9 @@ record PodCluster(FeatureContext context, NodeServices node) {
 
     /// Sends a change to this member's own REST API, which validates and records it.
     void send(String method, String path, String body) {
-        new MemberRequests(context)
-                .send(localApi(context.settings()), method, path, body, "Kubernetes");
+        context.cluster()
+                .members()
+                .change(localApi(context.settings()), method, path, body, "Kubernetes");
     }
 
     /// Returns this member at the loopback address. The pod's DNS name may not exist yet, and after

@@ -1,0 +1,48 @@
+package io.tamada.features.api;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tamada.command.ApiClient;
+import io.tamada.core.member.Member;
+import io.tamada.rest.api.ApiJson;
+import io.tamada.rest.api.ProblemException;
+import org.jspecify.annotations.Nullable;
+
+/// The response of a member to a request of [MemberClient].
+///
+/// @param status zero if the member has not responded; `body` then has the reason.
+public record MemberResponse(Member member, int status, String body) {
+    /// Whether the member has not responded, or cannot serve the request at the moment.
+    public boolean isUnavailable() {
+        return status == 0 || (status == 503 && !isStatusDocument());
+    }
+
+    /// Returns null unless the member knows the endpoint and has served the request.
+    public <T> @Nullable T as(Class<T> type) {
+        JsonNode json = ApiJson.parse(body);
+        return status == 200 && json.isObject() && !isStatusDocument()
+                ? ApiJson.MAPPER.convertValue(json, type)
+                : null;
+    }
+
+    /// Describes why [#as] has returned null.
+    public ProblemException problem() {
+        JsonNode json = ApiJson.parse(body);
+        String code = json.path("code").asText();
+        if (status == 0) {
+            return ProblemException.unavailable(
+                    "%s is not responding: %s".formatted(member.name(), body));
+        }
+        return status >= 400 && json.has("detail") && !code.equals("not_found")
+                ? new ProblemException(status, code, json.path("detail").asText())
+                : new ProblemException(
+                        501,
+                        ApiClient.UNSUPPORTED,
+                        "%s runs Patroni, or a release of Tamada that does not serve this request. Upgrade it."
+                                .formatted(member.name()));
+    }
+
+    /// Patroni and early releases of Tamada answer a read of an unknown path with their status.
+    private boolean isStatusDocument() {
+        return ApiJson.parse(body).path("patroni").has("scope");
+    }
+}

@@ -1,0 +1,44 @@
+package io.tamada.features.clusters.step;
+
+import io.tamada.features.operations.model.DurableOperation;
+import io.tamada.features.operations.model.OperationStep;
+import io.tamada.features.operations.model.StepAction;
+import io.tamada.features.operations.model.StepCheck;
+import io.tamada.features.operations.model.StepDefinition;
+import io.tamada.features.operations.model.StepMove;
+import java.time.Duration;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// What the steps of all operations on dedicated clusters have in common.
+public final class ClusterSteps {
+    private ClusterSteps() {}
+
+    public static String nameOf(DurableOperation operation) {
+        return operation.parameters().path("name").asText();
+    }
+
+    public static String lockOf(@Nullable String name) {
+        return "cluster-" + name;
+    }
+
+    /// The effect of most steps ends when an earlier step removes the cluster, so their results
+    /// would no longer be true.
+    public static StepDefinition undoneByEarlierSteps(StepAction action) {
+        return StepDefinition.of(action)
+                .undoneBy((_, _) -> StepCheck.done("This step needs no undoing of its own."));
+    }
+
+    public static StepDefinition rule(
+            Predicate<DurableOperation> canRunHere, StepMove.MoveRule rule) {
+        return undoneByEarlierSteps(
+                StepDefinition.ofRule(rule).runsIf((operation, _) -> canRunHere.test(operation)));
+    }
+
+    /// Each check makes several TLS connections, which would slow down the nodes that are starting.
+    /// Their agents need several seconds of processor time before the first of them responds.
+    public static Duration checkInterval(OperationStep step) {
+        return Duration.ofMillis(
+                step.message().matches("Waiting for the (primary|leader) .*") ? 1250 : 550);
+    }
+}
