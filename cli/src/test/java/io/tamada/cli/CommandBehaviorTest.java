@@ -24,6 +24,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs the options that all commands share against a real etcd, which has two clusters whose
 /// members do not respond.
@@ -137,6 +138,12 @@ class CommandBehaviorTest {
     void theOptionAndTheArgumentSelectTheSameCluster(String line, String cluster)
             throws IOException {
         assertThat(tamada(line + " --format json").json().path("of").asText()).isEqualTo(cluster);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"rotate secret --cluster other", "rotate --cluster other secret"})
+    void aCommandWithoutTheArgumentCanActOnAnotherClusterInEtcd(String line) {
+        assertThat(tamada(line + " --dry-run").out()).contains("other1").doesNotContain("main1");
     }
 
     @Test

@@ -145,6 +145,21 @@ class CommandConventionsTest {
     }
 
     @Test
+    void noCommandDeclaresTheStandardClusterOption() {
+        Predicate<CommandSpec> declares =
+                it ->
+                        it.options().stream()
+                                .anyMatch(
+                                        option ->
+                                                option.longestName().equals("--cluster")
+                                                        && option.userObject() != null);
+        // The option means something else in these commands, or has another default.
+        assertThat(named(declares))
+                .filteredOn(name -> !name.startsWith("db "))
+                .containsExactlyInAnyOrder("setup", "events");
+    }
+
+    @Test
     void aCommandThatReportsSomethingHasAFormat() {
         assertThat(
                         named(

@@ -7,15 +7,11 @@ import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
-import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Spec;
 
 /// The base class of the commands that act on a cluster. It reports a failure as a message on
@@ -103,25 +99,7 @@ public abstract class OperatorCommand implements Callable<Integer> {
     /// Returns the existing cluster that the option `--cluster` or the argument `CLUSTER` names.
     /// Returns null unless exactly one is named.
     protected @Nullable String namedCluster() {
-        List<ArgSpec> arguments = new ArrayList<>();
-        for (CommandSpec command = spec; command != null; command = command.parent()) {
-            arguments.addAll(command.options());
-            arguments.addAll(command.positionalParameters());
-        }
-        for (ArgSpec argument : arguments) {
-            List<String> values = argument.originalStringValues();
-            boolean namesCluster =
-                    argument instanceof OptionSpec option
-                            ? option.longestName().equals(StandardOptions.CLUSTER)
-                                    && option.type() == String.class
-                            : argument.paramLabel().startsWith("[CLUSTER")
-                                    || (argument.paramLabel().equals("CLUSTER")
-                                            && values.size() == 1);
-            if (namesCluster && !values.isEmpty()) {
-                return values.getFirst();
-            }
-        }
-        return null;
+        return StandardOptions.namedCluster(spec);
     }
 
     /// An option that precedes the command's name applies unless the command has its own.

@@ -5,6 +5,7 @@ import io.tamada.rest.api.RevealsPassword;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
@@ -12,7 +13,7 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 /// Gives `--cluster` and `--yes` to the commands that do not declare them.
 public final class StandardOptions {
 
-    static final String CLUSTER = "--cluster";
+    private static final String CLUSTER = "--cluster";
 
     private static final String CLUSTER_HELP =
             "Cluster to act on. Default: scope in the configuration file.";
@@ -24,7 +25,7 @@ public final class StandardOptions {
             return;
         }
         if (command.acceptsClusterOption()
-                && spec.subcommands().isEmpty()
+                && (spec.subcommands().isEmpty() || acceptsAnyCluster(spec))
                 && spec.findOption(CLUSTER) == null) {
             spec.addOption(
                     OptionSpec.builder(CLUSTER)
@@ -41,25 +42,55 @@ public final class StandardOptions {
         }
     }
 
-    /// Returns whether an argument begins with the name of a cluster.
-    private static boolean namesCluster(PositionalParamSpec argument) {
-        return argument.paramLabel().equals("CLUSTER")
-                || argument.paramLabel().startsWith("[CLUSTER");
+    private static boolean acceptsAnyCluster(CommandSpec spec) {
+        return spec.userObject().getClass().isAnnotationPresent(AnyCluster.class);
+    }
+
+    /// Returns the argument that can begin with the name of a cluster, or null if there is none.
+    private static @Nullable PositionalParamSpec clusterArgument(CommandSpec spec) {
+        return spec.positionalParameters().stream()
+                .filter(it -> it.paramLabel().matches("CLUSTER|\\[CLUSTER.*"))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /// Implements [OperatorCommand#namedCluster].
+    static @Nullable String namedCluster(@Nullable CommandSpec spec) {
+        if (spec == null) {
+            return null;
+        }
+        OptionSpec option = spec.findOption(CLUSTER);
+        if (option != null
+                && option.type() == String.class
+                && !option.originalStringValues().isEmpty()) {
+            return option.originalStringValues().getFirst();
+        }
+        PositionalParamSpec argument = clusterArgument(spec);
+        List<String> values = argument == null ? List.of() : argument.originalStringValues();
+        // In `[CLUSTER] ID`, a single value is the ID.
+        boolean isNamed =
+                argument != null
+                        && (argument.paramLabel().equals("CLUSTER")
+                                ? values.size() == 1
+                                : values.size() > argument.arity().min());
+        return isNamed ? values.getFirst() : namedCluster(spec.parent());
     }
 
     /// Passes the value of an added `--cluster` to the command's argument `CLUSTER`. A command
-    /// without that argument acts on the cluster of its file, so the value must name that cluster.
+    /// with neither that argument nor [AnyCluster] acts on the cluster of its file, so the value
+    /// must name that cluster.
     static void applyCluster(CommandSpec spec, DcsOptions store) throws CommandException {
         OptionSpec option = spec.findOption(CLUSTER);
         if (option == null
+                || acceptsAnyCluster(spec)
                 || option.originalStringValues().isEmpty()
                 || !List.of(option.description()).contains(CLUSTER_HELP)) {
             return;
         }
         String name = option.originalStringValues().getFirst();
-        List<PositionalParamSpec> arguments = spec.positionalParameters();
-        if (!arguments.isEmpty() && namesCluster(arguments.getFirst())) {
-            prepend(name, arguments.getFirst());
+        PositionalParamSpec argument = clusterArgument(spec);
+        if (argument != null) {
+            prepend(name, argument);
             return;
         }
         String scope = store.settings().scope();

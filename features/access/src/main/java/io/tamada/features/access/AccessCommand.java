@@ -1,5 +1,6 @@
 package io.tamada.features.access;
 
+import io.tamada.command.AnyCluster;
 import io.tamada.command.ApiClient;
 import io.tamada.command.ApiResult;
 import io.tamada.command.CommandGroup;
@@ -120,13 +121,8 @@ public final class AccessCommand extends DcsCommand {
                         + (token.hasExpired(Instant.now()) ? " (expired)" : "");
     }
 
+    @AnyCluster
     abstract static class AccessSubcommand extends DcsCommand {
-
-        @Option(
-                names = "--cluster",
-                paramLabel = "NAME",
-                description = "Name of the cluster. Default: scope in the configuration file.")
-        private @Nullable String cluster;
 
         abstract void run(DcsSettings settings, String scope, ClusterView view)
                 throws CommandException;
@@ -134,7 +130,7 @@ public final class AccessCommand extends DcsCommand {
         @Override
         public void run(DcsOptions store) throws CommandException {
             DcsSettings settings = store.settings();
-            String scope = DcsOptions.scope(cluster, settings);
+            String scope = DcsOptions.scope(namedCluster(), settings);
             try {
                 run(settings, scope, DcsOptions.readExisting(settings, scope));
             } catch (ProblemException refusal) {

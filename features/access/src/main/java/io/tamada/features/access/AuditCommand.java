@@ -1,5 +1,6 @@
 package io.tamada.features.access;
 
+import io.tamada.command.AnyCluster;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
@@ -38,6 +39,7 @@ import picocli.CommandLine.Option;
 /// `tamada access audit`.
 @Unaudited
 @GroupedAs(parent = "access", name = "audit")
+@AnyCluster
 @Command(
         name = "audit",
         description = {
@@ -63,12 +65,6 @@ public final class AuditCommand extends DcsCommand {
         JSONL,
         JSON
     }
-
-    @Option(
-            names = "--cluster",
-            paramLabel = "NAME",
-            description = "Name of the cluster. Default: scope in the configuration file.")
-    private @Nullable String cluster;
 
     @Option(
             names = "--since",
@@ -128,7 +124,7 @@ public final class AuditCommand extends DcsCommand {
                                 || unauthenticated.incrementAndGet() <= TABLE_UNAUTHENTICATED;
         Instant start = start();
         DcsSettings settings = store.settings();
-        String scope = DcsOptions.scope(cluster, settings);
+        String scope = DcsOptions.scope(namedCluster(), settings);
         var _ = DcsOptions.readExisting(settings, scope);
         List<AuditEntry> entries;
         try (StoreConnection etcd = StoreConnection.open(settings)) {

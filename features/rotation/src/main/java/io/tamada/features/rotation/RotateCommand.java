@@ -1,5 +1,6 @@
 package io.tamada.features.rotation;
 
+import io.tamada.command.AnyCluster;
 import io.tamada.command.ApiClient;
 import io.tamada.command.ApiResult;
 import io.tamada.command.CommandGroup;
@@ -40,6 +41,7 @@ import picocli.CommandLine.Spec;
 
 /// The command `tamada rotate`.
 @HelpGroup(CommandGroup.CONFIGURE)
+@AnyCluster
 @Command(
         name = "rotate",
         description = {
@@ -59,12 +61,6 @@ final class RotateCommand extends DcsCommand {
 
     @Parameters(arity = "0..1", paramLabel = "ACCOUNT", description = ACCOUNT_HELP)
     private @Nullable String name;
-
-    @Option(
-            names = "--cluster",
-            paramLabel = "NAME",
-            description = "Name of the cluster. Default: scope in the configuration file.")
-    private @Nullable String cluster;
 
     @Mixin private NoWaitOption noWait = new NoWaitOption();
 
@@ -95,7 +91,7 @@ final class RotateCommand extends DcsCommand {
     public void run(DcsOptions options) throws CommandException {
         RotatedAccount account = name == null ? null : account(name);
         DcsSettings settings = options.settings();
-        String scope = DcsOptions.scope(cluster, settings);
+        String scope = DcsOptions.scope(namedCluster(), settings);
         ClusterView view = DcsOptions.read(settings, scope).view();
         if (account != null) {
             PlanResult plan = RotationOperation.plan(account, view);

@@ -1,5 +1,6 @@
 package io.tamada.features.rotation;
 
+import io.tamada.command.AnyCluster;
 import io.tamada.command.ApiClient;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
@@ -32,6 +33,7 @@ import picocli.CommandLine.Option;
 
 /// The command `tamada rotate secret`.
 @NodeOnly
+@AnyCluster
 @Command(
         name = "secret",
         description = {
@@ -103,12 +105,6 @@ final class RotateSecretCommand extends DcsCommand {
             names = "--status",
             description = "Only show how far each member has come. Default: start a rotation.")
     private boolean status;
-
-    @Option(
-            names = "--cluster",
-            paramLabel = "NAME",
-            description = "Name of the cluster. Default: scope in the configuration file.")
-    @Nullable String cluster;
 
     @Mixin private NoWaitOption noWait = new NoWaitOption();
 

@@ -1,6 +1,7 @@
 package io.tamada.features.upgrade;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tamada.command.AnyCluster;
 import io.tamada.command.ApiClient;
 import io.tamada.command.CommandGroup;
 import io.tamada.command.DcsCommand;
@@ -36,6 +37,7 @@ import picocli.CommandLine.Option;
 /// The command `tamada upgrade` and its subcommands.
 @HelpGroup(CommandGroup.MAINTAIN)
 @Unaudited
+@AnyCluster
 @Command(
         name = "upgrade",
         description = {
@@ -52,8 +54,6 @@ import picocli.CommandLine.Option;
         footer = {"  tamada upgrade check --to 17", "  tamada upgrade run --to 17"})
 final class UpgradeCommand extends DcsCommand {
 
-    private static final String CLUSTER_HELP =
-            "Name of the cluster. Default: scope in the configuration file.";
     private static final String VERSION_HELP =
             "Major version of PostgreSQL, which must be installed on every member.";
     private static final String ACCEPT_HELP =
@@ -64,21 +64,19 @@ final class UpgradeCommand extends DcsCommand {
     /// Routine operations that end by themselves, and hold a lock that an upgrade needs.
     private static final Set<String> ROUTINE_OPERATIONS = Set.of("backup", "backup-proof");
 
-    @Option(names = "--cluster", paramLabel = "NAME", description = CLUSTER_HELP)
-    @Nullable String cluster;
-
     @Mixin private DocumentFormatOption output = new DocumentFormatOption();
 
     @Override
     public void run(DcsOptions options) throws CommandException {
         DcsSettings settings = options.settings();
-        String scope = DcsOptions.scope(cluster, settings);
+        String scope = DcsOptions.scope(namedCluster(), settings);
         var api = new ApiClient(new MemberApi(settings));
         var report = KeptDataReport.read(scope, DcsOptions.readExisting(settings, scope), api);
         print(output.write(report.status(), report.text()));
     }
 
     /// The options and the work that all subcommands have in common.
+    @AnyCluster
     abstract static class UpgradeSubcommand extends DcsCommand {
 
         @Option(
@@ -86,9 +84,6 @@ final class UpgradeCommand extends DcsCommand {
                 usageHelp = true,
                 description = "Show this help message and exit.")
         boolean help;
-
-        @Option(names = "--cluster", paramLabel = "NAME", description = CLUSTER_HELP)
-        @Nullable String cluster;
 
         @Mixin DocumentFormatOption output = new DocumentFormatOption();
 

@@ -1,5 +1,6 @@
 package io.tamada.features.backup.command;
 
+import io.tamada.command.AnyCluster;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
@@ -8,10 +9,10 @@ import io.tamada.features.backup.report.BackupDocument;
 import io.tamada.features.backup.report.BackupOverview;
 import java.util.List;
 import java.util.Locale;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /// The options that all subcommands of `tamada backup` have.
+@AnyCluster
 abstract class BackupSubcommand extends DcsCommand {
 
     @Option(
@@ -19,12 +20,6 @@ abstract class BackupSubcommand extends DcsCommand {
             usageHelp = true,
             description = "Show this help message and exit.")
     boolean help;
-
-    @Option(
-            names = "--cluster",
-            paramLabel = "NAME",
-            description = "Name of the cluster. Default: scope in the configuration file.")
-    private @Nullable String cluster;
 
     abstract void run(ClusterBackups backups, DcsOptions store) throws CommandException;
 
@@ -36,7 +31,8 @@ abstract class BackupSubcommand extends DcsCommand {
     @Override
     public void run(DcsOptions store) throws CommandException {
         run(
-                ClusterBackups.connect(store, cluster, printsDocument() ? _ -> {} : this::print),
+                ClusterBackups.connect(
+                        store, namedCluster(), printsDocument() ? _ -> {} : this::print),
                 store);
     }
 

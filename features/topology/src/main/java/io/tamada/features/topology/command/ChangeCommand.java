@@ -1,5 +1,6 @@
 package io.tamada.features.topology.command;
 
+import io.tamada.command.AnyCluster;
 import io.tamada.command.ApiResult;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
@@ -26,13 +27,8 @@ import picocli.CommandLine.Option;
 
 /// The base class of the commands that change the topology. It prints the plan, asks for
 /// confirmation, and follows the operation.
+@AnyCluster
 abstract class ChangeCommand extends DcsCommand {
-
-    @Option(
-            names = "--cluster",
-            paramLabel = "NAME",
-            description = "Name of the cluster. Default: scope in the configuration file.")
-    @Nullable String cluster;
 
     @Option(
             names = "--dry-run",

@@ -1,5 +1,6 @@
 package io.tamada.features.topology.command;
 
+import io.tamada.command.AnyCluster;
 import io.tamada.command.CommandGroup;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
@@ -24,6 +25,7 @@ import picocli.CommandLine.Parameters;
 /// `tamada expand` and its subcommands.
 @HelpGroup(CommandGroup.NODES)
 @Unaudited
+@AnyCluster
 @Command(
         name = "expand",
         description = {
@@ -42,17 +44,11 @@ import picocli.CommandLine.Parameters;
         footer = {"  tamada expand", "  tamada expand ha --dry-run"})
 public final class ExpandCommand extends DcsCommand {
 
-    @Option(
-            names = "--cluster",
-            paramLabel = "NAME",
-            description = "Name of the cluster. Default: scope in the configuration file.")
-    private @Nullable String cluster;
-
     @Mixin private DocumentFormatOption output = new DocumentFormatOption();
 
     @Override
     public void run(DcsOptions store) throws CommandException {
-        var client = new TopologyClient(store, cluster);
+        var client = new TopologyClient(store, namedCluster());
         TopologyDocument topology = client.topology();
         print(output.write(topology, TopologyText.topology(topology)));
         if (output.isForPeople() && topology.endpoint() != null) {
@@ -245,6 +241,7 @@ public final class ExpandCommand extends DcsCommand {
     }
 
     @RevealsPassword
+    @AnyCluster
     @Command(
             name = "join-command",
             description = {
@@ -260,12 +257,6 @@ public final class ExpandCommand extends DcsCommand {
                 usageHelp = true,
                 description = "Show this help message and exit.")
         boolean help;
-
-        @Option(
-                names = "--cluster",
-                paramLabel = "NAME",
-                description = "Name of the cluster. Default: scope in the configuration file.")
-        @Nullable String cluster;
 
         @Override
         public void run(DcsOptions store) throws CommandException {
