@@ -161,6 +161,7 @@ class CommandBehaviorTest {
         "why --cluster other, -c FILE",
         "node remove main1 --cluster other, -c FILE",
         "rotate --dry-run secret, found it before secret",
+        "expand ha --synchronous on --replication sync, found --replication too",
         "restart --dry-run --yes, only with --rolling"
     })
     void anOptionThatWouldBeIgnoredIsRefused(String line, String message) {

@@ -1,19 +1,24 @@
 package io.tamada.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tamada.command.OperatorCommand;
+import io.tamada.command.SynchronousValues;
+import io.tamada.config.NewCluster;
 import io.tamada.rest.api.RevealsPassword;
 import io.tamada.rest.api.Unaudited;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -118,6 +123,55 @@ class CommandConventionsTest {
                         // These make changes outside an operation, for which there is no plan.
                         "backup setup",
                         "db drop");
+    }
+
+    @Test
+    void synchronousSelectsTheReplicationMode() {
+        assertThat(commands().flatMap(it -> it.options().stream()))
+                .filteredOn(
+                        it ->
+                                !it.hidden()
+                                        && String.join(" ", it.description())
+                                                .contains("Replication mode"))
+                .hasSameSizeAs(named(it -> has(it, "--synchronous")))
+                .allSatisfy(
+                        option -> {
+                            assertThat(option.names()).containsExactly("--synchronous");
+                            assertThat(option.type()).isEqualTo(NewCluster.SyncPreset.class);
+                            assertThat(option.description()[0]).startsWith(SynchronousValues.HELP);
+                        });
+        assertThat(commands().map(it -> it.findOption("--replication")).filter(Objects::nonNull))
+                .isNotEmpty()
+                .allMatch(OptionSpec::hidden);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "setup, off on strict quorum, all",
+        "cluster create shop, off on strict quorum, all",
+        "cluster fork shop copy, off on strict quorum, sync",
+        "cluster follow shop copy, off on strict quorum, true",
+        "expand replicas, off on strict quorum all, async",
+        "expand ha, off on strict quorum all, sync-all"
+    })
+    void aCommandAcceptsTheReplicationModesThatCanApply(String line, String modes, String refused) {
+        CommandLine root = CommandLines.forArguments(line.split(" ", -1));
+        for (String mode : modes.split(" ", -1)) {
+            String word = mode.toUpperCase(Locale.ROOT);
+            var given = root.parseArgs((line + " --synchronous " + word).split(" ", -1));
+            OptionSpec option =
+                    given.asCommandLineList()
+                            .getLast()
+                            .getCommandSpec()
+                            .findOption("--synchronous");
+            assertThat(option.<NewCluster.SyncPreset>getValue().label()).isEqualTo(mode);
+        }
+        assertThatThrownBy(
+                        () -> root.parseArgs((line + " --synchronous " + refused).split(" ", -1)))
+                .isInstanceOf(CommandLine.ParameterException.class)
+                .hasMessageContaining(
+                        "'--synchronous': found '%s', expected one of %s",
+                        refused, modes.replace(" ", ", "));
     }
 
     @Test

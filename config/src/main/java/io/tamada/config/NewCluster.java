@@ -1,8 +1,11 @@
 package io.tamada.config;
 
+import io.tamada.core.cluster.ClusterConfig.SyncSettings;
+import io.tamada.core.cluster.SynchronousMode;
 import io.tamada.postgres.config.ManagedArchiveCommand;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -23,12 +26,37 @@ public record NewCluster(int ttl, SyncPreset synchronous, boolean pooling) {
 
     private static final int AMPLE_RETRY_TIMEOUT = 5;
 
-    /// The synchronous replication mode, which determines the standbys that commits wait for.
+    /// The replication modes, as the option `--synchronous` of every command names them.
     public enum SyncPreset {
         OFF,
         ON,
         STRICT,
-        QUORUM
+        QUORUM,
+        /// Like [#ON], but commits wait for every standby. A new cluster cannot have this mode.
+        ALL;
+
+        /// Returns the mode with which a node of this cluster is set up. No mode describes a quorum
+        /// that is strict.
+        public static SyncPreset of(SyncSettings settings) {
+            return switch (settings.mode()) {
+                case OFF -> OFF;
+                case QUORUM -> QUORUM;
+                case ON -> settings.strict() ? STRICT : ON;
+            };
+        }
+
+        public String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+
+        /// Returns the settings of a cluster with this many standbys after a change to this mode.
+        public SyncSettings appliedTo(SyncSettings present, int standbys) {
+            return this == OFF
+                    ? present.withMode(SynchronousMode.OFF)
+                    : present.withMode(this == QUORUM ? SynchronousMode.QUORUM : SynchronousMode.ON)
+                            .withStrict(this == STRICT)
+                            .withNodeCount(this == ALL ? standbys : 1);
+        }
     }
 
     public int loopWait() {
@@ -81,7 +109,7 @@ public record NewCluster(int ttl, SyncPreset synchronous, boolean pooling) {
         dynamic.put("tamada", own);
         switch (synchronous) {
             case OFF -> {}
-            case ON -> dynamic.put("synchronous_mode", true);
+            case ON, ALL -> dynamic.put("synchronous_mode", true);
             case STRICT -> {
                 dynamic.put("synchronous_mode", true);
                 dynamic.put("synchronous_mode_strict", true);

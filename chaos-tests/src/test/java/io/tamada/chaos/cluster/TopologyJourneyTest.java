@@ -130,7 +130,7 @@ class TopologyJourneyTest {
                 List.of(
                         command("expand pooling", "Writes do not stop."),
                         command("expand replicas 1", "does not take over automatically"),
-                        command("expand ha --replication sync", "Automatic failover"),
+                        command("expand ha --synchronous on", "Automatic failover"),
                         command("shrink", "reduced fault tolerance"),
                         command("shrink", "reduce read capacity"),
                         command("shrink --grace 8s", "may cause connection issues", ", until 20")));

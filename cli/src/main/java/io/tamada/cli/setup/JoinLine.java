@@ -14,7 +14,6 @@ import io.tamada.node.LastKnownConfig;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
@@ -148,9 +147,9 @@ record JoinLine(AgentSettings settings, NodeService service, boolean showsPasswo
             int ttl = Math.clamp(config.ttl().toSeconds(), NewCluster.MIN_TTL, NewCluster.MAX_TTL);
             unusual(words, "--ttl", ttl, NewCluster.DEFAULT_TTL);
         }
-        NewCluster.SyncPreset synchronous = NodePlan.synchronousOf(config);
+        NewCluster.SyncPreset synchronous = NewCluster.SyncPreset.of(config.synchronous());
         if (synchronous != NewCluster.SyncPreset.OFF) {
-            words.add("--synchronous " + synchronous.name().toLowerCase(Locale.ROOT));
+            words.add("--synchronous " + synchronous.label());
             if (config.fastFailover()) {
                 words.add("--fast-failover");
             }

@@ -4,7 +4,6 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 import io.tamada.config.NewCluster;
 import io.tamada.config.NodeDirectory;
 import io.tamada.config.Secret;
-import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.net.HostPort;
 import java.nio.file.Path;
 import java.util.List;
@@ -66,19 +65,5 @@ record NodePlan(
 
     Path certificate() {
         return NodeDirectory.of(data).certificate();
-    }
-
-    /// Returns the value of `--synchronous` that describes a running cluster. The option has no
-    /// value for a quorum that is strict.
-    static NewCluster.SyncPreset synchronousOf(ClusterConfig config) {
-
-        return switch (config.synchronous().mode()) {
-            case OFF -> NewCluster.SyncPreset.OFF;
-            case QUORUM -> NewCluster.SyncPreset.QUORUM;
-            case ON ->
-                    config.synchronous().strict()
-                            ? NewCluster.SyncPreset.STRICT
-                            : NewCluster.SyncPreset.ON;
-        };
     }
 }

@@ -3,6 +3,7 @@ package io.tamada.cli.setup;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.ShellWord;
+import io.tamada.config.NewCluster;
 import io.tamada.config.Secret;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.net.HostPort;
@@ -232,7 +233,7 @@ record RunningCluster(HostPort api, JsonNode document, @Nullable ClusterConfig c
         return joined.with()
                 .pooling(config.pooling().enabled())
                 .tlsNames(config.tlsNames())
-                .synchronous(NodePlan.synchronousOf(config))
+                .synchronous(NewCluster.SyncPreset.of(config.synchronous()))
                 .fastFailover(config.fastFailover())
                 .build();
     }

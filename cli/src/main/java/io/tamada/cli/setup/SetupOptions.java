@@ -1,5 +1,6 @@
 package io.tamada.cli.setup;
 
+import io.tamada.command.SynchronousValues;
 import io.tamada.config.NewCluster;
 import io.tamada.config.NodePoolerSettings;
 import java.nio.file.Path;
@@ -145,13 +146,11 @@ final class SetupOptions {
     @Option(
             names = "--synchronous",
             paramLabel = "MODE",
+            converter = SynchronousValues.NewClusterValues.class,
+            completionCandidates = SynchronousValues.NewClusterValues.class,
             description =
-                    "Replication mode of a new cluster. off: asynchronous; a failover"
-                            + " can lose the most recent commits. on: commits wait for one"
-                            + " standby while one is available. strict: commits always wait for a"
-                            + " standby, so writes block while there is none. quorum: commits"
-                            + " wait for any one of the standbys. A joining node uses the mode of"
-                            + " its cluster. Default: quorum, or off for a server that is taken over.")
+                    SynchronousValues.HELP
+                            + " A joining node uses the mode of its cluster. Default: quorum, or off for a server that is taken over.")
     NewCluster.@Nullable SyncPreset synchronous;
 
     @Option(

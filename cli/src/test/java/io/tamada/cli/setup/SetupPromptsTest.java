@@ -96,8 +96,9 @@ class SetupPromptsTest {
                 plan("--name db1 --address 10.0.0.1", Map.of(), "\n".repeat(6) + answer + "\n\n");
 
         assertThat(
-                        NodePlan.synchronousOf(
-                                LastKnownConfig.of(read(NodeConfig.of(plan, root, root)))))
+                        NewCluster.SyncPreset.of(
+                                LastKnownConfig.of(read(NodeConfig.of(plan, root, root)))
+                                        .synchronous()))
                 .isEqualTo(expected);
     }
 
@@ -184,9 +185,9 @@ class SetupPromptsTest {
 
     @Test
     void theJoinLineOfAStrictQuorumClusterKeepsTheQuorum() {
-        assertThat(NodePlan.synchronousOf(config("\"quorum\"", true)))
+        assertThat(NewCluster.SyncPreset.of(config("\"quorum\"", true).synchronous()))
                 .isEqualTo(NewCluster.SyncPreset.QUORUM);
-        assertThat(NodePlan.synchronousOf(config("true", true)))
+        assertThat(NewCluster.SyncPreset.of(config("true", true).synchronous()))
                 .isEqualTo(NewCluster.SyncPreset.STRICT);
     }
 

@@ -12,8 +12,10 @@ import io.tamada.command.ExitCodes;
 import io.tamada.command.HelpGroup;
 import io.tamada.command.MemberApi;
 import io.tamada.command.RemoteCluster;
+import io.tamada.command.SynchronousValues;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.DcsSettings;
+import io.tamada.config.NewCluster;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;
 import io.tamada.features.clusters.host.HostMachine;
@@ -161,9 +163,10 @@ public final class ClusterCommand extends DcsCommand {
         @Option(
                 names = "--synchronous",
                 paramLabel = "MODE",
-                description =
-                        "Replication mode, as for tamada setup: off, on, strict or quorum. Default: quorum.")
-        private @Nullable String synchronous;
+                converter = SynchronousValues.NewClusterValues.class,
+                completionCandidates = SynchronousValues.NewClusterValues.class,
+                description = SynchronousValues.HELP + " Default: quorum.")
+        private NewCluster.@Nullable SyncPreset synchronous;
 
         @Mixin private DryRunOption dryRun = new DryRunOption();
 
@@ -174,7 +177,8 @@ public final class ClusterCommand extends DcsCommand {
                 @Nullable Integer version,
                 @Nullable String source,
                 @Nullable String at) {
-            return new ClusterRequest(name, version, plan, nodes, synchronous, source, at, null);
+            String mode = synchronous == null ? null : synchronous.label();
+            return new ClusterRequest(name, version, plan, nodes, mode, source, at, null);
         }
 
         /// @param advice what the user can do next.

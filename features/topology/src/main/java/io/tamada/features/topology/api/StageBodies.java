@@ -57,7 +57,8 @@ final class StageBodies {
     }
 
     /// @param enabled false shrinks the cluster to stage 2. True by default.
-    /// @param syncMode `async`, `sync` or `sync_all`.
+    /// @param syncMode `off`, `on`, `strict`, `quorum` or `all`; also `async`, `sync` or
+    ///     `sync_all`.
     /// @param maximumLagOnFailover in bytes; -1 for no limit.
     record HighAvailabilityBody(
             @Nullable Boolean enabled,

@@ -8,6 +8,8 @@ import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.DocumentFormatOption;
 import io.tamada.command.ExitCodes;
 import io.tamada.command.HelpGroup;
+import io.tamada.command.SynchronousValues;
+import io.tamada.config.NewCluster;
 import io.tamada.features.topology.api.TopologyDocument;
 import io.tamada.features.topology.api.TopologyService;
 import io.tamada.features.topology.plan.TopologyRequest;
@@ -124,10 +126,16 @@ public final class ExpandCommand extends DcsCommand {
         private @Nullable List<String> names;
 
         @Option(
-                names = "--replication",
+                names = "--synchronous",
                 paramLabel = "MODE",
+                converter = SynchronousValues.class,
+                completionCandidates = SynchronousValues.class,
                 description =
-                        "Replication mode: async, sync (commits wait for one standby) or sync-all. Default: unchanged.")
+                        SynchronousValues.HELP
+                                + " all: like on, but commits wait for every standby. Default: unchanged.")
+        private NewCluster.@Nullable SyncPreset synchronous;
+
+        @Option(names = "--replication", paramLabel = "MODE", hidden = true)
         private @Nullable String replication;
 
         @Option(
@@ -140,10 +148,15 @@ public final class ExpandCommand extends DcsCommand {
         @Option(names = "--no-haproxy", description = "Do not start HAProxy. Default: start it.")
         private boolean noHaproxy;
 
-        final TopologyRequest request(String change) {
+        final TopologyRequest request(String change) throws CommandException {
+            if (synchronous != null && replication != null) {
+                throw new CommandException(
+                        ExitCodes.BAD_CONFIGURATION,
+                        "--synchronous: found --replication too, expected only one of them");
+            }
             return TopologyRequestBuilder.builder(TopologyRequest.of(change))
                     .names(names == null ? null : names.stream().map(String::strip).toList())
-                    .replicationMode(replication)
+                    .replicationMode(synchronous == null ? replication : synchronous.label())
                     .loadBalancing(balance)
                     .enableHaproxy(noHaproxy ? Boolean.FALSE : null)
                     .build();
@@ -171,7 +184,7 @@ public final class ExpandCommand extends DcsCommand {
         private @Nullable Integer count;
 
         @Override
-        TopologyRequest request() {
+        TopologyRequest request() throws CommandException {
             return TopologyRequestBuilder.builder(request(TopologyRequest.REPLICAS))
                     .count(count)
                     .build();
@@ -186,7 +199,7 @@ public final class ExpandCommand extends DcsCommand {
             },
             footerHeading = "%nExamples:%n",
             footer = {
-                "  tamada expand ha --replication sync",
+                "  tamada expand ha --synchronous quorum",
                 "  tamada expand ha --failover-time 10s --failback db1"
             })
     static final class ExpandHighAvailability extends NodeExpansion {

@@ -2,8 +2,10 @@ package io.tamada.features.topology.plan;
 
 import io.tamada.config.NewCluster;
 import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.core.cluster.SynchronousMode;
 import io.tamada.platform.settings.ClusterSettings;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.stream.Stream;
 
@@ -97,7 +99,7 @@ record ExpansionRules(ClusterShape shape, String leader, TopologyRequest request
             throw PlanRefusal.invalid(
                     "maximum_lag_on_failover",
                     "0 with asynchronous replication, which would prevent most failovers",
-                    "a larger value, or the replication mode sync");
+                    "a larger value, or synchronous replication");
         } else if (lag != null) {
             settings = settings.set("maximum_lag_on_failover", lag < 0 ? UNLIMITED_LAG : lag);
         }
@@ -113,7 +115,7 @@ record ExpansionRules(ClusterShape shape, String leader, TopologyRequest request
                         isSynchronous
                                 ? List.of()
                                 : List.of(
-                                        "Replication is asynchronous, so a failover can lose the most recent commits. The replication mode sync prevents that."))
+                                        "Replication is asynchronous, so a failover can lose the most recent commits. Synchronous replication prevents that."))
                 .build();
     }
 
@@ -131,14 +133,25 @@ record ExpansionRules(ClusterShape shape, String leader, TopologyRequest request
     private SettingsEdit replication(int standbys) {
         String mode = request.replicationMode();
         ClusterConfig.SyncSettings present = shape.config().synchronous();
-        if (mode == null || mode.equals("async")) {
-            return mode != null && present.isOn()
-                    ? SettingsEdit.NONE.set(SYNCHRONOUS_MODE, false)
-                    : SettingsEdit.NONE;
-        }
-        int count = mode.equals("sync_all") ? standbys : 1;
+        ClusterConfig.SyncSettings on =
+                present.isOn() ? present : present.withMode(SynchronousMode.ON);
+        ClusterConfig.SyncSettings wanted =
+                switch (mode) {
+                    case null -> present;
+                    case "async" -> present.withMode(SynchronousMode.OFF);
+                    // Unlike `on` and `all`, these values keep a quorum and strict mode.
+                    case "sync" -> on.withNodeCount(1);
+                    case "sync_all" -> on.withNodeCount(standbys);
+                    default ->
+                            NewCluster.SyncPreset.valueOf(mode.toUpperCase(Locale.ROOT))
+                                    .appliedTo(present, standbys);
+                };
+        Object value = wanted.mode() == SynchronousMode.QUORUM ? "quorum" : wanted.isOn();
+        boolean isStrict = wanted.strict();
+        int count = wanted.nodeCount();
         return SettingsEdit.NONE
-                .set(SYNCHRONOUS_MODE, present.isOn() ? null : Boolean.TRUE)
+                .set(SYNCHRONOUS_MODE, wanted.mode() == present.mode() ? null : value)
+                .set("synchronous_mode_strict", isStrict == present.strict() ? null : isStrict)
                 .set(SYNCHRONOUS_COUNT, count == present.nodeCount() ? null : count);
     }
 

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Checks a [TopologyRequest] without regard to the state of the cluster.
@@ -21,6 +22,13 @@ final class RequestCheck {
     private static final long MAX_GRACE_SECONDS = Duration.ofDays(30).toSeconds();
     private static final int MAX_QUOTED_LENGTH = 70;
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
+
+    private static final String[] REPLICATION_MODES =
+            Stream.concat(
+                            Stream.of(NewCluster.SyncPreset.values())
+                                    .map(NewCluster.SyncPreset::label),
+                            Stream.of("async", "sync", "sync_all"))
+                    .toArray(String[]::new);
 
     private static final Map<String, List<String>> OPTIONS =
             Map.of(
@@ -77,9 +85,7 @@ final class RequestCheck {
                                 optionalWord(
                                         "replication_mode",
                                         given.replicationMode(),
-                                        "async",
-                                        "sync",
-                                        "sync_all"))
+                                        REPLICATION_MODES))
                         .loadBalancing(
                                 optionalWord(
                                         "load_balancing",

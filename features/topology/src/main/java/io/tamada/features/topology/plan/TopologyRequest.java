@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 /// @param poolMode `transaction`, `session` or `statement`.
 /// @param count the number of replicas afterward, from 1 to 5.
 /// @param names the names of the new nodes.
-/// @param replicationMode `async`, `sync` for one synchronous standby, or `sync_all`.
+/// @param replicationMode `off`, `on`, `strict`, `quorum` or `all`; also `async`, `sync` or
+///     `sync_all`.
 /// @param loadBalancing `source`, `round_robin` or `least_connections`.
 /// @param enableHaproxy whether the agents run HAProxy; true by default.
 /// @param failoverSeconds the `ttl` of the leader lock.

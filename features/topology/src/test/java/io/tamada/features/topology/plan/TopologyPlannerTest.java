@@ -4,8 +4,10 @@ import static io.tamada.features.topology.plan.Shapes.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tamada.config.NewCluster;
 import io.tamada.core.cluster.Departures;
 import io.tamada.core.cluster.SyncState;
+import io.tamada.rest.api.ApiJson;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -14,6 +16,7 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class TopologyPlannerTest {
 
@@ -76,6 +79,61 @@ class TopologyPlannerTest {
                         "tamada.routing.load_balancing: least_connections",
                         "ttl: 10");
         assertThat(change.warnings()).isEmpty();
+    }
+
+    /// The settings are `synchronous_mode`, `synchronous_mode_strict` and `synchronous_node_count`.
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    off      | quorum true 2  | OFF true 2
+                    on       | off false 1    | ON false 1
+                    on       | quorum true 2  | ON false 1
+                    strict   | quorum false 2 | ON true 1
+                    quorum   | off true 2     | QUORUM false 1
+                    all      | quorum true 1  | ON false 3
+                    async    | quorum true 2  | OFF true 2
+                    sync     | off false 2    | ON false 1
+                    sync     | quorum true 2  | QUORUM true 1
+                    sync-all | off true 1     | ON true 3
+                    sync_all | quorum false 1 | QUORUM false 3
+                    """)
+    void aReplicationModeBecomesSettings(String mode, String before, String after)
+            throws PlanRefusal {
+        String config =
+                "{'synchronous_mode':'%s','synchronous_mode_strict':%s,'synchronous_node_count':%s}";
+        String[] values = before.split(" ", -1);
+        ClusterShape shape = Shapes.of(config.formatted(values[0], values[1], values[2]), "db1");
+
+        var settings =
+                plan(
+                                shape,
+                                "{'change':'replicas','count':3,'replication_mode':'%s'}"
+                                        .formatted(mode))
+                        .last()
+                        .appliedTo(shape.config())
+                        .synchronous();
+
+        assertThat(settings.mode() + " " + settings.strict() + " " + settings.nodeCount())
+                .isEqualTo(after);
+    }
+
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "ALL")
+    void aReplicationModeMeansTheSameAsForANewCluster(NewCluster.SyncPreset mode)
+            throws PlanRefusal {
+        var created = new NewCluster(NewCluster.DEFAULT_TTL, mode, /* pooling= */ false);
+        ClusterShape shape =
+                Shapes.of(
+                        ApiJson.text(Objects.requireNonNull(created.bootstrap().get("dcs"))),
+                        "db1");
+        String request = "{'change':'ha','replication_mode':'%s'}".formatted(mode.label());
+
+        assertThat(plan(SINGLE, request).last().appliedTo(SINGLE.config()).synchronous())
+                .isEqualTo(shape.config().synchronous());
+        assertThat(plan(shape, request).last().lines())
+                .noneMatch(it -> it.startsWith("synchronous"));
     }
 
     @ParameterizedTest
@@ -217,6 +275,7 @@ class TopologyPlannerTest {
                     {'change':'replicas','count':3,'names':['DB1']} | invalid_request        | no other node has
                     {'change':'replicas','count':4,'names':['x']}   | invalid_request        | one for each new node
                     {'change':'ha','maximum_lag_on_failover':0}     | invalid_request        | 0 with asynchronous replication
+                    {'change':'ha','replication_mode':'fast'}       | invalid_request        | expected one of off, on, strict
                     {'change':'ha','preferred_node':'db7'}          | invalid_request        | expected one of db1, db2, db3
                     {'change':'shrink','keep':'db7'}                | invalid_request        | expected one of db1, db2, db3
                     {'change':'shrink','to_stage':0,'count':1}      | invalid_request        | stage 0 has no replicas
