@@ -235,7 +235,7 @@ async function checkScale() {
   await see(page, "A maximum lag of 0 requires synchronous replication.");
   await page.getByLabel("Replication mode").selectOption({ label: "Synchronous, one standby" });
   await see(page, "The change is possible.");
-  await see(page, "tamada expand ha --replication sync --maximum-lag 0");
+  await see(page, "tamada expand ha --synchronous on --maximum-lag 0");
   await look(page, "scale-plan");
   responses["/v1/topology"] = ({ method }) => [
     200,
@@ -255,7 +255,7 @@ async function checkScale() {
   responses["/v1/topology"] = [200, { ...single, operation: cancelled }];
   await see(page, /The last change was cancelled .* The change was rolled back\./);
   assert.deepEqual(takeChanges(), [
-    ["POST /v1/topology", { change: "ha", maximum_lag_on_failover: 0, replication_mode: "sync" }],
+    ["POST /v1/topology", { change: "ha", maximum_lag_on_failover: 0, replication_mode: "on" }],
     [`POST /v1/operations/${OPERATION.id}/cancel`, {}],
   ]);
 }

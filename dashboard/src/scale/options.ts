@@ -33,9 +33,11 @@ const REPLICATION: Option[] = [
     label: "Replication mode",
     choices: [
       UNCHANGED,
-      ["async", "Asynchronous"],
-      ["sync", "Synchronous, one standby"],
-      ["sync_all", "Synchronous, all standbys"],
+      ["off", "Asynchronous"],
+      ["on", "Synchronous, one standby"],
+      ["strict", "Synchronous, strict"],
+      ["quorum", "Synchronous, quorum"],
+      ["all", "Synchronous, all standbys"],
     ],
   },
   {
@@ -114,7 +116,7 @@ export function commandOf(request: TopologyRequest, { leader }: Overview): strin
     mode: request.pool_mode,
     "pool-size": request.default_pool_size,
     "max-clients": request.max_client_connections,
-    replication: request.replication_mode?.replace("_", "-"),
+    synchronous: request.replication_mode,
     "load-balancing": request.load_balancing?.replace("_", "-"),
     "failover-time": seconds(request.failover_seconds),
     "maximum-lag": lag === -1 ? "unlimited" : lag,
