@@ -132,12 +132,14 @@ record ExpansionRules(ClusterShape shape, String leader, TopologyRequest request
 
     private SettingsEdit replication(int standbys) {
         String mode = request.replicationMode();
+        if (mode == null) {
+            return SettingsEdit.NONE;
+        }
         ClusterConfig.SyncSettings present = shape.config().synchronous();
         ClusterConfig.SyncSettings on =
                 present.isOn() ? present : present.withMode(SynchronousMode.ON);
         ClusterConfig.SyncSettings wanted =
                 switch (mode) {
-                    case null -> present;
                     case "async" -> present.withMode(SynchronousMode.OFF);
                     // Unlike `on` and `all`, these values keep a quorum and strict mode.
                     case "sync" -> on.withNodeCount(1);
