@@ -26,6 +26,7 @@ import io.tamada.features.backup.setup.BackupSetupOperation;
 import io.tamada.features.backup.setup.BackupSetupRequest;
 import io.tamada.features.backup.setup.RepositoryCredentials;
 import io.tamada.features.backup.setup.SetupRules;
+import io.tamada.features.operations.command.DryRunOption;
 import io.tamada.features.operations.command.NoWaitOption;
 import io.tamada.features.operations.command.OperationClient;
 import io.tamada.features.operations.model.PlanResult;
@@ -59,6 +60,11 @@ final class SetupBackupCommand extends BackupSubcommand {
     private static final Duration RELOAD_TIMEOUT = Duration.ofSeconds(60);
     private static final double POLL_INTERVAL_SECONDS = 0.3;
 
+    private static final String RESTART_WARNING =
+            "archive_mode is off on %s, and turning it on requires a restart.";
+    private static final String TAKEOVER_WARNING =
+            "This cluster takes over %s. The earlier backups stay usable. If the former owner is running or returns, it can no longer archive WAL, take backups or remove them.";
+
     @Option(
             names = "--to",
             required = true,
@@ -87,6 +93,8 @@ final class SetupBackupCommand extends BackupSubcommand {
 
     @Mixin private YesOption.YesOrForceOption yes = new YesOption.YesOrForceOption();
 
+    @Mixin private DryRunOption dryRun = new DryRunOption();
+
     @Mixin private NoWaitOption noWait = new NoWaitOption();
 
     @Override
@@ -106,10 +114,13 @@ final class SetupBackupCommand extends BackupSubcommand {
         boolean hasPassphrase =
                 !System.getenv().getOrDefault(RepositorySecrets.PASSPHRASE_VARIABLE, "").isEmpty();
         RepositorySecrets secrets =
-                RepositoryOptions.secrets(repository, encrypt || hasPassphrase, dialogue());
+                dryRun.isGiven()
+                        ? RepositorySecrets.NONE
+                        : RepositoryOptions.secrets(
+                                repository, encrypt || hasPassphrase, dialogue());
         var request = BackupSetupRequest.of(repository, replaceCommand, takesOver);
-        if (BackupSetupOperation.plan(request, backups.view())
-                instanceof PlanResult.NotPossible(String reason)) {
+        PlanResult plan = BackupSetupOperation.plan(request, backups.view());
+        if (plan instanceof PlanResult.NotPossible(String reason)) {
             throw new CommandException(1, reason);
         }
         List<MemberReadiness> members = readiness(backups);
@@ -118,22 +129,40 @@ final class SetupBackupCommand extends BackupSubcommand {
             throw new CommandException(1, String.join("\n", obstacles));
         }
         Repository present = BackupSettings.of(backups.view().config()).repository();
-        if (present != null && !present.location().equals(repository.location())) {
-            confirm(
-                    "The cluster is backed up to %s. Those backups stay there, and no longer expire. Change the repository?"
-                            .formatted(present.location()));
+        String move =
+                present == null || present.location().equals(repository.location())
+                        ? null
+                        : "The cluster is backed up to %s. Those backups stay there, and no longer expire."
+                                .formatted(present.location());
+        List<String> restarted = SetupRules.needRestart(members);
+        List<String> warnings = new ArrayList<>();
+        if (move != null) {
+            warnings.add(move);
+        }
+        if (!restarted.isEmpty()) {
+            warnings.add(RESTART_WARNING.formatted(String.join(", ", restarted)));
+        }
+        if (takesOver) {
+            warnings.add(TAKEOVER_WARNING.formatted(repository.location()));
+        }
+        if (plan instanceof PlanResult.Planned(var steps, var locks, _)) {
+            plan = new PlanResult.Planned(steps, locks, warnings);
+        }
+        if (dryRun.shows(this, plan)) {
+            return;
+        }
+        if (move != null) {
+            confirm(move + " Change the repository?");
         }
         if (!secrets.equals(RepositorySecrets.NONE)) {
             repository = repository.withCredentials(storeSecrets(store, backups, secrets));
         }
-        if (!SetupRules.needRestart(members).isEmpty()) {
+        if (!restarted.isEmpty()) {
             turnOnArchiveMode(backups, members);
         }
         request = BackupSetupRequest.of(repository, replaceCommand, takesOver);
         if (takesOver) {
-            print(
-                    "This cluster takes over %s. The earlier backups stay usable. If the former owner is running or returns, it can no longer archive WAL, take backups or remove them.\n"
-                            .formatted(repository.location()));
+            print(TAKEOVER_WARNING.formatted(repository.location()) + "\n");
         }
         ClusterView view = DcsOptions.read(backups.settings(), backups.scope()).view();
         backups.run(
@@ -193,10 +222,9 @@ final class SetupBackupCommand extends BackupSubcommand {
             throws CommandException {
         List<String> names = SetupRules.needRestart(members);
         confirm(
-                "archive_mode is off on %s, and turning it on requires a restart. Start a rolling restart%s?"
-                        .formatted(
-                                String.join(", ", names),
-                                members.size() > 1 ? ", which includes a switchover" : ""));
+                RESTART_WARNING.formatted(String.join(", ", names))
+                        + " Start a rolling restart"
+                        + (members.size() > 1 ? ", which includes a switchover?" : "?"));
         ObjectNode values = ApiJson.MAPPER.createObjectNode().put(SetupRules.ARCHIVE_MODE, "on");
         if (members.stream()
                 .allMatch(it -> it.archiveCommand().equals(MemberReadiness.NO_COMMAND))) {
