@@ -117,12 +117,11 @@ class CommandConventionsTest {
     @Test
     void aCommandThatStartsAnOperationHasADryRun() {
         assertThat(named(it -> has(it, "--no-wait") && !has(it, "--dry-run")))
-                .containsExactlyInAnyOrder(
-                        // This starts no operation.
-                        "operation cancel",
-                        // These make changes outside an operation, for which there is no plan.
-                        "backup setup",
-                        "db drop");
+
+                // This starts no operation.
+                .containsExactly("operation cancel");
+        // This always waits for its operation.
+        assertThat(has(built("db create"), "--dry-run")).isTrue();
     }
 
     @Test

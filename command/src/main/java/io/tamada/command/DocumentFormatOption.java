@@ -19,6 +19,13 @@ public final class DocumentFormatOption {
             description = "Output format: pretty, json or yaml. Default: pretty.")
     private DocumentFormat format = DocumentFormat.PRETTY;
 
+    /// Returns the option for a command whose own `--format` has other values besides `json`.
+    public static DocumentFormatOption of(boolean isJson) {
+        var option = new DocumentFormatOption();
+        option.format = isJson ? DocumentFormat.JSON : DocumentFormat.PRETTY;
+        return option;
+    }
+
     public boolean isForPeople() {
         return format == DocumentFormat.PRETTY;
     }

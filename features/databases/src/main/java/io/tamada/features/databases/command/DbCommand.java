@@ -115,15 +115,11 @@ public final class DbCommand extends DcsCommand {
             String path = caFile.addTo(DatabaseSummary.PATH, options);
             DatabaseClient receiver = client;
             if (dedicated.isWanted()) {
-                path =
-                        QueryString.with(
-                                path,
-                                "cluster",
-                                dedicated.create(
-                                        options,
-                                        cluster(),
-                                        request,
-                                        text -> note(text.stripTrailing())));
+                String created = dedicated.create(this, options, request, output.format());
+                if (created == null) {
+                    return;
+                }
+                path = QueryString.with(path, "cluster", created);
                 receiver = new DatabaseClient(options, null);
             }
             printVariables(

@@ -5,10 +5,12 @@ import io.tamada.command.ApiResult;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.DedicatedFiles;
+import io.tamada.command.DocumentFormatOption;
 import io.tamada.command.ExitCodes;
 import io.tamada.features.api.HostedClusters;
 import io.tamada.features.databases.model.DatabaseRequest;
 import io.tamada.features.databases.report.DatabaseSummary;
+import io.tamada.features.operations.command.DryRunOption;
 import io.tamada.features.operations.command.OperationDocument;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.Problem;
@@ -18,6 +20,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// The options with which `tamada db create` creates a cluster for the database.
@@ -50,26 +53,34 @@ final class DedicatedOptions {
                     "With --dedicated, the number of machines that get a node. Default: all, but at most 3.")
     private @Nullable Integer nodes;
 
+    @Mixin private DryRunOption dryRun = new DryRunOption();
+
     /// @throws CommandException if options for a cluster are given without `--dedicated`.
     boolean isWanted() throws CommandException {
         if (!dedicated && (plan != null || version != null || nodes != null)) {
             throw new CommandException(
                     ExitCodes.BAD_CONFIGURATION,
                     "options: found --plan, --version or --nodes, expected --dedicated with them");
+        } else if (!dedicated && dryRun.isGiven()) {
+            throw new CommandException(
+                    ExitCodes.BAD_CONFIGURATION,
+                    "--dry-run: found it alone, expected it only with --dedicated");
         }
         return dedicated;
     }
 
     /// Creates the cluster and the database, unless an earlier command has done so.
     ///
-    /// @param named the value of `--cluster`; null if the option was not given.
-    /// @return the name of the cluster.
-    String create(
+    /// @return the name of the cluster; null after a dry run.
+    @Nullable String create(
+            DbSubcommand command,
             DcsOptions options,
-            @Nullable String named,
             DatabaseRequest request,
-            Consumer<String> progress)
+            VariableFormat format)
             throws CommandException {
+        String named = command.cluster();
+        Consumer<String> progress = text -> command.note(text.stripTrailing());
+        var output = DocumentFormatOption.of(format == VariableFormat.JSON);
         String cluster = named == null ? request.name().toLowerCase(Locale.ROOT) : named;
         try {
             var _ = request.checked();
@@ -93,7 +104,10 @@ final class DedicatedOptions {
                         .toList();
         for (DatabaseSummary existing : namesakes) {
             if (existing.dedicated() && (named == null || existing.cluster().equals(named))) {
-                return existing.cluster();
+                String effect =
+                        "Keep the dedicated cluster %s, which has the database already."
+                                .formatted(existing.cluster());
+                return dryRun.shows(command, output, effect) ? null : existing.cluster();
             }
         }
         if (named == null && !namesakes.isEmpty()) {
@@ -101,6 +115,12 @@ final class DedicatedOptions {
                     ExitCodes.BAD_CONFIGURATION,
                     "database: found '%s', which exists in the cluster %s, expected a new name"
                             .formatted(request.name(), namesakes.getFirst().cluster()));
+        }
+        String effect =
+                "Create the dedicated cluster %s, and the database %s in it."
+                        .formatted(cluster, request.name());
+        if (dryRun.shows(command, output, effect)) {
+            return null;
         }
         ObjectNode parameters =
                 ApiJson.MAPPER

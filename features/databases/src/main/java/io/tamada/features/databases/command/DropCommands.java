@@ -8,7 +8,9 @@ import io.tamada.command.ExitCodes;
 import io.tamada.command.YesOption;
 import io.tamada.features.databases.report.DatabaseDetails;
 import io.tamada.features.databases.report.DatabaseDetails.DropStatus;
+import io.tamada.features.databases.report.DatabaseSummary;
 import io.tamada.features.databases.report.DropRequest;
+import io.tamada.features.operations.command.DryRunOption;
 import io.tamada.features.operations.command.NoWaitOption;
 import io.tamada.rest.api.Problem;
 import java.time.Duration;
@@ -60,12 +62,16 @@ final class DropCommands {
                         "Name of the cluster, if the drop destroys a dedicated cluster. Default: prompt for it.")
         private @Nullable String confirmation;
 
+        @Mixin private DryRunOption dryRun = new DryRunOption();
         @Mixin private NoWaitOption noWait = new NoWaitOption();
         @Mixin private DocumentFormatOption output = new DocumentFormatOption();
 
         @Override
         void run(DatabaseClient client, DcsOptions options) throws CommandException {
             String path = DatabaseClient.path(name, "/drop");
+            if (dryRun.isGiven() && dryRun.shows(this, output, effect(client))) {
+                return;
+            }
             if (!now && confirmation == null) {
                 yes.requireOnTerminal(
                         this,
@@ -114,6 +120,20 @@ final class DropCommands {
                                 .formatted(name, status.problem()));
             }
             print(output.write(status, describe(status)));
+        }
+
+        private String effect(DatabaseClient client) throws CommandException {
+            DatabaseSummary database =
+                    client.get(DatabaseClient.path(name, ""), DatabaseDetails.class).database();
+            return "Disable the database %s, %sand drop it %s.%s"
+                    .formatted(
+                            name,
+                            noBackup ? "" : "take a backup if the cluster has backups, ",
+                            now ? "at once" : "after 24 hours",
+                            database.dedicated()
+                                    ? " Destroy the cluster %s too, unless it has another database."
+                                            .formatted(database.cluster())
+                                    : "");
         }
 
         private ApiResult<DropStatus> request(
