@@ -78,7 +78,7 @@ public final class EventsCommand extends DcsCommand {
                     "Show the cluster's events, which webhooks also receive, instead of the journals. Each event is one line, or one JSON object with -f json.")
     private boolean shared;
 
-    /// This released spelling of `--shared` takes no name, so `-c NAME` selects the cluster.
+    /// This released spelling of `--shared` takes no name: in `--cluster db1`, `db1` is a member.
     @Option(names = "--cluster", hidden = true)
     private boolean ofCluster;
 
@@ -122,6 +122,11 @@ public final class EventsCommand extends DcsCommand {
         }
         EventLog log = ClusterEvents.read(settings);
         List<ClusterEvent> wanted = log.events().stream().filter(this::isWanted).toList();
+        if (ofCluster && wanted.isEmpty() && !names.isEmpty()) {
+            warn(
+                    "no event concerns the member %s; to select a cluster, use -c NAME instead of --cluster NAME"
+                            .formatted(String.join(", ", names)));
+        }
         wanted.stream().skip(Math.max(0, wanted.size() - lines)).forEach(this::show);
         if (follows) {
             ClusterEvents.follow(settings, log, this::show, this::warn);
