@@ -5,14 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.sun.net.httpserver.HttpServer;
 import io.tamada.command.ShellWord;
 import io.tamada.dcs.etcd.EtcdServer;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -24,7 +29,6 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs the options that all commands share against a real etcd, which has two clusters whose
 /// members do not respond.
@@ -141,9 +145,13 @@ class CommandBehaviorTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"rotate secret --cluster other", "rotate --cluster other secret"})
-    void aCommandWithoutTheArgumentCanActOnAnotherClusterInEtcd(String line) {
-        assertThat(tamada(line + " --dry-run").out()).contains("other1").doesNotContain("main1");
+    @CsvSource({
+        "backup list --cluster other, other1",
+        "expand --cluster empty, the cluster empty has no running member",
+        "expand --cluster empty pooling, the cluster empty has no running member"
+    })
+    void aCommandWithoutTheArgumentCanActOnAnotherClusterInEtcd(String line, String message) {
+        assertThat(tamada(line).err()).contains(message);
     }
 
     @Test
@@ -162,6 +170,7 @@ class CommandBehaviorTest {
         "node remove main1 --cluster other, -c FILE",
         "rotate --dry-run secret, found it before secret",
         "expand ha --synchronous on --replication sync, found --replication too",
+        "db create shop --dry-run, only with --dedicated",
         "restart --dry-run --yes, only with --rolling"
     })
     void anOptionThatWouldBeIgnoredIsRefused(String line, String message) {
@@ -185,6 +194,98 @@ class CommandBehaviorTest {
         CommandResult result = tamada(line + " --format json");
         assertThat(result.out()).matches("(?s)[\\[{].*[\\]}]\n");
         assertThat(result.json().at(pointer).asText()).contains(expected);
+    }
+
+    @Test
+    void theWordAfterTheClusterOptionOfEventsIsAMember() {
+        ETCD.ctl(
+                "put",
+                "/service/main.tamada-events",
+                "{\"events\": [{\"member\": \"main1\", \"text\": \"first\"}, {\"member\": \"main2\", \"text\": \"second\"}]}");
+
+        assertThat(tamada("events --cluster main1").out())
+                .contains("first")
+                .doesNotContain("second");
+        assertThat(tamada("events --cluster other").err()).contains("use -c NAME");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    backup setup --to s3://backups/pg --encrypt --yes | Warning: archive_mode is off on live1
+                    backup setup --to /mnt/new --yes                  | Warning: The cluster is backed up to /mnt/old
+                    backup setup --to /mnt/old --take-over            | Warning: This cluster takes over /mnt/old
+                    db create reports --dedicated                     | Create the dedicated cluster reports
+                    db create reports --dedicated --format json       | "steps"
+                    db create shop --dedicated                        | Keep the dedicated cluster shop
+                    db drop shop --now --confirm shop                 | at once. Destroy the cluster shop
+                    """)
+    void aDryRunOnlyReads(String line, String expected) throws IOException {
+        // One document serves as the readiness of the member, a database, and the list of them.
+        byte[] response =
+                """
+                {"member": "live1", "archive_mode": "off", "archive_command": "none", "database": DB, "databases": [DB]}
+                """
+                        .replace(
+                                "DB",
+                                "{\"name\": \"shop\", \"cluster\": \"shop\", \"dedicated\": true}")
+                        .getBytes(UTF_8);
+        List<String> methods = new CopyOnWriteArrayList<>();
+        HttpServer api =
+                HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        api.createContext(
+                "/",
+                exchange -> {
+                    methods.add(exchange.getRequestMethod());
+                    exchange.getResponseHeaders().add("Content-Type", "application/json");
+                    exchange.sendResponseHeaders(200, response.length);
+                    exchange.getResponseBody().write(response);
+                    exchange.close();
+                });
+        api.start();
+        try {
+            ETCD.ctl("put", "/service/live/leader", "live1");
+            ETCD.ctl(
+                    "put",
+                    "/service/live/config",
+                    "{\"tamada\": {\"backup\": {\"repository\": \"/mnt/old\"}}}");
+            ETCD.ctl(
+                    "put",
+                    "/service/live/members/live1",
+                    "{\"api_url\": \"http://127.0.0.1:%d/patroni\", \"role\": \"primary\", \"state\": \"running\"}"
+                            .formatted(api.getAddress().getPort()));
+            Path live =
+                    Files.writeString(
+                            directory.resolve("live.yml"),
+                            "scope: live\netcd3: {host: '%s'}\n".formatted(ETCD.address()));
+            List<String> before = contentsWithoutAuditLog();
+
+            CommandResult result = tamada(line + " --dry-run -c " + live);
+
+            assertThat(result.out()).as(result.err()).contains(expected);
+            assertThat(result.code()).isZero();
+            assertThat(methods).containsOnly("GET");
+            assertThat(contentsWithoutAuditLog()).isEqualTo(before);
+        } finally {
+            api.stop(0);
+        }
+    }
+
+    private static List<String> contentsWithoutAuditLog() throws IOException {
+        return new ObjectMapper()
+                .readTree(ETCD.ctl("get", "--prefix", "/", "--write-out=json"))
+                .path("kvs")
+                .valueStream()
+                .filter(
+                        it ->
+                                !new String(
+                                                Base64.getDecoder().decode(it.path("key").asText()),
+                                                UTF_8)
+                                        .contains("audit"))
+                .map(JsonNode::toString)
+                .toList();
     }
 
     @Test
