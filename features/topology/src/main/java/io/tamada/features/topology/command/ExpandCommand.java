@@ -1,5 +1,6 @@
 package io.tamada.features.topology.command;
 
+import io.tamada.command.AnyCluster;
 import io.tamada.command.CommandGroup;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
@@ -7,6 +8,8 @@ import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.DocumentFormatOption;
 import io.tamada.command.ExitCodes;
 import io.tamada.command.HelpGroup;
+import io.tamada.command.SynchronousValues;
+import io.tamada.config.NewCluster;
 import io.tamada.features.topology.api.TopologyDocument;
 import io.tamada.features.topology.api.TopologyService;
 import io.tamada.features.topology.plan.TopologyRequest;
@@ -24,6 +27,7 @@ import picocli.CommandLine.Parameters;
 /// `tamada expand` and its subcommands.
 @HelpGroup(CommandGroup.NODES)
 @Unaudited
+@AnyCluster
 @Command(
         name = "expand",
         description = {
@@ -42,17 +46,11 @@ import picocli.CommandLine.Parameters;
         footer = {"  tamada expand", "  tamada expand ha --dry-run"})
 public final class ExpandCommand extends DcsCommand {
 
-    @Option(
-            names = "--cluster",
-            paramLabel = "NAME",
-            description = "Name of the cluster. Default: scope in the configuration file.")
-    private @Nullable String cluster;
-
     @Mixin private DocumentFormatOption output = new DocumentFormatOption();
 
     @Override
     public void run(DcsOptions store) throws CommandException {
-        var client = new TopologyClient(store, cluster);
+        var client = new TopologyClient(store, namedCluster());
         TopologyDocument topology = client.topology();
         print(output.write(topology, TopologyText.topology(topology)));
         if (output.isForPeople() && topology.endpoint() != null) {
@@ -128,10 +126,16 @@ public final class ExpandCommand extends DcsCommand {
         private @Nullable List<String> names;
 
         @Option(
-                names = "--replication",
+                names = "--synchronous",
                 paramLabel = "MODE",
+                converter = SynchronousValues.class,
+                completionCandidates = SynchronousValues.class,
                 description =
-                        "Replication mode: async, sync (commits wait for one standby) or sync-all. Default: unchanged.")
+                        SynchronousValues.HELP
+                                + " all: like on, but commits wait for every standby. Default: unchanged.")
+        private NewCluster.@Nullable SyncPreset synchronous;
+
+        @Option(names = "--replication", paramLabel = "MODE", hidden = true)
         private @Nullable String replication;
 
         @Option(
@@ -144,10 +148,15 @@ public final class ExpandCommand extends DcsCommand {
         @Option(names = "--no-haproxy", description = "Do not start HAProxy. Default: start it.")
         private boolean noHaproxy;
 
-        final TopologyRequest request(String change) {
+        final TopologyRequest request(String change) throws CommandException {
+            if (synchronous != null && replication != null) {
+                throw new CommandException(
+                        ExitCodes.BAD_CONFIGURATION,
+                        "--synchronous: found --replication too, expected only one of them");
+            }
             return TopologyRequestBuilder.builder(TopologyRequest.of(change))
                     .names(names == null ? null : names.stream().map(String::strip).toList())
-                    .replicationMode(replication)
+                    .replicationMode(synchronous == null ? replication : synchronous.label())
                     .loadBalancing(balance)
                     .enableHaproxy(noHaproxy ? Boolean.FALSE : null)
                     .build();
@@ -175,7 +184,7 @@ public final class ExpandCommand extends DcsCommand {
         private @Nullable Integer count;
 
         @Override
-        TopologyRequest request() {
+        TopologyRequest request() throws CommandException {
             return TopologyRequestBuilder.builder(request(TopologyRequest.REPLICAS))
                     .count(count)
                     .build();
@@ -190,7 +199,7 @@ public final class ExpandCommand extends DcsCommand {
             },
             footerHeading = "%nExamples:%n",
             footer = {
-                "  tamada expand ha --replication sync",
+                "  tamada expand ha --synchronous quorum",
                 "  tamada expand ha --failover-time 10s --failback db1"
             })
     static final class ExpandHighAvailability extends NodeExpansion {
@@ -245,6 +254,7 @@ public final class ExpandCommand extends DcsCommand {
     }
 
     @RevealsPassword
+    @AnyCluster
     @Command(
             name = "join-command",
             description = {
@@ -260,12 +270,6 @@ public final class ExpandCommand extends DcsCommand {
                 usageHelp = true,
                 description = "Show this help message and exit.")
         boolean help;
-
-        @Option(
-                names = "--cluster",
-                paramLabel = "NAME",
-                description = "Name of the cluster. Default: scope in the configuration file.")
-        @Nullable String cluster;
 
         @Override
         public void run(DcsOptions store) throws CommandException {
