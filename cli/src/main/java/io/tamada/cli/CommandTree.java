@@ -9,7 +9,6 @@ import io.tamada.cli.change.PauseCommand;
 import io.tamada.cli.change.ReinitCommand;
 import io.tamada.cli.change.ReloadCommand;
 import io.tamada.cli.change.RemoveCommand;
-import io.tamada.cli.change.RestartCommand;
 import io.tamada.cli.doctor.DoctorCommand;
 import io.tamada.cli.explain.ExplainCommand;
 import io.tamada.cli.haproxy.HaproxyConfigCommand;
@@ -94,8 +93,7 @@ final class CommandTree {
             case MAINTAIN ->
                     List.of(
                             LeaderCommand.SwitchoverCommand.class,
-                            LeaderCommand.FailoverCommand.class,
-                            RestartCommand.class);
+                            LeaderCommand.FailoverCommand.class);
             case DATABASES, BACKUP -> List.of();
             case CONFIGURE -> List.of(ConfigCommand.class);
             case NODES -> List.of(AgentCommand.class, NodeCommand.class);

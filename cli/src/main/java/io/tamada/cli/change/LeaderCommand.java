@@ -5,6 +5,7 @@ import io.tamada.cli.node.VoteSettling;
 import io.tamada.command.ControlCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.MemberApi;
+import io.tamada.command.StopOptionsMixin;
 import io.tamada.command.TimeArgument;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.SyncState;

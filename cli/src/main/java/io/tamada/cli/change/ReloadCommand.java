@@ -3,6 +3,7 @@ package io.tamada.cli.change;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.GroupedAs;
 import io.tamada.command.MemberApi;
+import io.tamada.command.MembersCommand;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.member.Member;
 import java.util.List;

@@ -6,6 +6,7 @@ import io.tamada.features.api.Feature;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.api.FeatureProvider;
 import io.tamada.features.operations.command.OperationCommand;
+import io.tamada.features.operations.command.RestartCommand;
 import java.util.List;
 
 /// Declares the feature that runs durable operations.
@@ -23,7 +24,7 @@ public final class OperationsProvider implements FeatureProvider {
 
     @Override
     public List<Class<?>> commands() {
-        return List.of(OperationCommand.class);
+        return List.of(RestartCommand.class, OperationCommand.class);
     }
 
     @Override

@@ -1,6 +1,5 @@
-package io.tamada.cli.change;
+package io.tamada.command;
 
-import io.tamada.command.TimeOption;
 import io.tamada.core.cluster.StopOptions;
 import io.tamada.core.time.Durations;
 import io.tamada.rest.control.RequestOptions;
@@ -11,7 +10,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
 /// The options that `switchover` and `restart` share for long transactions of pooled clients.
-final class StopOptionsMixin {
+public final class StopOptionsMixin {
 
     @Option(
             names = {"--wait"},
@@ -43,16 +42,16 @@ final class StopOptionsMixin {
         }
     }
 
-    Duration waitTime() {
+    public Duration waitTime() {
         return waitTime;
     }
 
-    boolean abortsTransactions() {
+    public boolean abortsTransactions() {
         return abortTransactions;
     }
 
     /// Options that were not given are left out, because Patroni and older agents reject them.
-    void addTo(Map<String, Object> body) {
+    public void addTo(Map<String, Object> body) {
         if (waitTime.isPositive()) {
             body.put(RequestOptions.WAIT, waitTime.toMillis() + "ms");
         }

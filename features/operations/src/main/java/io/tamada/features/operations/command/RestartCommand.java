@@ -1,15 +1,16 @@
-package io.tamada.cli.change;
+package io.tamada.features.operations.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tamada.command.CommandGroup;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.ExitCodes;
+import io.tamada.command.HelpGroup;
 import io.tamada.command.MemberApi;
+import io.tamada.command.MembersCommand;
 import io.tamada.command.RestartOrder;
+import io.tamada.command.StopOptionsMixin;
 import io.tamada.command.TimeArgument;
 import io.tamada.core.member.Member;
-import io.tamada.features.operations.command.DryRunOption;
-import io.tamada.features.operations.command.NoWaitOption;
-import io.tamada.features.operations.command.OperationClient;
 import io.tamada.features.operations.model.PlanResult;
 import io.tamada.features.operations.restart.RollingRestartOptions;
 import io.tamada.features.operations.restart.RollingRestartPlanner;
@@ -25,6 +26,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// Restarts PostgreSQL on members, immediately or at a scheduled time.
+@HelpGroup(CommandGroup.MAINTAIN)
 @Command(
         name = "restart",
         description = {

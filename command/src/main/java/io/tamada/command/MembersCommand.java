@@ -1,9 +1,5 @@
-package io.tamada.cli.change;
+package io.tamada.command;
 
-import io.tamada.command.ControlCommand;
-import io.tamada.command.DcsOptions;
-import io.tamada.command.MemberOption;
-import io.tamada.command.RoleChoice;
 import io.tamada.core.member.Member;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +8,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// The base class of the commands that act on selected members of a cluster, or on all of them.
-abstract class MembersCommand extends ControlCommand {
+public abstract class MembersCommand extends ControlCommand {
 
     @Parameters(
             arity = "0..*",
@@ -39,16 +35,16 @@ abstract class MembersCommand extends ControlCommand {
         return MemberOption.NAME;
     }
 
-    ClusterContext place(DcsOptions store) throws DcsOptions.CommandException {
+    protected ClusterContext place(DcsOptions store) throws DcsOptions.CommandException {
         return place(store, names.isEmpty() ? null : names.getFirst());
     }
 
     /// Prints the table of all members, and returns the selected ones.
-    List<Member> members(ClusterContext place) throws DcsOptions.CommandException {
+    protected List<Member> members(ClusterContext place) throws DcsOptions.CommandException {
         return members(place, role, memberNames(place));
     }
 
-    List<String> memberNames(ClusterContext place) throws DcsOptions.CommandException {
+    protected List<String> memberNames(ClusterContext place) throws DcsOptions.CommandException {
         return memberOption.selected(names, place.view());
     }
 }
