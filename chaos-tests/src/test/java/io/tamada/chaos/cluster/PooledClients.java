@@ -1,6 +1,6 @@
 package io.tamada.chaos.cluster;
 
-import io.tamada.features.pooler.PgBouncerRelease;
+import io.tamada.postgres.pooler.PgBouncerRelease;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.sql.Connection;

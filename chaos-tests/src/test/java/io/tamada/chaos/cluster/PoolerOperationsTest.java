@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tamada.chaos.Deferrable;
-import io.tamada.features.pooler.PgBouncerRelease;
+import io.tamada.postgres.pooler.PgBouncerRelease;
 import io.tamada.postgres.server.Sessions;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -2,7 +2,7 @@ package io.tamada.cli.demo;
 
 import io.tamada.cli.demo.DemoSettings.AgentAccount;
 import io.tamada.cli.demo.DemoSettings.DirectoryPolicy;
-import io.tamada.features.pooler.PgBouncerRelease;
+import io.tamada.postgres.pooler.PgBouncerRelease;
 import java.io.Console;
 import java.io.IOException;
 import java.nio.file.Path;

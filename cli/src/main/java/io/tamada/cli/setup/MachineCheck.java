@@ -6,12 +6,11 @@ import io.tamada.command.ExitCodes;
 import io.tamada.config.DcsSettings;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.Initialization;
-import io.tamada.features.pooler.PgBouncerRelease;
-import io.tamada.features.pooler.PoolerAccess;
 import io.tamada.node.etcd.EtcdBinary;
 import io.tamada.platform.os.UnixUser;
 import io.tamada.platform.process.ShortCommand;
 import io.tamada.postgres.RunningServer;
+import io.tamada.postgres.pooler.PgBouncerRelease;
 import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.postgres.settings.PostgresBinDirectory;
 import java.io.IOException;
@@ -163,9 +162,7 @@ final class MachineCheck {
             return;
         }
         Path directory =
-                InstanceSettings.stateDirectoryOf(plan.data())
-                        .resolve("pooler")
-                        .resolve(PoolerAccess.READ_WRITE.label());
+                InstanceSettings.stateDirectoryOf(plan.data()).resolve("pooler/read-write");
         PathCheck.socket("PgBouncer", directory, plan.options().poolerPort);
         try {
             var _ = PgBouncerRelease.find(null);

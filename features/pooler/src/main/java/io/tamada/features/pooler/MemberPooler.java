@@ -3,6 +3,7 @@ package io.tamada.features.pooler;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.command.MemberApi;
 import io.tamada.core.member.Member;
+import io.tamada.postgres.pooler.PgBouncerRelease;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -4,6 +4,7 @@ import io.tamada.core.port.TimeSource;
 import io.tamada.core.time.Monotonic;
 import io.tamada.postgres.pooler.ClientRules;
 import io.tamada.postgres.pooler.ConnectionSlots;
+import io.tamada.postgres.pooler.PgBouncerRelease;
 import io.tamada.postgres.pooler.PoolerRole;
 import io.tamada.postgres.pooler.ServerLoad;
 import io.tamada.postgres.pooler.ServerProbe;

@@ -3,6 +3,7 @@ package io.tamada.features.pooler;
 import io.tamada.postgres.pooler.ClientRules;
 import io.tamada.postgres.pooler.ConnectionSlots;
 import io.tamada.postgres.pooler.DumpGuard;
+import io.tamada.postgres.pooler.PgBouncerRelease;
 import org.jspecify.annotations.Nullable;
 
 /// The part of a pooler's configuration that follows the state of the cluster.

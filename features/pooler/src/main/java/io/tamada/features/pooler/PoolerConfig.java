@@ -4,6 +4,7 @@ import io.tamada.core.cluster.ClusterPoolingSettings;
 import io.tamada.core.postgres.Upstream;
 import io.tamada.core.text.Quoting;
 import io.tamada.postgres.pooler.ClientRules;
+import io.tamada.postgres.pooler.PgBouncerRelease;
 import io.tamada.postgres.pooler.PooledServer;
 import io.tamada.postgres.pooler.PoolerRole;
 import io.tamada.postgres.settings.InstanceSettings;

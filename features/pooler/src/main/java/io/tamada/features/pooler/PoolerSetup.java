@@ -9,6 +9,7 @@ import io.tamada.platform.settings.SettingDefinition;
 import io.tamada.platform.settings.SettingType;
 import io.tamada.platform.tls.FileBackedValue;
 import io.tamada.postgres.pooler.HbaReader;
+import io.tamada.postgres.pooler.PgBouncerRelease;
 import io.tamada.postgres.pooler.PooledServer;
 import io.tamada.postgres.pooler.PoolerRole;
 import io.tamada.postgres.settings.InstanceSettings;

@@ -14,6 +14,7 @@ import io.tamada.core.time.Monotonic;
 import io.tamada.postgres.pooler.ClientRules;
 import io.tamada.postgres.pooler.ConnectionSlots;
 import io.tamada.postgres.pooler.HbaRule;
+import io.tamada.postgres.pooler.PgBouncerRelease;
 import io.tamada.postgres.pooler.PooledServer;
 import io.tamada.postgres.pooler.PoolerRole;
 import io.tamada.postgres.settings.InstanceSettings;

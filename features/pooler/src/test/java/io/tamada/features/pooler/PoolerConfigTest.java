@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.core.cluster.ClusterPoolingSettings;
 import io.tamada.core.member.MemberName;
 import io.tamada.postgres.pooler.ConnectionSlots;
+import io.tamada.postgres.pooler.PgBouncerRelease;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;

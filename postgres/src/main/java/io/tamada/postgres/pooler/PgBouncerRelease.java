@@ -1,4 +1,4 @@
-package io.tamada.features.pooler;
+package io.tamada.postgres.pooler;
 
 import io.tamada.core.cluster.ClusterPoolingSettings;
 import io.tamada.platform.process.ShortCommand;
@@ -65,11 +65,11 @@ public record PgBouncerRelease(Path binary, int number) {
                         + " while the leader has a later one: install the same release on all members";
     }
 
-    String version() {
+    public String version() {
         return number / 100 + "." + number % 100;
     }
 
-    boolean forwardsCancels() {
+    public boolean forwardsCancels() {
         return number >= 119;
     }
 
@@ -80,12 +80,12 @@ public record PgBouncerRelease(Path binary, int number) {
     }
 
     /// Releases 1.19 and 1.20 have `auth_dbname`, but not for a database that `*` matches.
-    boolean hasAuthDatabase() {
+    public boolean hasAuthDatabase() {
         return number >= 121;
     }
 
     /// Whether waiting clients get the server's error when their pool cannot log in.
-    boolean reportsFailedLogins() {
+    public boolean reportsFailedLogins() {
         return number >= 122;
     }
 
@@ -94,16 +94,16 @@ public record PgBouncerRelease(Path binary, int number) {
     }
 
     /// Whether it prepares the statements of its clients again after `DEALLOCATE ALL`.
-    boolean noticesDeallocation() {
+    public boolean noticesDeallocation() {
         return number >= 122;
     }
 
-    boolean killsSingleClients() {
+    public boolean killsSingleClients() {
         return number >= 124;
     }
 
     /// Describes the faults that only a newer release corrects.
-    List<String> limitations(ClusterPoolingSettings.PoolMode mode) {
+    public List<String> limitations(ClusterPoolingSettings.PoolMode mode) {
         List<String> faults = new ArrayList<>();
         if (mode != ClusterPoolingSettings.PoolMode.SESSION && !preparesStatements()) {
             faults.add(
