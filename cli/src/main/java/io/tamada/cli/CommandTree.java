@@ -19,7 +19,6 @@ import io.tamada.cli.node.RecoverEtcdCommand;
 import io.tamada.cli.node.RestartAgentCommand;
 import io.tamada.cli.query.DsnCommand;
 import io.tamada.cli.query.QueryCommand;
-import io.tamada.cli.report.ReportCommand;
 import io.tamada.cli.setup.CaCertificateCommand;
 import io.tamada.cli.setup.GenerateConfigCommand;
 import io.tamada.cli.setup.JoinCommand;
@@ -80,7 +79,6 @@ final class CommandTree {
                     ClusterRoleCommand.Demote.class,
                     ClusterRoleCommand.Promote.class,
                     RemoveCommand.class,
-                    ReportCommand.class,
                     CaCertificateCommand.class);
 
     private CommandTree() {}

@@ -15,8 +15,7 @@ import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.MemberHealth;
 import io.tamada.core.member.Member;
 import io.tamada.core.postgres.Upstream;
-import io.tamada.features.observability.command.ClusterEvents;
-import io.tamada.features.observability.events.ClusterEvent;
+import io.tamada.features.api.RecordedEvents;
 import io.tamada.platform.os.FileFailure;
 import io.tamada.platform.os.PosixKill;
 import io.tamada.platform.supervision.DelayedSignal;
@@ -119,7 +118,7 @@ public final class DrillCommand extends ControlCommand {
                                                 place, member -> String.valueOf(member.proxyUrl())))
                                 .start());
             }
-            long lastEvent = ClusterEvents.read(place.settings()).last();
+            long lastEvent = RecordedEvents.installed().last(place.settings());
             awaitWrites(writers, FIRST_WRITES);
             String reported = runDrill(place, leader, agent, writers);
             boolean whole = awaitHealthy(place);
@@ -131,7 +130,8 @@ public final class DrillCommand extends ControlCommand {
                                     drill.description(leader.name()),
                                     table(writers),
                                     reported,
-                                    events(place, lastEvent));
+                                    RecordedEvents.installed()
+                                            .describeAfter(place.settings(), lastEvent));
             print(report);
             Files.writeString(file, report, StandardOpenOption.CREATE_NEW);
             print("\nThis report was written to " + file + "\n");
@@ -280,18 +280,6 @@ public final class DrillCommand extends ControlCommand {
                                     seen.failed(),
                                     seen.lost(),
                                     seen.acknowledged()));
-        }
-        return text.toString();
-    }
-
-    private static String events(ClusterContext place, long after) throws CommandException {
-        StringBuilder text = new StringBuilder();
-        for (ClusterEvent event : ClusterEvents.read(place.settings()).after(after)) {
-            text.append("    ").append(ClusterEvents.line(event)).append('\n');
-            event.phases()
-                    .forEach(
-                            (phase, millis) ->
-                                    text.append("        %-8s %6d ms\n".formatted(phase, millis)));
         }
         return text.toString();
     }

@@ -24,7 +24,7 @@ import io.tamada.core.port.EtcdCluster.EtcdResult;
 import io.tamada.core.slot.SlotName;
 import io.tamada.dcs.EtcdDepartures;
 import io.tamada.dcs.grpc.EtcdConnection;
-import io.tamada.features.observability.command.ClusterEvents;
+import io.tamada.features.api.RecordedEvents;
 import io.tamada.platform.dependency.Dependencies;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -125,7 +125,7 @@ final class MemberRemoval {
     /// The user of an external etcd may lack the right to read the events.
     private Set<String> membersInEvents() {
         try {
-            return ClusterEvents.read(settings).told().members().keySet();
+            return RecordedEvents.installed().members(settings);
         } catch (CommandException unreadable) {
             return Set.of();
         }

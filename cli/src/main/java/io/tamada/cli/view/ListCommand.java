@@ -13,7 +13,7 @@ import io.tamada.config.DcsSettings;
 import io.tamada.core.failover.LeaderChange;
 import io.tamada.core.membership.EtcdMembership;
 import io.tamada.core.slot.SlotName;
-import io.tamada.features.observability.command.ClusterEvents;
+import io.tamada.core.text.Quoting;
 import io.tamada.rest.api.Unaudited;
 import java.time.Instant;
 import java.time.LocalDateTime;
@@ -87,7 +87,7 @@ public final class ListCommand extends DcsCommand {
                     LeaderChange change =
                             LeaderChangeReader.read(settings, cluster.scope(), cluster.view());
                     if (change != null) {
-                        text.append(' ').append(ClusterEvents.plain(change.message())).append('\n');
+                        text.append(' ').append(Quoting.printable(change.message())).append('\n');
                     }
                     text.append(warning(EtcdMembershipReader.read(settings), cluster));
                 }

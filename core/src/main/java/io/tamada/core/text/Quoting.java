@@ -31,4 +31,9 @@ public final class Quoting {
     public static String shellWord(String text) {
         return "'" + text.replace("'", "'\\''") + "'";
     }
+
+    /// Replaces control characters, because names come from users and must not control a terminal.
+    public static String printable(String text) {
+        return text.replaceAll("\\p{Cc}", " ");
+    }
 }

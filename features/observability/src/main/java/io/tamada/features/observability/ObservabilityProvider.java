@@ -8,6 +8,7 @@ import io.tamada.features.observability.command.WatchCommand;
 import io.tamada.features.observability.command.WhyCommand;
 import io.tamada.features.observability.events.EmailSettings;
 import io.tamada.features.observability.events.WebhookSettings;
+import io.tamada.features.observability.report.ReportCommand;
 import io.tamada.platform.settings.SettingDefinition;
 import java.util.List;
 import java.util.stream.Stream;
@@ -32,6 +33,7 @@ public final class ObservabilityProvider implements FeatureProvider {
 
     @Override
     public List<Class<?>> commands() {
-        return List.of(WhyCommand.class, EventsCommand.class, WatchCommand.class);
+        return List.of(
+                WhyCommand.class, EventsCommand.class, ReportCommand.class, WatchCommand.class);
     }
 }

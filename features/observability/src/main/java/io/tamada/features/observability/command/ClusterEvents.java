@@ -4,7 +4,9 @@ import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.WatchOptions;
 import io.tamada.config.DcsSettings;
+import io.tamada.core.text.Quoting;
 import io.tamada.dcs.PatroniControlStore;
+import io.tamada.features.api.RecordedEvents;
 import io.tamada.features.observability.events.ClusterEvent;
 import io.tamada.features.observability.events.EventLog;
 import java.time.Duration;
@@ -14,12 +16,33 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /// Reads the cluster's events from etcd, and formats them for a terminal.
-public final class ClusterEvents {
+public final class ClusterEvents implements RecordedEvents {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final double POLL_INTERVAL_SECONDS = 1;
 
-    private ClusterEvents() {}
+    @Override
+    public long last(DcsSettings settings) throws CommandException {
+        return read(settings).last();
+    }
+
+    @Override
+    public String describeAfter(DcsSettings settings, long seq) throws CommandException {
+        StringBuilder text = new StringBuilder();
+        for (ClusterEvent event : read(settings).after(seq)) {
+            text.append("    ").append(line(event)).append('\n');
+            event.phases()
+                    .forEach(
+                            (phase, millis) ->
+                                    text.append("        %-8s %6d ms\n".formatted(phase, millis)));
+        }
+        return text.toString();
+    }
+
+    @Override
+    public Set<String> members(DcsSettings settings) throws CommandException {
+        return read(settings).told().members().keySet();
+    }
 
     public static EventLog read(DcsSettings settings) throws CommandException {
         return DcsOptions.query(settings, DcsOptions.scope(null, settings), ClusterEvents::read)
@@ -64,11 +87,7 @@ public final class ClusterEvents {
     }
 
     public static String line(ClusterEvent event) {
-        return plain("%s  %-16s  %s".formatted(event.time(), event.kind(), event.message()));
-    }
-
-    /// Replaces control characters, because names come from users and must not control a terminal.
-    public static String plain(String text) {
-        return text.replaceAll("\\p{Cc}", " ");
+        return Quoting.printable(
+                "%s  %-16s  %s".formatted(event.time(), event.kind(), event.message()));
     }
 }

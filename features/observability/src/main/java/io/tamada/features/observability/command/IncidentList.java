@@ -1,6 +1,7 @@
 package io.tamada.features.observability.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tamada.core.text.Quoting;
 import io.tamada.platform.runtime.IsoTimestamp;
 import io.tamada.rest.api.ApiJson;
 import java.time.Duration;
@@ -30,7 +31,7 @@ final class IncidentList {
             String time = event.path("time").asText();
             if (event.has("cause") && time.compareTo(since) > 0) {
                 lines.add(
-                        ClusterEvents.plain(
+                        Quoting.printable(
                                         "  %s  %s: %s"
                                                 .formatted(
                                                         time, member, event.path("what").asText()))

@@ -2,6 +2,7 @@ package io.tamada.features.observability.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.command.TextTable;
+import io.tamada.core.text.Quoting;
 import io.tamada.features.observability.events.ClusterEvent;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,6 +70,6 @@ record WatchText(JsonNode overview, List<ClusterEvent> events) {
     }
 
     private static String text(JsonNode node, String field) {
-        return ClusterEvents.plain(node.path(field).asText());
+        return Quoting.printable(node.path(field).asText());
     }
 }

@@ -17,6 +17,7 @@ import io.tamada.core.cluster.LeaderKey;
 import io.tamada.core.cluster.LeaderTerm;
 import io.tamada.core.failover.LeaderChange;
 import io.tamada.core.member.Member;
+import io.tamada.core.text.Quoting;
 import io.tamada.features.observability.journal.Journal;
 import io.tamada.rest.api.Unaudited;
 import java.time.Instant;
@@ -80,7 +81,7 @@ public final class WhyCommand extends DcsCommand {
             List<LeaderTerm> terms = LeaderHistory.read(settings, scope);
             LeaderChange change = LeaderChangeReader.read(settings, scope, cluster.view());
             if (change != null) {
-                introduce(ClusterEvents.plain(change.message()) + "\n\n");
+                introduce(Quoting.printable(change.message()) + "\n\n");
             }
             answers.query(api, cluster.view().members());
             explain(

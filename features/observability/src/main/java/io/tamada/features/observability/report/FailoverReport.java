@@ -1,6 +1,7 @@
-package io.tamada.cli.report;
+package io.tamada.features.observability.report;
 
 import io.tamada.core.cluster.EventKind;
+import io.tamada.core.text.Quoting;
 import io.tamada.features.observability.events.ClusterEvent;
 import io.tamada.features.observability.events.EventLog;
 import java.util.List;
@@ -90,6 +91,6 @@ final class FailoverReport {
     }
 
     private static String escaped(String text) {
-        return text.replaceAll("\\p{Cc}", " ").replaceAll("[\\\\`*_<>\\[|&]", "\\\\$0");
+        return Quoting.printable(text).replaceAll("[\\\\`*_<>\\[|&]", "\\\\$0");
     }
 }

@@ -1,4 +1,4 @@
 @NullMarked
-package io.tamada.cli.report;
+package io.tamada.features.observability.report;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package io.tamada.cli.report;
+package io.tamada.features.observability.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.tamada.cli.report;
+package io.tamada.features.observability.report;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;

@@ -1,5 +1,5 @@
 /// The commands that produce reports to share: an archive for a bug report and a failover report.
 @NullMarked
-package io.tamada.cli.report;
+package io.tamada.features.observability.report;
 
 import org.jspecify.annotations.NullMarked;

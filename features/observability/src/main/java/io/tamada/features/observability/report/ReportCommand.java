@@ -1,7 +1,6 @@
-package io.tamada.cli.report;
+package io.tamada.features.observability.report;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tamada.agent.run.Version;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
@@ -39,7 +38,9 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /// Collects the information that is needed to analyze a problem elsewhere. If a part cannot be
 /// read, its file contains the error instead, because a report is needed most when something is
@@ -69,6 +70,8 @@ public final class ReportCommand extends DcsCommand {
             description =
                     "File for the archive, which must not exist yet. Default: tamada-report-TIME.zip in the current directory.")
     private @Nullable Path output;
+
+    @Spec private @Nullable CommandSpec command;
 
     private final Map<String, String> files = new TreeMap<>();
     private final Redaction redaction = new Redaction();
@@ -112,9 +115,9 @@ public final class ReportCommand extends DcsCommand {
         add(
                 "versions.txt",
                 () ->
-                        "tamada %s%nJava %s%nLinux %s %s%n"
+                        "%s%nJava %s%nLinux %s %s%n"
                                 .formatted(
-                                        Version.text(),
+                                        Objects.requireNonNull(command).version()[0],
                                         Runtime.version(),
                                         System.getProperty("os.version"),
                                         System.getProperty("os.arch")));
