@@ -7,8 +7,8 @@ import io.tamada.config.mapping.SettingsAsWritten;
 import io.tamada.config.mapping.SettingsMapping;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterConfig.PostgresSection;
-import io.tamada.features.backup.repository.RepositoryPlacement;
-import io.tamada.features.backup.settings.BackupSettings;
+import io.tamada.features.api.FeatureProvider;
+import io.tamada.features.api.InstalledFeatures;
 import io.tamada.postgres.LocalParameters;
 import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.rest.control.ConfigCheck;
@@ -38,17 +38,20 @@ final class ConfigTrial {
     static TrialResult of(String before, String after, @Nullable AgentSettings agent) {
         SortedSet<String> notes = new TreeSet<>();
         List<String> errors = new ArrayList<>(check(agent, notes).newErrors(before, after));
-        String misplaced = misplacedRepository(after, agent);
-        if (misplaced != null && !misplaced.equals(misplacedRepository(before, agent))) {
-            errors.add(misplaced);
+        for (FeatureProvider feature : InstalledFeatures.providers()) {
+            String error = errorOf(feature, after, agent);
+            if (error != null && !error.equals(errorOf(feature, before, agent))) {
+                errors.add(error);
+            }
         }
         return new TrialResult(errors, List.copyOf(notes), UnknownKeys.added(before, after));
     }
 
-    private static @Nullable String misplacedRepository(
-            String json, @Nullable AgentSettings agent) {
-        return RepositoryPlacement.problem(
-                BackupSettings.of(ClusterConfig.DEFAULTS.withJson(json)).repository(), agent);
+    private static @Nullable String errorOf(
+            FeatureProvider feature, String json, @Nullable AgentSettings agent) {
+        return agent == null
+                ? null
+                : feature.checkConfig(ClusterConfig.DEFAULTS.withJson(json), agent);
     }
 
     private static ConfigCheck check(@Nullable AgentSettings agent, SortedSet<String> notes) {

@@ -1,8 +1,11 @@
 package io.tamada.features.api;
 
 import io.tamada.command.DcsOptions;
+import io.tamada.config.AgentSettings;
+import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.platform.settings.SettingDefinition;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Declares a feature. An implementation is a public class with a public constructor without
 /// parameters, and is listed in `META-INF/services/io.tamada.features.api.FeatureProvider`.
@@ -27,6 +30,12 @@ public interface FeatureProvider {
     /// The feature's subcommands of `tamada`: classes that are annotated with picocli's `@Command`.
     default List<Class<?>> commands() {
         return List.of();
+    }
+
+    /// Runs in `tamada config edit`, for a check of the dynamic configuration against the settings
+    /// of this node. Returns an error message, or null.
+    default @Nullable String checkConfig(ClusterConfig config, AgentSettings agent) {
+        return null;
     }
 
     /// Runs in `tamada doctor`, for checks that compare members or must work when an agent is down.

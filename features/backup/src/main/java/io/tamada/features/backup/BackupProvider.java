@@ -1,5 +1,7 @@
 package io.tamada.features.backup;
 
+import io.tamada.config.AgentSettings;
+import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.features.api.Diagnosis;
 import io.tamada.features.api.DoctorContext;
 import io.tamada.features.api.Feature;
@@ -14,6 +16,7 @@ import io.tamada.features.backup.command.BackupCommand;
 import io.tamada.features.backup.command.RestoreCommand;
 import io.tamada.features.backup.monitoring.BackupChecks;
 import io.tamada.features.backup.proof.ProofSettings;
+import io.tamada.features.backup.repository.RepositoryPlacement;
 import io.tamada.features.backup.settings.BackupSettings;
 import io.tamada.features.backup.setup.InitialBackupSettings;
 import io.tamada.platform.settings.SettingDefinition;
@@ -49,6 +52,11 @@ public final class BackupProvider implements FeatureProvider, RestoreTargetSynta
     @Override
     public List<Class<?>> commands() {
         return List.of(BackupCommand.class, RestoreCommand.class);
+    }
+
+    @Override
+    public @Nullable String checkConfig(ClusterConfig config, AgentSettings agent) {
+        return RepositoryPlacement.problem(BackupSettings.of(config).repository(), agent);
     }
 
     @Override
