@@ -27,6 +27,7 @@
     <module>config</module>
     <module>node</module>
     <module>command</module>
+    <module>demo</module>
     <module>features/api</module>
     <module>features</module>
     <module>features/pooler</module>
@@ -125,6 +126,11 @@
       <dependency>
         <groupId>io.tamada</groupId>
         <artifactId>tamada-command</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tamada</groupId>
+        <artifactId>tamada-demo</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -77,6 +77,10 @@
     </dependency>
     <dependency>
       <groupId>io.tamada</groupId>
+      <artifactId>tamada-demo</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tamada</groupId>
       <artifactId>tamada-command</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>

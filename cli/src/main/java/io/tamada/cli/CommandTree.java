@@ -33,6 +33,7 @@ import io.tamada.command.CommandGroup;
 import io.tamada.command.GroupedAs;
 import io.tamada.command.HelpGroup;
 import io.tamada.command.RootCommand;
+import io.tamada.demo.DemoCommand;
 import io.tamada.features.api.InstalledFeatures;
 import java.util.ArrayList;
 import java.util.List;

@@ -15,7 +15,6 @@ final class OperatorLog extends Handler {
     private static final List<String> SHOWN_LOGGERS =
             List.of(
                     "io.tamada.agent.",
-                    "io.tamada.cli.cluster.",
                     "io.tamada.config.",
                     "io.tamada.features.",
                     "io.tamada.node.");

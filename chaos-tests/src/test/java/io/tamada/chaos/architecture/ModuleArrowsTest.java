@@ -38,6 +38,7 @@ class ModuleArrowsTest {
                     "config",
                     "node",
                     "command",
+                    "demo",
                     "features",
                     "agent",
                     "cli");
@@ -177,7 +178,7 @@ class ModuleArrowsTest {
     @Test
     void onlyPostgresControlAndTheDemoSpeakSql() {
         onlyIn(
-                List.of("io.tamada.postgres..", "io.tamada.cli.demo.."),
+                List.of("io.tamada.postgres..", "io.tamada.demo.."),
                 "java.sql..",
                 "javax.sql..",
                 "org.postgresql..");
@@ -191,7 +192,11 @@ class ModuleArrowsTest {
     @Test
     void onlyCommandsSeeTheCommandLineLibrary() {
         onlyIn(
-                List.of("io.tamada.command..", "io.tamada.features..", "io.tamada.cli.."),
+                List.of(
+                        "io.tamada.command..",
+                        "io.tamada.demo..",
+                        "io.tamada.features..",
+                        "io.tamada.cli.."),
                 "picocli..");
     }
 
@@ -212,7 +217,7 @@ class ModuleArrowsTest {
                         "io.tamada.node.etcd..",
                         "io.tamada.platform.process..",
                         "io.tamada.platform.supervision..",
-                        "io.tamada.cli.demo..")
+                        "io.tamada.demo..")
                 .should()
                 .dependOnClassesThat()
                 .areAssignableTo(ProcessBuilder.class)

@@ -1,7 +1,7 @@
 package io.tamada.cli.haproxy;
 
-import io.tamada.cli.cluster.ClusterSource;
-import io.tamada.cli.cluster.ReportedCluster;
+import io.tamada.command.cluster.ClusterSource;
+import io.tamada.command.cluster.ReportedCluster;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;

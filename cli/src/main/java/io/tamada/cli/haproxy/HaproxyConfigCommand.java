@@ -1,8 +1,8 @@
 package io.tamada.cli.haproxy;
 
-import io.tamada.cli.cluster.ClusterSource;
-import io.tamada.cli.cluster.ReportedCluster;
 import io.tamada.command.GroupedAs;
+import io.tamada.command.cluster.ClusterSource;
+import io.tamada.command.cluster.ReportedCluster;
 import io.tamada.config.TextFile;
 import io.tamada.haproxy.HaproxyConfig;
 import io.tamada.haproxy.HaproxyRuntime;

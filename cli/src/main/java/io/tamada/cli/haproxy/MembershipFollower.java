@@ -1,6 +1,6 @@
 package io.tamada.cli.haproxy;
 
-import io.tamada.cli.cluster.ReportedCluster;
+import io.tamada.command.cluster.ReportedCluster;
 import io.tamada.haproxy.ProxyMember;
 import io.tamada.platform.os.FileFailure;
 import java.io.IOException;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.tamada.cli.demo;
-
-import org.jspecify.annotations.NullMarked;

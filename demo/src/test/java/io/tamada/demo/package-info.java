@@ -1,0 +1,4 @@
+@NullMarked
+package io.tamada.demo;
+
+import org.jspecify.annotations.NullMarked;
