@@ -80,6 +80,13 @@ public final class DcsOptions {
             this.isOfStore = isOfStore;
         }
 
+        /// Creates the failure for an option or a variable that has an unusable value.
+        public static CommandException invalid(String option, String found, String expected) {
+            return new CommandException(
+                    ExitCodes.BAD_CONFIGURATION,
+                    "%s: found %s, expected %s".formatted(option, found, expected));
+        }
+
         /// Creates the failure for an unreachable DCS, from which some commands can recover.
         public static CommandException ofStore(String message) {
             return new CommandException(1, message, false, true);

@@ -2,6 +2,8 @@ package io.tamada.cli.setup;
 
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.ExitCodes;
+import io.tamada.command.Obstacles;
+import io.tamada.command.PathCheck;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.PgBackRestConfig;
 import io.tamada.features.backup.repository.PgBackRestProgram;

@@ -30,7 +30,7 @@ record BackupPrompts(
         }
         String option = options.target.given();
         if (option != null) {
-            throw SetupPrompts.wrong(
+            throw CommandException.invalid(
                     option, "no repository to restore from", "--restore-from REPOSITORY");
         }
         return null;
@@ -47,7 +47,7 @@ record BackupPrompts(
             return none(null);
         }
         if (!isPossible) {
-            throw SetupPrompts.wrong(
+            throw CommandException.invalid(
                     "--backup-to",
                     plan.isFirst()
                             ? "a running server that is taken over, which archiving may have to restart"
@@ -92,7 +92,7 @@ record BackupPrompts(
                         .formatted(source.repository().location());
         String location = options.backupTo;
         if (location == null && dialogue == null) {
-            throw SetupPrompts.wrong(
+            throw CommandException.invalid(
                     "--backup-to", "nothing", "same, none or another repository.\n" + choices);
         } else if (location == null) {
             location =
@@ -114,14 +114,14 @@ record BackupPrompts(
             throws CommandException {
         refuseUnusedS3Options(source != null && source.repository().isS3());
         if (options.encrypt && source == null) {
-            throw SetupPrompts.wrong("--encrypt", "no repository", "--backup-to REPOSITORY");
+            throw CommandException.invalid("--encrypt", "no repository", "--backup-to REPOSITORY");
         }
         return null;
     }
 
     private void refuseUnusedS3Options(boolean usesS3) throws CommandException {
         if (!usesS3 && options.repository.hasS3Options()) {
-            throw SetupPrompts.wrong(
+            throw CommandException.invalid(
                     "--s3 options", "no S3 repository", "s3://BUCKET/PATH as the repository");
         }
     }
@@ -131,7 +131,7 @@ record BackupPrompts(
             String option, String location, @Nullable RepositoryAccess source)
             throws CommandException {
         if (!Repository.isLocation(location)) {
-            throw SetupPrompts.wrong(
+            throw CommandException.invalid(
                     option,
                     location.contains("@")
                             ? "a value that contains @"

@@ -1,6 +1,7 @@
 package io.tamada.cli.setup;
 
 import io.tamada.command.DcsOptions.CommandException;
+import io.tamada.command.NodeFile;
 import io.tamada.config.Secret;
 import io.tamada.node.etcd.ClusterSecret;
 import io.tamada.node.etcd.NodeCertificates;

@@ -5,6 +5,7 @@ import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.GroupedAs;
 import io.tamada.command.NodeOnly;
+import io.tamada.command.PathCheck;
 import io.tamada.command.Prompter;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.NodeDirectory;
@@ -75,7 +76,7 @@ public final class CaCertificateCommand extends DcsCommand {
     /// Serves users who may not read the configuration file, which contains the secret.
     private String publicCopy(Path file, Path copy) throws CommandException, IOException {
         if (publish || newSecret || !Files.isReadable(copy)) {
-            throw SetupPrompts.wrong(
+            throw CommandException.invalid(
                     file.toString(),
                     "no readable file",
                     "the configuration file of a node; run this command on a node as root. After"
@@ -96,7 +97,7 @@ public final class CaCertificateCommand extends DcsCommand {
             return Files.readString(ofContainer);
         }
         if (node == null) {
-            throw SetupPrompts.wrong(
+            throw CommandException.invalid(
                     file.toString(),
                     "no tamada.node section",
                     "the file of a node whose certificates Tamada issues; for other members, ask"
@@ -126,7 +127,7 @@ public final class CaCertificateCommand extends DcsCommand {
                 SetupPrompts.checkedSecret(
                         NEW_SECRET_VARIABLE, given, "the output of `openssl rand -hex 24`");
         if (secret.equals(current)) {
-            throw SetupPrompts.wrong(
+            throw CommandException.invalid(
                     NEW_SECRET_VARIABLE,
                     "the secret that is in use",
                     "the secret that is to replace it");

@@ -1,5 +1,6 @@
 package io.tamada.cli.setup;
 
+import io.tamada.command.ClusterAccount;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.ShellWord;
 import io.tamada.config.AgentSettings;

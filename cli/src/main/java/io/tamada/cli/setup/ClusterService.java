@@ -3,6 +3,7 @@ package io.tamada.cli.setup;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.DedicatedFiles;
+import io.tamada.command.NodeFile;
 import io.tamada.command.Systemctl;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.NodeDirectory;

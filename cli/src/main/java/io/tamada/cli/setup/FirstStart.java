@@ -6,6 +6,8 @@ import io.tamada.cli.node.VoteSettling;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.MemberApi;
+import io.tamada.command.NodeFile;
+import io.tamada.command.ProgressList;
 import io.tamada.command.ShellWord;
 import io.tamada.command.Systemctl;
 import io.tamada.command.WatchOptions;

@@ -2,6 +2,7 @@ package io.tamada.cli.setup;
 
 import io.tamada.command.DcsOptions;
 import io.tamada.command.ExitCodes;
+import io.tamada.command.NodeFile;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.DcsSettings;
 import io.tamada.config.SettingsReader;

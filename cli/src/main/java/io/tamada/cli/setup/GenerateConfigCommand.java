@@ -3,6 +3,7 @@ package io.tamada.cli.setup;
 import io.tamada.cli.query.ConnectionString;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.GroupedAs;
+import io.tamada.command.NodeFile;
 import io.tamada.command.OperatorCommand;
 import io.tamada.config.SettingTrees;
 import io.tamada.config.SettingsReader;

@@ -2,8 +2,10 @@ package io.tamada.cli.setup;
 
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
+import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.GroupedAs;
 import io.tamada.command.NodeOnly;
+import io.tamada.command.PathCheck;
 import io.tamada.config.AgentSettings;
 import io.tamada.rest.api.RevealsPassword;
 import java.nio.file.Path;
@@ -33,17 +35,17 @@ public final class JoinCommand extends DcsCommand {
     private boolean askPasswords;
 
     @Override
-    public void run(DcsOptions store) throws DcsOptions.CommandException {
+    public void run(DcsOptions store) throws CommandException {
         Path file = store.place();
         if (file == null) {
-            throw SetupPrompts.wrong(
+            throw CommandException.invalid(
                     "--config-file",
                     "no readable configuration file",
                     "the file of a node; run this command on a node, as root or as the owner of the data");
         }
         AgentSettings settings = store.requireAgent();
         if (!JoinLine.existsFor(settings)) {
-            throw SetupPrompts.wrong(
+            throw CommandException.invalid(
                     file.toString(),
                     "no tamada.node section or no restapi.certfile",
                     "a file that `tamada setup` has written for a new cluster or with --join; to add"

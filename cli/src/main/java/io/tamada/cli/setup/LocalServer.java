@@ -1,6 +1,7 @@
 package io.tamada.cli.setup;
 
 import io.tamada.command.DistributionServers;
+import io.tamada.command.NodeFile;
 import io.tamada.command.Systemctl;
 import io.tamada.command.WatchOptions;
 import io.tamada.config.Secret;

@@ -1,7 +1,9 @@
 package io.tamada.cli.setup;
 
+import io.tamada.command.ClusterAccount;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.ExitCodes;
+import io.tamada.command.Obstacles;
 import io.tamada.command.OperatorIdentity;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.NodeDirectory;
@@ -86,7 +88,7 @@ record LoginTrial(RunningCluster cluster, CaCertificate ca, int major, Obstacles
             }
             case LoginResult.Accepted(int theirs) -> {
                 if (major != 0 && theirs != major) {
-                    throw SetupPrompts.wrong(
+                    throw CommandException.invalid(
                             "--bin-dir",
                             "PostgreSQL " + major,
                             "PostgreSQL %d, which the cluster runs".formatted(theirs));
@@ -101,7 +103,7 @@ record LoginTrial(RunningCluster cluster, CaCertificate ca, int major, Obstacles
                     obstacles.warn("a password was not tested: found " + found);
                 } else {
                     obstacles.report(
-                            SetupPrompts.wrong(
+                            CommandException.invalid(
                                     "--join",
                                     found,
                                     "a server that accepts replication connections from this machine; check the"

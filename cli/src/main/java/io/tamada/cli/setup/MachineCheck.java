@@ -3,6 +3,8 @@ package io.tamada.cli.setup;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.ExitCodes;
+import io.tamada.command.Obstacles;
+import io.tamada.command.PathCheck;
 import io.tamada.config.DcsSettings;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.Initialization;
@@ -12,48 +14,23 @@ import io.tamada.platform.process.ShortCommand;
 import io.tamada.postgres.RunningServer;
 import io.tamada.postgres.pooler.PgBouncerRelease;
 import io.tamada.postgres.settings.InstanceSettings;
-import io.tamada.postgres.settings.PostgresBinDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Checks the requirements that must be met before `tamada setup` changes anything.
 final class MachineCheck {
 
-    private static final int OLDEST_MAJOR = 13;
-    private static final Pattern VERSION = Pattern.compile("\\(PostgreSQL\\) ([0-9]{1,3})");
-
     private MachineCheck() {}
-
-    static Path binaries(@Nullable Path given) throws CommandException {
-        Path binDirectory = PostgresBinDirectory.directory(given, System.getenv("PATH"));
-        if (binDirectory == null) {
-            throw SetupPrompts.wrong(
-                    "--bin-dir",
-                    given == null ? "no PostgreSQL server" : "no PostgreSQL server in " + given,
-                    "the directory that contains postgres and initdb; to install them,"
-                            + " run `apt install postgresql` (Debian) or `dnf install"
-                            + " postgresql-server` (Red Hat)");
-        }
-        Path directory = PathCheck.checked("--bin-dir", binDirectory);
-        int major = major(directory);
-        if (major != 0 && major < OLDEST_MAJOR) {
-            throw SetupPrompts.wrong(
-                    "--bin-dir", "PostgreSQL " + major, OLDEST_MAJOR + " or later");
-        }
-        return directory;
-    }
 
     static void tools(NodePlan plan) throws CommandException, InterruptedException {
         try {
             String _ = ShortCommand.run(List.of("openssl", "version"), "");
         } catch (IOException missing) {
-            throw SetupPrompts.wrong(
+            throw CommandException.invalid(
                     "PATH",
                     "no openssl",
                     "the openssl binary, which issues the certificates; install the"
@@ -83,19 +60,19 @@ final class MachineCheck {
             throws CommandException {
         String found = "a PostgreSQL server with the data directory " + server.data();
         if (Files.exists(server.data().resolve("patroni.dynamic.json"))) {
-            throw SetupPrompts.wrong(
+            throw CommandException.invalid(
                     "--port",
                     found + " that belongs to a cluster",
                     "a free port; to migrate a Patroni node, use --from-patroni FILE");
         }
         if (facts.standby()) {
-            throw SetupPrompts.wrong(
+            throw CommandException.invalid(
                     "--port",
                     found + " that is a standby",
                     "a free port; to take over this database, run setup on its primary");
         }
         if (facts.used() && !plan.takesOver()) {
-            throw SetupPrompts.wrong(
+            throw CommandException.invalid(
                     "--port",
                     found + " that has data",
                     "a free port; stop that server, or choose another port");
@@ -110,7 +87,7 @@ final class MachineCheck {
             String _ =
                     ShortCommand.run(ShortCommand.as(owner, "test", "-x", launcher.toString()), "");
         } catch (IOException closed) {
-            throw SetupPrompts.wrong(
+            throw CommandException.invalid(
                     launcher.toString(),
                     "a directory that the owner of the data directory cannot access",
                     "an installation in an accessible directory, such as /opt/tamada");
@@ -125,13 +102,13 @@ final class MachineCheck {
             throws CommandException {
         ClusterView view = DcsOptions.read(settings, plan.cluster()).view();
         if (plan.isFirst() && !(view.initialization() instanceof Initialization.Absent)) {
-            throw SetupPrompts.wrong(
+            throw CommandException.invalid(
                     "--cluster",
                     plan.cluster() + ", which already exists in that etcd",
                     "a new cluster name, or --join to add this node to that cluster");
         }
         if (hasMembers && view.members().isEmpty()) {
-            throw SetupPrompts.wrong(
+            throw CommandException.invalid(
                     "--etcd",
                     "an etcd in which the cluster %s has no members".formatted(plan.cluster()),
                     "the etcd and the namespace that the other nodes use");
@@ -149,7 +126,7 @@ final class MachineCheck {
                 }
             }
         }
-        throw SetupPrompts.wrong(
+        throw CommandException.invalid(
                 "--data-dir",
                 "existing files in " + data,
                 "an empty directory; to take over an existing server, start it and"
@@ -170,20 +147,6 @@ final class MachineCheck {
             obstacles.warn(
                     "the cluster uses connection pooling, but this node's poolers cannot start: "
                             + missing.getMessage());
-        }
-    }
-
-    /// Returns the major version of the server in this directory, or zero if it names none.
-    static int major(Path binDirectory) throws CommandException {
-        try {
-            String postgres = binDirectory.resolve("postgres").toString();
-            Matcher version = VERSION.matcher(ShortCommand.run(List.of(postgres, "--version"), ""));
-            return version.find() ? Integer.parseInt(version.group(1)) : 0;
-        } catch (IOException broken) {
-            throw SetupPrompts.wrong(
-                    "--bin-dir",
-                    "a server that cannot be run (" + broken.getMessage() + ")",
-                    "a working installation of PostgreSQL");
         }
     }
 }

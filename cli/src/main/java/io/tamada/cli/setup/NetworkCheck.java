@@ -1,6 +1,7 @@
 package io.tamada.cli.setup;
 
 import io.tamada.command.DcsOptions.CommandException;
+import io.tamada.command.Obstacles;
 import io.tamada.core.net.HostPort;
 import io.tamada.platform.os.UnixUser;
 import java.io.IOException;
@@ -47,7 +48,7 @@ record NetworkCheck(NodePlan plan, Obstacles obstacles) {
         for (Port port : ports()) {
             Port other = seen.put(port.number(), port);
             if (other != null) {
-                throw SetupPrompts.wrong(
+                throw CommandException.invalid(
                         other.option() + ", " + port.option(),
                         "port %d for both %s and %s"
                                 .formatted(port.number(), other.purpose(), port.purpose()),
@@ -67,7 +68,7 @@ record NetworkCheck(NodePlan plan, Obstacles obstacles) {
             free(port);
             if (port.number() < lowest) {
                 obstacles.report(
-                        SetupPrompts.wrong(
+                        CommandException.invalid(
                                 port.option(),
                                 port.number() + ", which only root can listen on",
                                 lowest + " or higher"));
@@ -84,10 +85,10 @@ record NetworkCheck(NodePlan plan, Obstacles obstacles) {
         } catch (IOException taken) {
             String found = "%d (%s)".formatted(port.number(), taken.getMessage());
             if (!port.option().equals(POOLER)) {
-                throw SetupPrompts.wrong(port.option(), found, "a free port");
+                throw CommandException.invalid(port.option(), found, "a free port");
             }
             CommandException problem =
-                    SetupPrompts.wrong(
+                    CommandException.invalid(
                             POOLER,
                             found,
                             "a free port for %s; if the service of the PgBouncer package uses it, run `systemctl disable --now pgbouncer`"
@@ -113,7 +114,7 @@ record NetworkCheck(NodePlan plan, Obstacles obstacles) {
         String found = "'" + plan.address() + "'";
         if (plan.address().contains("_") || plan.address().contains("%")) {
             obstacles.report(
-                    SetupPrompts.wrong(
+                    CommandException.invalid(
                             "--address",
                             found + ", which TLS clients cannot verify",
                             "a host name without underscores, or an IP address without a zone"));
@@ -123,7 +124,7 @@ record NetworkCheck(NodePlan plan, Obstacles obstacles) {
             InetAddress _ = InetAddress.getByName(plan.address());
         } catch (UnknownHostException unknown) {
             obstacles.report(
-                    SetupPrompts.wrong(
+                    CommandException.invalid(
                             "--address",
                             found + ", which cannot be resolved",
                             "a host name or an IP address of this machine"));
@@ -139,7 +140,7 @@ record NetworkCheck(NodePlan plan, Obstacles obstacles) {
                 && !members.isEmpty()
                 && members.stream().noneMatch(host -> new HostPort(host, 0).isLoopback())) {
             obstacles.report(
-                    SetupPrompts.wrong(
+                    CommandException.invalid(
                             "--address",
                             "the loopback address " + plan.address(),
                             "an address that the other nodes can reach"));

@@ -1,8 +1,13 @@
 package io.tamada.cli.setup;
 
+import io.tamada.command.ClusterAccount;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.DistributionServers;
+import io.tamada.command.NodeFile;
+import io.tamada.command.Obstacles;
+import io.tamada.command.PathCheck;
+import io.tamada.command.ProgressList;
 import io.tamada.command.ShellWord;
 import io.tamada.config.NodeDirectory;
 import io.tamada.core.cluster.ClusterConfig;
@@ -16,7 +21,6 @@ import io.tamada.postgres.RunningServer;
 import io.tamada.postgres.settings.InstanceSettings;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
@@ -47,7 +51,7 @@ record NewNode(NodeService service, ProgressList progress, Obstacles obstacles) 
     PreparedNode prepare(SetupPrompts questions)
             throws CommandException, IOException, InterruptedException {
         SetupOptions options = questions.options();
-        Path found = MachineCheck.binaries(options.binDirectory);
+        Path found = PathCheck.binaries(options.binDirectory);
         RepositoryAccess source = questions.aboutBackups().source();
         // A relative target is counted from now, however long the prompts take.
         RestoreTargetOptions target = options.backup.target;
@@ -74,7 +78,7 @@ record NewNode(NodeService service, ProgressList progress, Obstacles obstacles) 
                 plan.isFirst() ? "Checking this machine" : "Checking this machine and the cluster");
         MachineCheck.tools(plan);
         if (destination != null) {
-            BackupMachineCheck.program("--backup-to", MachineCheck.major(found));
+            BackupMachineCheck.program("--backup-to", PathCheck.major(found));
         }
         if (existing != null) {
             MachineCheck.server(plan, existing.server(), existing.facts());
@@ -118,8 +122,7 @@ record NewNode(NodeService service, ProgressList progress, Obstacles obstacles) 
                         plan, draft.store(), cluster != null && !cluster.hosts().isEmpty());
             }
             if (cluster != null) {
-                var trial =
-                        new LoginTrial(cluster, ca, MachineCheck.major(binDirectory), obstacles);
+                var trial = new LoginTrial(cluster, ca, PathCheck.major(binDirectory), obstacles);
                 draft = withAcceptedPasswords(draft, drafting, trial, questions);
             }
             if (source != null) {
@@ -144,8 +147,9 @@ record NewNode(NodeService service, ProgressList progress, Obstacles obstacles) 
                             BackupPrompts.outsideData(
                                     questions.aboutBackups().destinationAfter(source), plan);
                     // The state directory is elsewhere if only the data directory exists.
-                    directory(InstanceSettings.stateDirectoryOf(plan.data()), owner);
-                    directory(plan.data(), owner);
+                    NodeFile.privateDirectory(
+                            InstanceSettings.stateDirectoryOf(plan.data()), owner);
+                    NodeFile.privateDirectory(plan.data(), owner);
                     boolean isCopy = destination == null || !destination.isSameAs(source);
                     if (destination != null && !isCopy) {
                         destination = destination.takenOver();
@@ -177,7 +181,7 @@ record NewNode(NodeService service, ProgressList progress, Obstacles obstacles) 
             Repository repository = BackupSettings.of(known).repository();
             if (repository != null) {
                 BackupMachineCheck.joining(
-                        repository, plan, MachineCheck.major(binDirectory), owner, obstacles);
+                        repository, plan, PathCheck.major(binDirectory), owner, obstacles);
             }
             install(draft, ca.pem(), owner, existing);
             return new PreparedNode(
@@ -241,7 +245,7 @@ record NewNode(NodeService service, ProgressList progress, Obstacles obstacles) 
         PathCheck.writable("--data-dir", NodeDirectory.of(plan.data()).path());
         UnixUser owner = NodeFile.ownerOf(plan.data());
         if (owner == null && NodeFile.isRoot()) {
-            throw SetupPrompts.wrong(
+            throw CommandException.invalid(
                     "--data-dir",
                     "no user postgres",
                     "a directory owned by the user that PostgreSQL will run as");
@@ -291,12 +295,12 @@ record NewNode(NodeService service, ProgressList progress, Obstacles obstacles) 
         NodePlan plan = draft.plan();
         progress.begin("Writing " + service.file());
         NodeDirectory node = NodeDirectory.of(plan.data());
-        directory(node.path(), owner);
-        directory(node.tls(), owner);
-        directory(plan.data(), owner);
+        NodeFile.privateDirectory(node.path(), owner);
+        NodeFile.privateDirectory(node.tls(), owner);
+        NodeFile.privateDirectory(plan.data(), owner);
         // The agent keeps this file, so the node and the public copy have the same bytes.
         CaCertificate.publish(node.caCertificate(), ca);
-        giveTo(owner, node.caCertificate());
+        NodeFile.giveTo(owner, node.caCertificate());
         if (owner != null) {
             publicDirectory(service.file().getParent());
         }
@@ -357,21 +361,6 @@ record NewNode(NodeService service, ProgressList progress, Obstacles obstacles) 
         return directory;
     }
 
-    /// Creates a directory that only the owner can access, and any missing parent directories.
-    private static void directory(Path path, @Nullable UnixUser owner) throws IOException {
-        Path parent = path.getParent();
-        if (parent != null && Files.notExists(parent)) {
-            directory(parent, owner);
-        }
-        if (Files.notExists(path)) {
-            Files.createDirectory(
-                    path,
-                    PosixFilePermissions.asFileAttribute(
-                            PosixFilePermissions.fromString("rwx------")));
-        }
-        giveTo(owner, path);
-    }
-
     /// Creates the missing directories so that the agent's user can enter them, whatever root's
     /// umask is.
     private static void publicDirectory(@Nullable Path path) throws IOException {
@@ -379,13 +368,6 @@ record NewNode(NodeService service, ProgressList progress, Obstacles obstacles) 
             publicDirectory(path.getParent());
             Files.setPosixFilePermissions(
                     Files.createDirectory(path), PosixFilePermissions.fromString("rwxr-xr-x"));
-        }
-    }
-
-    private static void giveTo(@Nullable UnixUser owner, Path path) throws IOException {
-        if (owner != null) {
-            Files.setAttribute(path, "unix:uid", owner.uid(), LinkOption.NOFOLLOW_LINKS);
-            Files.setAttribute(path, "unix:gid", owner.gid(), LinkOption.NOFOLLOW_LINKS);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.tamada.cli.setup;
 
+import io.tamada.command.ClusterAccount;
 import io.tamada.config.NewCluster;
 import io.tamada.config.NodeDirectory;
 import io.tamada.config.NodePoolerSettings;

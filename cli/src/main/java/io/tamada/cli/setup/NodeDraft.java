@@ -1,5 +1,6 @@
 package io.tamada.cli.setup;
 
+import io.tamada.command.ClusterAccount;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.ExitCodes;
 import io.tamada.config.AgentSettings;
@@ -47,7 +48,7 @@ record NodeDraft(NodePlan plan, String text, AgentSettings settings, DcsSettings
                 };
         for (ClusterAccount account : ClusterAccount.values()) {
             if (!plan.password(account).equals(account.password(settings))) {
-                throw SetupPrompts.wrong(
+                throw CommandException.invalid(
                         account.option,
                         "an invisible character that the configuration file cannot hold",
                         "a password without it");
@@ -70,7 +71,7 @@ record NodeDraft(NodePlan plan, String text, AgentSettings settings, DcsSettings
     private static void same(String option, Object planned, Object read, String variable)
             throws CommandException {
         if (!planned.equals(read)) {
-            throw SetupPrompts.wrong(
+            throw CommandException.invalid(
                     option,
                     "that the agent would use '%s' instead of '%s'".formatted(read, planned),
                     "a value without surrounding spaces, and no other value in " + variable);

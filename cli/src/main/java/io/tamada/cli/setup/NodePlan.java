@@ -1,6 +1,7 @@
 package io.tamada.cli.setup;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
+import io.tamada.command.ClusterAccount;
 import io.tamada.config.NewCluster;
 import io.tamada.config.NodeDirectory;
 import io.tamada.config.Secret;
@@ -35,7 +36,7 @@ record NodePlan(
         SetupOptions options)
         implements NodePlanBuilder.With {
 
-    static final String REPLICATOR = "tamada_replicator";
+    static final String REPLICATOR = ClusterAccount.REPLICATION.defaultUser(false);
 
     boolean isFirst() {
         return others.isEmpty();

@@ -1,7 +1,12 @@
 package io.tamada.cli.setup;
 
+import io.tamada.command.ClusterAccount;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.ExitCodes;
+import io.tamada.command.NodeFile;
+import io.tamada.command.Obstacles;
+import io.tamada.command.PathCheck;
+import io.tamada.command.ProgressList;
 import io.tamada.command.ReadableUnits;
 import io.tamada.config.AgentSettings;
 import io.tamada.core.wal.Lsn;
@@ -114,12 +119,12 @@ final class NodeRestore implements AutoCloseable {
             throw refusal(failure.reason());
         }
         if (clusters.isEmpty()) {
-            throw SetupPrompts.wrong(
+            throw CommandException.invalid(
                     "--restore-from",
                     "no backups in " + location,
                     "the repository that was given to tamada backup setup");
         } else if (given == null ? clusters.size() > 1 : !clusters.contains(config.stanza())) {
-            throw SetupPrompts.wrong(
+            throw CommandException.invalid(
                     "--cluster",
                     given == null ? "nothing" : "'" + given + "'",
                     "a cluster in %s: %s".formatted(location, String.join(", ", clusters)));
@@ -149,7 +154,7 @@ final class NodeRestore implements AutoCloseable {
         }
         for (Path directory : List.of(data, state)) {
             if (Files.isRegularFile(directory) || !DurableFiles.isEmptyOrAbsent(directory)) {
-                throw SetupPrompts.wrong(
+                throw CommandException.invalid(
                         "--data-dir",
                         "existing files in " + directory,
                         "an empty directory; stop the former node, and move its data directory and its state directory away");
@@ -174,9 +179,7 @@ final class NodeRestore implements AutoCloseable {
         try (var source =
                 new RebuildSource(config(access, cluster, data), NodeFile.ownerOf(data))) {
             int major = request.plan(catalog(source)).catalog().postgresMajor();
-            return major == MachineCheck.major(usual)
-                    ? usual
-                    : installed.getOrDefault(major, usual);
+            return major == PathCheck.major(usual) ? usual : installed.getOrDefault(major, usual);
         } catch (BackupException failure) {
             throw refusal(failure.reason());
         }
@@ -210,10 +213,10 @@ final class NodeRestore implements AutoCloseable {
                     RecoverySite.binariesOf(
                                     major, InstanceSettings.PostgresBinaries.in(binDirectory))
                             .directory();
-            if (major != MachineCheck.major(binDirectory)) {
-                throw SetupPrompts.wrong(
+            if (major != PathCheck.major(binDirectory)) {
+                throw CommandException.invalid(
                         "--bin-dir",
-                        "PostgreSQL " + MachineCheck.major(binDirectory),
+                        "PostgreSQL " + PathCheck.major(binDirectory),
                         "PostgreSQL %d, which the cluster ran at the target: %s"
                                 .formatted(major, needed));
             }
@@ -236,7 +239,7 @@ final class NodeRestore implements AutoCloseable {
         long free = Files.getFileStore(PathCheck.nearestExisting(data)).getUsableSpace();
         if (free < needed) {
             obstacles.report(
-                    SetupPrompts.wrong(
+                    CommandException.invalid(
                             "--data-dir",
                             ReadableUnits.bytes(free) + " of free disk space",
                             "at least " + ReadableUnits.bytes(needed)));

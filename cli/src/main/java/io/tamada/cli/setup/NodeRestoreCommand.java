@@ -6,6 +6,9 @@ import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.ExitCodes;
 import io.tamada.command.GroupedAs;
 import io.tamada.command.NodeOnly;
+import io.tamada.command.Obstacles;
+import io.tamada.command.PathCheck;
+import io.tamada.command.ProgressList;
 import io.tamada.config.AgentSettings;
 import io.tamada.features.backup.catalog.RestoreTarget;
 import io.tamada.features.backup.catalog.RestoreTargets;
@@ -86,7 +89,8 @@ public final class NodeRestoreCommand extends DcsCommand {
             throws CommandException, IOException, InterruptedException {
         Path data = agent.postgresql().dataDirectory();
         if (!DurableFiles.isEmptyOrAbsent(data)) {
-            throw SetupPrompts.wrong("PGDATA", "existing files in " + data, "an empty directory");
+            throw CommandException.invalid(
+                    "PGDATA", "existing files in " + data, "an empty directory");
         }
         InitialRestore request = InitialRestore.read(data);
         RepositoryAccess source = source(request);
@@ -104,7 +108,7 @@ public final class NodeRestoreCommand extends DcsCommand {
                 NodeRestore.findCluster(
                         source, request.variables().get("RESTORE_CLUSTER"), staging);
         requireOwnArchive(agent, source, cluster);
-        Path binaries = MachineCheck.binaries(agent.postgresql().binaryDirectory());
+        Path binaries = PathCheck.binaries(agent.postgresql().binaryDirectory());
         var progress = new ProgressList(this::print);
         try (NodeRestore restore =
                 NodeRestore.plan(source, wanted, cluster, staging, binaries, null)) {
@@ -137,7 +141,7 @@ public final class NodeRestoreCommand extends DcsCommand {
         if (own != null
                 && cluster.equals(agent.scope())
                 && source.isSameAs(new RepositoryAccess(own.repository(), own.secrets()))) {
-            throw SetupPrompts.wrong(
+            throw CommandException.invalid(
                     "RESTORE_FROM",
                     "the archive to which the new cluster would write",
                     "another repository for the new backups, or another APP_NAME");
@@ -177,7 +181,7 @@ public final class NodeRestoreCommand extends DcsCommand {
                         ? new RestoreTarget.Latest()
                         : RestoreTargets.parse(text, Instant.now(), ZoneId.systemDefault());
         if (target == null) {
-            throw SetupPrompts.wrong(
+            throw CommandException.invalid(
                     "RESTORE_AT", "'%.80s'".formatted(text), RestoreTargets.EXPECTED);
         }
         return target;

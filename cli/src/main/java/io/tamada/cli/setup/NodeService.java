@@ -2,6 +2,7 @@ package io.tamada.cli.setup;
 
 import io.tamada.command.DcsOptions;
 import io.tamada.command.LauncherScript;
+import io.tamada.command.NodeFile;
 import io.tamada.command.ShellWord;
 import io.tamada.command.Systemctl;
 import io.tamada.platform.os.UnixUser;

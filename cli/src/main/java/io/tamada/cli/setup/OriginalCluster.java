@@ -1,5 +1,6 @@
 package io.tamada.cli.setup;
 
+import io.tamada.command.ClusterAccount;
 import io.tamada.config.AgentSettings;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.PgBackRest;

@@ -1,7 +1,10 @@
 package io.tamada.cli.setup;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tamada.command.ClusterAccount;
 import io.tamada.command.DcsOptions.CommandException;
+import io.tamada.command.Obstacles;
+import io.tamada.command.PathCheck;
 import io.tamada.command.ShellWord;
 import io.tamada.config.Secret;
 import io.tamada.core.cluster.ClusterConfig;
@@ -61,12 +64,12 @@ record RunningCluster(HostPort api, JsonNode document, @Nullable ClusterConfig c
                     unreachable.add("%s (%s)".formatted(api, failure.getMessage()));
                 }
             }
-            throw SetupPrompts.wrong(
+            throw CommandException.invalid(
                     "--join",
                     "no node at " + String.join(", ", unreachable),
                     "a running node whose REST API port is not blocked by a firewall");
         } catch (GeneralSecurityException | TlsFileException stranger) {
-            throw SetupPrompts.wrong(
+            throw CommandException.invalid(
                     "--join",
                     "a node with another secret, or one that does not belong to the cluster "
                             + plan.cluster(),
@@ -100,14 +103,14 @@ record RunningCluster(HostPort api, JsonNode document, @Nullable ClusterConfig c
                                         "https://" + api + "/config"),
                                 TIMEOUT);
         if (answers.getFirst() instanceof WebRequests.WebResult.NoResponse(String reason)) {
-            throw SetupPrompts.wrong(
+            throw CommandException.invalid(
                     "--join",
                     "a node at %s whose REST API cannot be used (%s)".formatted(api, reason),
                     "the address in restapi.connect_address of a running node");
         }
         if (answers.getFirst() instanceof WebRequests.WebResult.Responded(int code, _)
                 && code == 401) {
-            throw SetupPrompts.wrong(
+            throw CommandException.invalid(
                     ClusterAccount.RESTAPI.option,
                     "a password that the cluster rejects",
                     "the line that `tamada node join-command` prints on a running node");
@@ -137,7 +140,7 @@ record RunningCluster(HostPort api, JsonNode document, @Nullable ClusterConfig c
     /// Returns the binaries of the cluster's major version if they are installed, and otherwise
     /// those that were found without knowing that version.
     Path binaries(Path found) throws CommandException {
-        return major == 0 || MachineCheck.major(found) == major
+        return major == 0 || PathCheck.major(found) == major
                 ? found
                 : PostgresBinDirectory.installed(found).getOrDefault(major, found);
     }
@@ -179,19 +182,19 @@ record RunningCluster(HostPort api, JsonNode document, @Nullable ClusterConfig c
     NodePlan adopt(NodePlan plan, NodeService service, Obstacles obstacles)
             throws CommandException {
         if (members().anyMatch(member -> member.path("name").asText().equals(plan.name()))) {
-            throw SetupPrompts.wrong(
+            throw CommandException.invalid(
                     "--name",
                     plan.name() + ", which an existing member already uses",
                     "another name");
         }
         if (api.host().equals(plan.address())) {
-            throw SetupPrompts.wrong(
+            throw CommandException.invalid(
                     "--address",
                     plan.address() + ", at which another node is running",
                     "the address of this machine");
         }
         if (document.has("members") && !document.has("membership") && plan.etcd().isEmpty()) {
-            throw SetupPrompts.wrong(
+            throw CommandException.invalid(
                     "--etcd",
                     "a managed etcd, but the cluster uses an external one",
                     "the line that `tamada node join-command` prints on a node");
@@ -210,7 +213,7 @@ record RunningCluster(HostPort api, JsonNode document, @Nullable ClusterConfig c
                     Stream.concat(config.tlsNames().stream(), plan.tlsNames().stream())
                             .distinct()
                             .toList();
-            throw SetupPrompts.wrong(
+            throw CommandException.invalid(
                     "--tls-name",
                     "a name that the cluster does not have",
                     "this option on the first node only; on a running node, add the name with: "

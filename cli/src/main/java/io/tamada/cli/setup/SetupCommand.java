@@ -2,7 +2,11 @@ package io.tamada.cli.setup;
 
 import io.tamada.cli.haproxy.ProxySurvey;
 import io.tamada.command.DcsOptions;
+import io.tamada.command.DcsOptions.CommandException;
+import io.tamada.command.Obstacles;
 import io.tamada.command.OperatorCommand;
+import io.tamada.command.PathCheck;
+import io.tamada.command.ProgressList;
 import io.tamada.command.Prompter;
 import io.tamada.command.ShellWord;
 import io.tamada.features.api.JoinToken;
@@ -101,7 +105,7 @@ public final class SetupCommand extends OperatorCommand {
     }
 
     @Override
-    public void run(DcsOptions store) throws DcsOptions.CommandException {
+    public void run(DcsOptions store) throws CommandException {
         NodeService service =
                 NodeService.of(
                         output == null
@@ -131,7 +135,7 @@ public final class SetupCommand extends OperatorCommand {
             NodePlan plan = node.draft().plan();
             RepositoryAccess destination = node.destination();
             boolean isBackedUp = false;
-            DcsOptions.CommandException failedAddress = null;
+            CommandException failedAddress = null;
             if (noStart) {
                 printMessage("");
                 printMessage("The node is configured, but has not been started.");
@@ -165,44 +169,44 @@ public final class SetupCommand extends OperatorCommand {
                 throw failedAddress;
             }
             if (destination != null && !noStart && !isBackedUp) {
-                throw new DcsOptions.CommandException(
+                throw new CommandException(
                         1,
                         "The cluster is running, but its backups are not set up. Correct the problem, and run: "
                                 + destination.setupCommand(service));
             }
         } catch (IOException failure) {
-            throw new DcsOptions.CommandException(1, FileFailure.text(failure));
+            throw new CommandException(1, FileFailure.text(failure));
         } catch (InterruptedException told) {
             Thread.currentThread().interrupt();
-            throw DcsOptions.CommandException.bare(1, "Aborted!");
+            throw CommandException.bare(1, "Aborted!");
         } finally {
             // A step is still in progress only if an exception has ended it.
             progress.end("failed");
         }
     }
 
-    private void refuseConflicts() throws DcsOptions.CommandException {
+    private void refuseConflicts() throws CommandException {
         boolean joins = options.join != null && !options.join.strip().equalsIgnoreCase("none");
         if (options.restores() && joins) {
-            throw SetupPrompts.wrong(
+            throw CommandException.invalid(
                     "--restore-from",
                     "--join",
                     "a first node; the other nodes join it without this option");
         }
         if (patroni != null && (options.restores() || options.backup.backupTo != null)) {
-            throw SetupPrompts.wrong(
+            throw CommandException.invalid(
                     options.restores() ? "--restore-from" : "--backup-to",
                     "--from-patroni",
                     "a new cluster");
         }
     }
 
-    private void refuseToReplace(Path file) throws DcsOptions.CommandException {
+    private void refuseToReplace(Path file) throws CommandException {
         if (!overwrites && !force && Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
             Path other =
                     file.resolveSibling(
                             (options.cluster == null ? "NAME" : options.cluster) + ".yml");
-            throw SetupPrompts.wrong(
+            throw CommandException.invalid(
                     "--output",
                     "that " + file + " already exists",
                     "a new file. For a second cluster on this machine, use --output %s. With --overwrite, the existing file is replaced, and its secret and passwords are lost"

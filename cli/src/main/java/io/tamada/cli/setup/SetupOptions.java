@@ -1,5 +1,6 @@
 package io.tamada.cli.setup;
 
+import io.tamada.command.ClusterAccount;
 import io.tamada.config.NewCluster;
 import io.tamada.config.NodePoolerSettings;
 import java.nio.file.Path;

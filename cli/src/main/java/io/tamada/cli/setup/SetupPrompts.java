@@ -1,7 +1,9 @@
 package io.tamada.cli.setup;
 
+import io.tamada.command.ClusterAccount;
 import io.tamada.command.DcsOptions.CommandException;
-import io.tamada.command.ExitCodes;
+import io.tamada.command.NodeFile;
+import io.tamada.command.PathCheck;
 import io.tamada.command.Prompter;
 import io.tamada.config.NewCluster;
 import io.tamada.config.Secret;
@@ -137,7 +139,7 @@ record SetupPrompts(
             throws CommandException {
         boolean isPossible = synchronous != NewCluster.SyncPreset.OFF;
         if (options.fastFailover && !isPossible) {
-            throw wrong(
+            throw CommandException.invalid(
                     "--fast-failover",
                     "asynchronous replication",
                     "--synchronous on, strict or quorum");
@@ -152,14 +154,14 @@ record SetupPrompts(
     private List<String> tlsNames() throws CommandException {
         List<String> written = TlsNames.split(String.join(",", options.tlsNames));
         if (written.size() > TlsNames.MAXIMUM_COUNT) {
-            throw wrong(
+            throw CommandException.invalid(
                     "--tls-name", written.size() + " names", "at most " + TlsNames.MAXIMUM_COUNT);
         }
         List<String> names = new ArrayList<>();
         for (String text : written) {
             String name = TlsNames.normalized(text);
             if (name == null) {
-                throw wrong(
+                throw CommandException.invalid(
                         "--tls-name",
                         "'" + text.replaceAll(".*@", "***@") + "'",
                         TlsNames.EXPECTED);
@@ -208,7 +210,7 @@ record SetupPrompts(
             throws CommandException {
         String text = given.strip();
         if (text.length() < ClusterSecret.SHORTEST || hasControlCharacter(text)) {
-            throw wrong(
+            throw CommandException.invalid(
                     variable,
                     text.length() + " characters",
                     "one line of %d or more characters: %s"
@@ -253,7 +255,8 @@ record SetupPrompts(
         // As in the configuration file, the line break that ends a value is not part of it.
         String password = given.replaceFirst("[\\r\\n]+\\z", "");
         if (hasControlCharacter(password)) {
-            throw wrong(account.option, "a line break or another control character", "one line");
+            throw CommandException.invalid(
+                    account.option, "a line break or another control character", "one line");
         }
         if (password.isEmpty()) {
             passwords.remove(account);
@@ -282,7 +285,7 @@ record SetupPrompts(
                 text.equalsIgnoreCase(SetupOptions.HERE) ? List.<String>of() : items(text)) {
             HostPort host = HostPort.parse(one.replaceAll("^http://|/$", ""), ETCD_PORT);
             if (host == null) {
-                throw wrong(
+                throw CommandException.invalid(
                         "--etcd",
                         "'" + one.replaceAll(".*@", "***@") + "'",
                         "here, or HOST:PORT; set PATRONI_ETCD3_* variables for TLS and"
@@ -323,7 +326,7 @@ record SetupPrompts(
 
     private static String name(String option, String text) throws CommandException {
         if (!text.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,62}")) {
-            throw wrong(
+            throw CommandException.invalid(
                     option,
                     "'" + text + "'",
                     "up to 63 letters, digits, dots, dashes and underscores");
@@ -336,7 +339,8 @@ record SetupPrompts(
         if (host == null
                 || host.port() != 0
                 || List.of("*", "0.0.0.0", "::").contains(host.host())) {
-            throw wrong(option, "'" + text + "'", "a host name or an IP address, without a port");
+            throw CommandException.invalid(
+                    option, "'" + text + "'", "a host name or an IP address, without a port");
         }
         return host.host();
     }
@@ -344,13 +348,7 @@ record SetupPrompts(
     static void requireInRange(String option, int value, int least, int most)
             throws CommandException {
         if (value < least || value > most) {
-            throw wrong(option, Integer.toString(value), least + " to " + most);
+            throw CommandException.invalid(option, Integer.toString(value), least + " to " + most);
         }
-    }
-
-    static CommandException wrong(String option, String found, String expected) {
-        return new CommandException(
-                ExitCodes.BAD_CONFIGURATION,
-                "%s: found %s, expected %s".formatted(option, found, expected));
     }
 }

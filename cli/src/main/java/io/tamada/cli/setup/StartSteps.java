@@ -1,6 +1,7 @@
 package io.tamada.cli.setup;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tamada.command.ProgressList;
 import io.tamada.core.decision.RuleId;
 import io.tamada.core.decision.Severity;
 import io.tamada.core.member.MemberState;

@@ -31,11 +31,11 @@ final class TokenExchange {
         }
         JoinToken token = JoinToken.parse(text);
         if (token == null) {
-            throw SetupPrompts.wrong(
+            throw CommandException.invalid(
                     JoinToken.VARIABLE, text.length() + " characters", "64 hexadecimal digits");
         }
         if (options.cluster == null || options.join == null || options.name == null) {
-            throw SetupPrompts.wrong(
+            throw CommandException.invalid(
                     JoinToken.VARIABLE,
                     "no --cluster, no --join or no --name",
                     "the whole line that tamada expand join-command prints");
@@ -77,7 +77,7 @@ final class TokenExchange {
                     yield secrets;
                 }
                 throw status == 403
-                        ? SetupPrompts.wrong(
+                        ? CommandException.invalid(
                                 JoinToken.VARIABLE,
                                 "a token that has been used, has expired, or is not for the node %s of the cluster %s"
                                         .formatted(node, cluster),

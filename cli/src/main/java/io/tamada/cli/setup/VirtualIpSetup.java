@@ -1,6 +1,7 @@
 package io.tamada.cli.setup;
 
 import io.tamada.command.DcsOptions.CommandException;
+import io.tamada.command.ProgressList;
 import io.tamada.command.WatchOptions;
 import io.tamada.core.net.HostPort;
 import io.tamada.node.SupervisedHaproxy;
@@ -46,12 +47,12 @@ final class VirtualIpSetup {
         }
         VirtualIp address = of(options);
         if (address == null) {
-            throw SetupPrompts.wrong(
+            throw CommandException.invalid(
                     OPTION, "'%.40s'".formatted(options.virtualIp), VirtualIp.EXPECTED);
         } else if (address.host().equals(nodeAddress)) {
-            throw SetupPrompts.wrong(OPTION, "the address of this node", VirtualIp.EXPECTED);
+            throw CommandException.invalid(OPTION, "the address of this node", VirtualIp.EXPECTED);
         } else if (!joins && new HostPort(nodeAddress, 0).isLoopback()) {
-            throw SetupPrompts.wrong(
+            throw CommandException.invalid(
                     OPTION,
                     "a node on the loopback interface",
                     "a node with an --address in the same subnet");

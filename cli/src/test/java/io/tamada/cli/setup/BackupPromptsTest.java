@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tamada.command.DcsOptions.CommandException;
+import io.tamada.command.Obstacles;
 import io.tamada.command.Prompter;
 import io.tamada.features.backup.repository.Repository;
 import java.io.BufferedReader;

@@ -3,6 +3,7 @@ package io.tamada.cli.setup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.command.DcsOptions;
+import io.tamada.command.ProgressList;
 import io.tamada.config.DcsSettings;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

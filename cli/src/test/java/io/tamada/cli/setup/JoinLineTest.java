@@ -3,6 +3,7 @@ package io.tamada.cli.setup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.cli.CommandLines;
+import io.tamada.command.ClusterAccount;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.Secret;
 import io.tamada.core.net.HostPort;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.DistributionServers;
+import io.tamada.command.Obstacles;
 import io.tamada.command.Prompter;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.NewCluster;

@@ -3,6 +3,7 @@ package io.tamada.cli.setup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.command.DcsOptions.CommandException;
+import io.tamada.command.ProgressList;
 import io.tamada.core.decision.RuleId;
 import io.tamada.rest.control.JsonBody;
 import java.nio.file.Path;

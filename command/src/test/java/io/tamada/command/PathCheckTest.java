@@ -1,4 +1,4 @@
-package io.tamada.cli.setup;
+package io.tamada.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;

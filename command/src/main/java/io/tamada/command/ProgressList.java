@@ -1,4 +1,4 @@
-package io.tamada.cli.setup;
+package io.tamada.command;
 
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -7,31 +7,31 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The output is only ever appended to, so it is the same on a terminal, in a pipe and in a file.
 /// If other output interrupts a step, the step's line is printed again with its result.
-final class ProgressList {
+public final class ProgressList {
 
     private final Consumer<String> out;
     private @Nullable String step;
     private boolean isLineOpen;
 
     /// @param out receives text with its line breaks, and must show it immediately.
-    ProgressList(Consumer<String> out) {
+    public ProgressList(Consumer<String> out) {
         this.out = out;
     }
 
     /// Marks the current step as done, and begins the next one.
-    void begin(String next) {
+    public void begin(String next) {
         done();
         step = next;
         out.accept(next + " ...");
         isLineOpen = true;
     }
 
-    void done() {
+    public void done() {
         end("done");
     }
 
     /// Prints the result of the current step. Does nothing if no step is in progress.
-    void end(String result) {
+    public void end(String result) {
         if (step != null) {
             out.accept((isLineOpen ? "" : step + " ...") + " " + result + "\n");
             step = null;
@@ -40,13 +40,13 @@ final class ProgressList {
     }
 
     /// Prints a line, which is indented if it belongs to a step in progress.
-    void message(String line) {
+    public void message(String line) {
         breakLine();
         out.accept((step == null ? "" : "  ") + line + "\n");
     }
 
     /// Ends an incomplete line, so that a warning or a prompt starts on a line of its own.
-    void breakLine() {
+    public void breakLine() {
         if (isLineOpen) {
             out.accept("\n");
             isLineOpen = false;

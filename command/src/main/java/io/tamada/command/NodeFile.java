@@ -1,7 +1,5 @@
-package io.tamada.cli.setup;
+package io.tamada.command;
 
-import io.tamada.command.DcsOptions;
-import io.tamada.command.ExitCodes;
 import io.tamada.platform.os.FileFailure;
 import io.tamada.platform.os.UnixUser;
 import java.io.IOException;
@@ -13,12 +11,14 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.jspecify.annotations.Nullable;
 
-/// Writes a file that contains passwords atomically.
-final class NodeFile {
+/// Creates the files and directories of a node. A file may contain passwords, and is written
+/// atomically.
+public final class NodeFile {
 
     private NodeFile() {}
 
-    static void refuseToReplace(Path file, boolean force) throws DcsOptions.CommandException {
+    public static void refuseToReplace(Path file, boolean force)
+            throws DcsOptions.CommandException {
         if (!force && Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
             throw new DcsOptions.CommandException(
                     ExitCodes.BAD_CONFIGURATION,
@@ -29,12 +29,12 @@ final class NodeFile {
     }
 
     /// Writes a file that only the current user and, if given, the group of `reader` can read.
-    static void write(Path file, String text, @Nullable UnixUser reader)
+    public static void write(Path file, String text, @Nullable UnixUser reader)
             throws DcsOptions.CommandException {
         write(file, text.getBytes(StandardCharsets.UTF_8), reader);
     }
 
-    static void write(Path file, byte[] content, @Nullable UnixUser reader)
+    public static void write(Path file, byte[] content, @Nullable UnixUser reader)
             throws DcsOptions.CommandException {
         Path fresh = null;
         try {
@@ -63,7 +63,7 @@ final class NodeFile {
 
     /// Returns the owner of the data, which is the user that the agent runs as. Returns null unless
     /// the caller is root, because only root can act as another user.
-    static @Nullable UnixUser ownerOf(Path data) throws IOException {
+    public static @Nullable UnixUser ownerOf(Path data) throws IOException {
         if (!isRoot()) {
             return null;
         }
@@ -71,7 +71,29 @@ final class NodeFile {
         return uid == 0 ? UnixUser.byName("postgres") : UnixUser.byId(uid);
     }
 
-    static boolean isRoot() {
+    public static boolean isRoot() {
         return "root".equals(System.getProperty("user.name"));
+    }
+
+    /// Creates a directory that only the owner can access, and any missing parent directories.
+    public static void privateDirectory(Path path, @Nullable UnixUser owner) throws IOException {
+        Path parent = path.getParent();
+        if (parent != null && Files.notExists(parent)) {
+            privateDirectory(parent, owner);
+        }
+        if (Files.notExists(path)) {
+            Files.createDirectory(
+                    path,
+                    PosixFilePermissions.asFileAttribute(
+                            PosixFilePermissions.fromString("rwx------")));
+        }
+        giveTo(owner, path);
+    }
+
+    public static void giveTo(@Nullable UnixUser owner, Path path) throws IOException {
+        if (owner != null) {
+            Files.setAttribute(path, "unix:uid", owner.uid(), LinkOption.NOFOLLOW_LINKS);
+            Files.setAttribute(path, "unix:gid", owner.gid(), LinkOption.NOFOLLOW_LINKS);
+        }
     }
 }

@@ -1,4 +1,4 @@
-package io.tamada.cli.setup;
+package io.tamada.command;
 
 import io.tamada.config.AgentSettings;
 import io.tamada.config.RestSettings;
@@ -8,42 +8,42 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The logins that must be the same on all nodes of a cluster.
-enum ClusterAccount {
+public enum ClusterAccount {
     SUPERUSER("--superuser-password", "postgresql.authentication.superuser.password"),
     REPLICATION("--replication-password", "postgresql.authentication.replication.password"),
     RESTAPI("--api-password", "restapi.authentication.password");
 
-    final String option;
-    final String setting;
+    public final String option;
+    public final String setting;
 
     ClusterAccount(String option, String setting) {
         this.option = option;
         this.setting = setting;
     }
 
-    String passwordVariable() {
+    public String passwordVariable() {
         return "PATRONI_" + name() + "_PASSWORD";
     }
 
-    String userVariable() {
+    public String userVariable() {
         return "PATRONI_" + name() + "_USERNAME";
     }
 
     /// Returns the password that applies unless the operator chooses one.
-    Secret derivedPassword(Secret secret) {
+    public Secret derivedPassword(Secret secret) {
         return account().derivedFrom(secret);
     }
 
     /// @param takenOver whether the cluster started from an existing server.
-    String defaultUser(boolean takenOver) {
+    public String defaultUser(boolean takenOver) {
         return switch (this) {
             case SUPERUSER -> takenOver ? "tamada" : "postgres";
-            case REPLICATION -> NodePlan.REPLICATOR;
+            case REPLICATION -> "tamada_replicator";
             case RESTAPI -> "tamada";
         };
     }
 
-    String user(AgentSettings settings) {
+    public String user(AgentSettings settings) {
         RestSettings.RestCredentials api = settings.rest().authentication();
         return Objects.requireNonNullElse(
                 switch (this) {
@@ -54,7 +54,7 @@ enum ClusterAccount {
                 defaultUser(false));
     }
 
-    @Nullable Secret password(AgentSettings settings) {
+    public @Nullable Secret password(AgentSettings settings) {
         return account().password(settings);
     }
 
