@@ -22,7 +22,6 @@ import io.tamada.cli.query.QueryCommand;
 import io.tamada.cli.setup.CaCertificateCommand;
 import io.tamada.cli.setup.GenerateConfigCommand;
 import io.tamada.cli.setup.JoinCommand;
-import io.tamada.cli.setup.NodeRestoreCommand;
 import io.tamada.cli.setup.SetupCommand;
 import io.tamada.cli.view.HistoryCommand;
 import io.tamada.cli.view.ListCommand;
@@ -67,7 +66,6 @@ final class CommandTree {
                     ReinitCommand.class,
                     RestartAgentCommand.class,
                     RecoverEtcdCommand.class,
-                    NodeRestoreCommand.class,
                     LocationApiCommand.class,
                     TopologyCommand.class,
                     HistoryCommand.class,

@@ -24,4 +24,9 @@ public final class SettingTrees {
                                                 : after));
         return merged;
     }
+
+    /// Returns an empty map if the key has no section.
+    public static Map<?, ?> section(Map<?, ?> parent, String key) {
+        return parent.get(key) instanceof Map<?, ?> section ? section : Map.of();
+    }
 }

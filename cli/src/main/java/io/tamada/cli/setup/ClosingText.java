@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// The text that `tamada setup` prints at its end: how to connect, which replication mode the
 /// cluster has, whether it has backups, and how to add the next node.
@@ -29,37 +28,6 @@ record ClosingText(
         List<HostPort> servers,
         ClusterConfig config,
         List<String> backups) {
-
-    /// Returns the lines about the backups of a new cluster.
-    ///
-    /// @param destination null if the operator has chosen no repository.
-    /// @param isSetUp whether `tamada backup setup` has succeeded.
-    static List<String> aboutBackups(
-            @Nullable RepositoryAccess destination,
-            boolean isSetUp,
-            boolean isRestored,
-            NodeService service) {
-        if (destination == null && isRestored) {
-            return List.of(
-                    "The cluster has no backups. To enable them, with a repository that the original does not use:",
-                    "  " + service.command("backup setup --to REPOSITORY"));
-        } else if (destination == null) {
-            return List.of(
-                    "The cluster has no backups. To enable them, with a directory that every node has mounted:",
-                    "  " + service.command("backup setup --to /mnt/backup"));
-        } else if (isSetUp) {
-            return List.of(
-                    "The cluster is backed up to %s. To check the backups:"
-                            .formatted(destination.repository().location()),
-                    "  " + service.command("backup status"),
-                    "Print what a rebuild needs, and keep it outside the cluster:",
-                    "  " + service.command("backup recovery-sheet --show-secrets"));
-        }
-        return List.of(
-                "Backups are not set up yet%s. While the node is running, run:"
-                        .formatted(isRestored ? ", and WAL accumulates until they are" : ""),
-                "  " + destination.setupCommand(service));
-    }
 
     /// Returns the text for a node that has joined with a token. The expansion is still changing
     /// the settings, and the cluster secret is not to be shown.

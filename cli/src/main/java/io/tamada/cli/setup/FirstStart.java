@@ -162,7 +162,9 @@ record FirstStart(NodeService service, NodePlan plan, ProgressList progress) {
         progress.begin("Starting the agent");
         Map<String, String> environment = new HashMap<>(System.getenv());
         environment.remove(SetupOptions.SECRET_VARIABLE);
-        environment.keySet().removeIf(name -> name.startsWith(RepositoryAccess.VARIABLE_PREFIX));
+        environment
+                .keySet()
+                .removeIf(name -> name.startsWith(plan.options().extension.variablePrefix()));
         // These values are in the file now. As variables, they would override later edits of it.
         environment.keySet().removeIf(name -> name.startsWith("PATRONI_"));
         return Tool.start(

@@ -12,13 +12,12 @@ import io.tamada.command.ShellWord;
 import io.tamada.config.NodeDirectory;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.net.HostPort;
-import io.tamada.features.backup.command.RestoreTargetOptions;
-import io.tamada.features.backup.repository.Repository;
-import io.tamada.features.backup.settings.BackupSettings;
+import io.tamada.features.api.SetupExtension.ProvidedData;
+import io.tamada.features.api.SetupExtension.SetupRun;
+import io.tamada.features.api.SetupExtension.SetupSteps;
 import io.tamada.node.LastKnownConfig;
 import io.tamada.platform.os.UnixUser;
 import io.tamada.postgres.RunningServer;
-import io.tamada.postgres.settings.InstanceSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,14 +35,8 @@ record NewNode(NodeService service, ProgressList progress, Obstacles obstacles) 
 
     /// @param servers the PostgreSQL servers of the other members.
     /// @param config the dynamic configuration of the cluster.
-    /// @param destination the repository to which backups are to be set up; null for none.
-    /// @param clientChanges how a restored cluster differs from its original for clients.
     record PreparedNode(
-            NodeDraft draft,
-            List<HostPort> servers,
-            ClusterConfig config,
-            @Nullable RepositoryAccess destination,
-            List<String> clientChanges) {}
+            NodeDraft draft, List<HostPort> servers, ClusterConfig config, SetupSteps steps) {}
 
     /// A server that was running on the port before.
     private record ExistingServer(LocalServer server, RunningServer.ServerFacts facts) {}
@@ -52,17 +45,20 @@ record NewNode(NodeService service, ProgressList progress, Obstacles obstacles) 
             throws CommandException, IOException, InterruptedException {
         SetupOptions options = questions.options();
         Path found = PathCheck.binaries(options.binDirectory);
-        RepositoryAccess source = questions.aboutBackups().source();
-        // A relative target is counted from now, however long the prompts take.
-        RestoreTargetOptions target = options.backup.target;
-        var request =
-                new NodeRestore.RestoreRequest(
-                        target.target(), target.timeline(), target.recovery().choices());
-        if (source != null) {
-            String name = NodeRestore.findCluster(source, options.cluster, options.data);
+        SetupSteps steps =
+                options.extension.begin(
+                        new SetupRun(
+                                service.file(),
+                                service::command,
+                                questions.environment(),
+                                questions.dialogue(),
+                                progress,
+                                obstacles));
+        if (options.restores()) {
+            String name = steps.findCluster(options.cluster, options.data);
             options.cluster = name;
             if (options.binDirectory == null) {
-                found = NodeRestore.chooseBinaries(source, request, name, options.data, found);
+                found = steps.chooseBinaries(name, options.data, found);
             }
         }
         LocalServer server = LocalServer.on(questions.options().port, found);
@@ -70,20 +66,17 @@ record NewNode(NodeService service, ProgressList progress, Obstacles obstacles) 
                 server == null ? null : new ExistingServer(server, server.facts());
         NodePlan plan =
                 questions.plan(
-                        server == null || source != null ? null : server.data(),
+                        server == null || options.restores() ? null : server.data(),
                         existing != null && existing.facts().used());
-        RepositoryAccess destination =
-                source == null ? questions.aboutBackups().destination(plan) : null;
+        steps.prompt(plan.data(), plan.isFirst(), plan.takesOver());
         progress.begin(
                 plan.isFirst() ? "Checking this machine" : "Checking this machine and the cluster");
         MachineCheck.tools(plan);
-        if (destination != null) {
-            BackupMachineCheck.program("--backup-to", PathCheck.major(found));
-        }
+        steps.checkPrograms(found);
         if (existing != null) {
             MachineCheck.server(plan, existing.server(), existing.facts());
         }
-        UnixUser owner = checkPaths(plan, found);
+        UnixUser owner = checkPaths(plan, found, steps);
         new NetworkCheck(plan, obstacles).address();
 
         try (CaCertificate ca = CaCertificate.derive(plan.secret(), plan.cluster())) {
@@ -125,97 +118,35 @@ record NewNode(NodeService service, ProgressList progress, Obstacles obstacles) 
                 var trial = new LoginTrial(cluster, ca, PathCheck.major(binDirectory), obstacles);
                 draft = withAcceptedPasswords(draft, drafting, trial, questions);
             }
-            if (source != null) {
-                List<String> clientChanges;
-                try (NodeRestore restore =
-                        NodeRestore.plan(
-                                source,
-                                request,
-                                plan.cluster(),
-                                plan.data(),
-                                binDirectory,
-                                owner)) {
-                    restore.checkSpace(obstacles);
-                    progress.done();
-                    progress.message(restore.summary());
-                    OriginalCluster original = restore.original(obstacles::warn);
-                    if (original.hadAnotherSecret(ca.pem())) {
-                        obstacles.warn(
-                                "the cluster secret is not that of the original, so clients will need a new CA certificate; to keep the CA, press Ctrl-C, and repeat the command with TAMADA_SECRET from the recovery sheet");
-                    }
-                    destination =
-                            BackupPrompts.outsideData(
-                                    questions.aboutBackups().destinationAfter(source), plan);
-                    // The state directory is elsewhere if only the data directory exists.
-                    NodeFile.privateDirectory(
-                            InstanceSettings.stateDirectoryOf(plan.data()), owner);
-                    NodeFile.privateDirectory(plan.data(), owner);
-                    boolean isCopy = destination == null || !destination.isSameAs(source);
-                    if (destination != null && !isCopy) {
-                        destination = destination.takenOver();
-                        progress.message(
-                                "The new cluster will take over the repository when its backups are set up. The original can then no longer write to it.");
-                    }
-
-                    RestoredConfig restored =
-                            restore.run(draft.settings(), binDirectory, original, isCopy, progress);
-                    draft =
-                            withRestoredConfig(
-                                    plan,
-                                    drafting,
-                                    restored,
-                                    destination != null,
-                                    restore.originalConfig());
-                    install(draft, ca.pem(), owner, existing);
-                    restore.finish();
-                    clientChanges = original.changesForClients(draft.settings(), ca.pem());
-                }
-                return new PreparedNode(
-                        draft,
-                        List.of(),
-                        LastKnownConfig.of(draft.settings()),
-                        destination,
-                        clientChanges);
-            }
             ClusterConfig known = cluster == null ? null : cluster.config();
-            Repository repository = BackupSettings.of(known).repository();
-            if (repository != null) {
-                BackupMachineCheck.joining(
-                        repository, plan, PathCheck.major(binDirectory), owner, obstacles);
+            ProvidedData data =
+                    steps.prepare(draft.settings(), binDirectory, owner, ca.pem(), known);
+            if (data != null) {
+                draft = withRestoredConfig(plan, drafting, data);
             }
             install(draft, ca.pem(), owner, existing);
+            steps.configured(plan.data());
             return new PreparedNode(
                     draft,
                     cluster == null ? List.of() : cluster.servers(),
                     known == null ? LastKnownConfig.of(draft.settings()) : known,
-                    destination,
-                    List.of());
+                    steps);
         }
     }
 
     /// A dynamic configuration that cannot be used must not waste a restore that has taken hours.
-    ///
-    /// @param saved the file that keeps the configuration of the original.
-    private NodeDraft withRestoredConfig(
-            NodePlan plan, Drafting drafting, RestoredConfig restored, boolean keepsWal, Path saved)
+    private NodeDraft withRestoredConfig(NodePlan plan, Drafting drafting, ProvidedData data)
             throws CommandException, IOException {
-        if (restored.original() == null) {
-            obstacles.warn(
-                    "the backup has no dynamic configuration, so the cluster gets the initial settings of a new one");
-        } else if (!restored.omitted().isEmpty()) {
-            obstacles.warn(
-                    "these settings of the original were not restored: %s; see %s"
-                            .formatted(String.join(", ", restored.omitted()), saved));
-        }
         NodeDraft draft;
         try {
-            draft = drafting.draft(plan, file -> restored.appliedTo(file, plan, keepsWal));
+            draft = drafting.draft(plan, file -> RestoredConfig.appliedTo(file, plan, data));
         } catch (CommandException refused) {
             obstacles.warn(
                     "the dynamic configuration in %s cannot be used, so the cluster gets the initial settings of a new one:%n%s"
-                            .formatted(saved, refused.getMessage()));
-            var initial = new RestoredConfig(null, List.of(), restored.hbaFile());
-            draft = drafting.draft(plan, file -> initial.appliedTo(file, plan, keepsWal));
+                            .formatted(data.configFile(), refused.getMessage()));
+            var initial =
+                    new ProvidedData(null, data.configFile(), data.hbaFile(), data.parameters());
+            draft = drafting.draft(plan, file -> RestoredConfig.appliedTo(file, plan, initial));
         }
         if (!plan.pooling() && LastKnownConfig.of(draft.settings()).pooling().enabled()) {
             MachineCheck.pooler(plan.withPooling(true), obstacles);
@@ -233,10 +164,10 @@ record NewNode(NodeService service, ProgressList progress, Obstacles obstacles) 
     }
 
     /// @return the user that the agent will run as; null if that is the caller.
-    private @Nullable UnixUser checkPaths(NodePlan plan, Path binDirectory)
+    private @Nullable UnixUser checkPaths(NodePlan plan, Path binDirectory, SetupSteps steps)
             throws CommandException, IOException {
         if (plan.options().restores()) {
-            NodeRestore.checkDirectories(plan.data());
+            steps.checkDirectories(plan.data());
         } else if (!plan.takesOver()) {
             MachineCheck.emptyDirectory(plan.data());
         }

@@ -35,7 +35,9 @@ record NodeDraft(NodePlan plan, String text, AgentSettings settings, DcsSettings
             overrides.remove(account.passwordVariable());
         }
         // The secrets of a repository belong in the secret store, not in the file.
-        overrides.keySet().removeIf(name -> name.startsWith(RepositoryAccess.VARIABLE_PREFIX));
+        overrides
+                .keySet()
+                .removeIf(name -> name.startsWith(plan.options().extension.variablePrefix()));
         String text =
                 GeneratedConfig.text(
                         SettingTrees.overlaid(config, YamlDocument.ofEnvironment(overrides)),

@@ -10,14 +10,12 @@ import io.tamada.command.ProgressList;
 import io.tamada.command.Prompter;
 import io.tamada.command.ShellWord;
 import io.tamada.features.api.JoinToken;
-import io.tamada.features.backup.settings.BackupSettings;
 import io.tamada.platform.os.FileFailure;
 import io.tamada.rest.api.Unaudited;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -111,7 +109,8 @@ public final class SetupCommand extends OperatorCommand {
                         output == null
                                 ? NodeService.usualFile()
                                 : PathCheck.checked("--output", output));
-        refuseConflicts();
+        boolean joins = options.join != null && !options.join.strip().equalsIgnoreCase("none");
+        options.extension.refuseConflicts(joins, patroni != null);
         if (patroni != null) {
             new FromPatroni(this::printMessage, this::warn)
                     .run(patroni, service, overwrites || force);
@@ -133,8 +132,7 @@ public final class SetupCommand extends OperatorCommand {
                                             TokenExchange.environment(options, System.getenv()),
                                             yes || !Prompter.isTerminal() ? null : dialogue()));
             NodePlan plan = node.draft().plan();
-            RepositoryAccess destination = node.destination();
-            boolean isBackedUp = false;
+
             CommandException failedAddress = null;
             if (noStart) {
                 printMessage("");
@@ -146,14 +144,9 @@ public final class SetupCommand extends OperatorCommand {
                     ProxySurvey.warnAboutNewMember(service.file(), warnings);
                 }
                 failedAddress = VirtualIpSetup.verify(plan, service, progress);
-                isBackedUp = destination != null && destination.setUp(service, progress);
             }
-            node.clientChanges().forEach(this::printMessage);
-            List<String> backups =
-                    !plan.isFirst() && BackupSettings.of(node.config()).repository() != null
-                            ? List.of()
-                            : ClosingText.aboutBackups(
-                                    destination, isBackedUp, options.restores(), service);
+            var outcome = node.steps().finish(!noStart, plan.isFirst(), node.config());
+            outcome.notes().forEach(this::printMessage);
             var closing =
                     new ClosingText(
                             plan,
@@ -161,18 +154,16 @@ public final class SetupCommand extends OperatorCommand {
                             service,
                             node.servers(),
                             node.config(),
-                            backups);
+                            outcome.summary());
             boolean hasToken = !System.getenv().getOrDefault(JoinToken.VARIABLE, "").isBlank();
             (hasToken ? closing.linesDuringExpansion() : closing.lines())
                     .forEach(this::printMessage);
             if (failedAddress != null) {
                 throw failedAddress;
             }
-            if (destination != null && !noStart && !isBackedUp) {
-                throw new CommandException(
-                        1,
-                        "The cluster is running, but its backups are not set up. Correct the problem, and run: "
-                                + destination.setupCommand(service));
+            String failure = outcome.failure();
+            if (failure != null) {
+                throw new CommandException(1, failure);
             }
         } catch (IOException failure) {
             throw new CommandException(1, FileFailure.text(failure));
@@ -182,22 +173,6 @@ public final class SetupCommand extends OperatorCommand {
         } finally {
             // A step is still in progress only if an exception has ended it.
             progress.end("failed");
-        }
-    }
-
-    private void refuseConflicts() throws CommandException {
-        boolean joins = options.join != null && !options.join.strip().equalsIgnoreCase("none");
-        if (options.restores() && joins) {
-            throw CommandException.invalid(
-                    "--restore-from",
-                    "--join",
-                    "a first node; the other nodes join it without this option");
-        }
-        if (patroni != null && (options.restores() || options.backup.backupTo != null)) {
-            throw CommandException.invalid(
-                    options.restores() ? "--restore-from" : "--backup-to",
-                    "--from-patroni",
-                    "a new cluster");
         }
     }
 

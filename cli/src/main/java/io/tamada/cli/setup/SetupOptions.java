@@ -3,6 +3,7 @@ package io.tamada.cli.setup;
 import io.tamada.command.ClusterAccount;
 import io.tamada.config.NewCluster;
 import io.tamada.config.NodePoolerSettings;
+import io.tamada.features.api.SetupExtension;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -189,7 +190,7 @@ final class SetupOptions {
                     "Port of the read-write pooler. The read-only pooler uses PORT+1. Default: 6432.")
     int poolerPort = NodePoolerSettings.DEFAULT_PORT;
 
-    @Mixin SetupBackupOptions backup = new SetupBackupOptions();
+    @Mixin SetupExtension extension = SetupExtension.create();
 
     int ttlOrDefault() {
         return ttl == null ? NewCluster.DEFAULT_TTL : ttl;
@@ -197,7 +198,7 @@ final class SetupOptions {
 
     /// Whether the cluster is created from a backup.
     boolean restores() {
-        return backup.restoreFrom != null;
+        return extension.providesData();
     }
 
     @Nullable String password(ClusterAccount account) {

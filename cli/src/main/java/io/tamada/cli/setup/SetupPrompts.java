@@ -120,10 +120,6 @@ record SetupPrompts(
                 options);
     }
 
-    BackupPrompts aboutBackups() {
-        return new BackupPrompts(options.backup, environment, dialogue);
-    }
-
     /// @param isNew false for a node that joins, and for data that already has applications.
     private NewCluster.SyncPreset synchronous(@Nullable Prompter asked, boolean isNew)
             throws CommandException {

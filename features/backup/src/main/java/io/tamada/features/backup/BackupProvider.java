@@ -15,6 +15,7 @@ import io.tamada.features.backup.catalog.RestoreTargets;
 import io.tamada.features.backup.command.BackupCommand;
 import io.tamada.features.backup.command.RestoreCommand;
 import io.tamada.features.backup.monitoring.BackupChecks;
+import io.tamada.features.backup.newnode.NodeRestoreCommand;
 import io.tamada.features.backup.proof.ProofSettings;
 import io.tamada.features.backup.repository.RepositoryPlacement;
 import io.tamada.features.backup.settings.BackupSettings;
@@ -51,7 +52,7 @@ public final class BackupProvider implements FeatureProvider, RestoreTargetSynta
 
     @Override
     public List<Class<?>> commands() {
-        return List.of(BackupCommand.class, RestoreCommand.class);
+        return List.of(BackupCommand.class, RestoreCommand.class, NodeRestoreCommand.class);
     }
 
     @Override

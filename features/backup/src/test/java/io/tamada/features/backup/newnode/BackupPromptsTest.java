@@ -1,4 +1,4 @@
-package io.tamada.cli.setup;
+package io.tamada.features.backup.newnode;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,30 +28,29 @@ class BackupPromptsTest {
 
     private static final Map<String, String> VARIABLES =
             Map.of(
-                    "TAMADA_SECRET", "s".repeat(32),
                     "TAMADA_BACKUP_S3_KEY", "hidden-key",
                     "TAMADA_BACKUP_S3_SECRET", "hidden-secret");
 
     /// Returns the repository of the new cluster, as `setup` determines it.
     ///
+    /// @param line the options, of which `--join` and `--cluster used` only describe the node.
     /// @param typed null if the command must not prompt.
     private static @Nullable RepositoryAccess destination(String line, @Nullable String typed)
             throws CommandException {
-        SetupOptions options =
-                CommandLine.populateCommand(
-                        new SetupOptions(), ("--name db1 " + line).strip().split(" ", -1));
-        NodePlan plan =
-                new SetupPrompts(options, VARIABLES, null)
-                        .plan(Path.of("/old"), line.contains("used"));
+        var options = new SetupBackupOptions();
+        new CommandLine(options).setUnmatchedArgumentsAllowed(true).parseArgs(line.split(" ", -1));
         Prompter dialogue =
                 typed == null
                         ? null
                         : new Prompter(
                                 new PrintWriter(new StringWriter()),
                                 new BufferedReader(new StringReader(typed)));
-        var prompts = new BackupPrompts(options.backup, VARIABLES, dialogue);
+        var prompts = new BackupPrompts(options, VARIABLES, dialogue);
         RepositoryAccess source = prompts.source();
-        return source == null ? prompts.destination(plan) : prompts.destinationAfter(source);
+        return source == null
+                ? prompts.destination(
+                        Path.of("/data"), !line.contains("--join"), line.contains("used"))
+                : prompts.destinationAfter(source);
     }
 
     @ParameterizedTest
@@ -103,13 +103,13 @@ class BackupPromptsTest {
 
     @Test
     void theClosingTextNamesTheCommandThatIsLeftToRunWithoutItsSecrets() throws Exception {
-        NodeService service = NodeService.of(NodeService.USUAL);
+        UnaryOperator<String> command = "tamada "::concat;
         RepositoryAccess bucket =
                 destination("--backup-to s3://bb/pg --s3-endpoint localhost:9", null);
 
-        assertThat(String.join("\n", ClosingText.aboutBackups(null, false, false, service)))
+        assertThat(String.join("\n", NodeBackupSteps.aboutBackups(null, false, false, command)))
                 .contains("has no backups", "tamada backup setup --to");
-        assertThat(String.join("\n", ClosingText.aboutBackups(bucket, false, true, service)))
+        assertThat(String.join("\n", NodeBackupSteps.aboutBackups(bucket, false, true, command)))
                 .contains(
                         "WAL accumulates",
                         "backup setup --to s3://bb/pg",
@@ -119,16 +119,18 @@ class BackupPromptsTest {
 
     @Test
     void aJoiningNodeWarnsAboutARepositoryThatIsNotMounted(@TempDir Path root) throws Exception {
-        NodePlan plan = new SetupPrompts(new SetupOptions(), VARIABLES, null).plan(null, false);
+
         Repository repository = Repository.directory(root.toString());
         List<String> warnings = new ArrayList<>();
 
-        BackupMachineCheck.joining(repository, plan, 15, null, new Obstacles(true, warnings::add));
+        BackupMachineCheck.joining(
+                repository, "main", Path.of("/data"), 15, null, new Obstacles(true, warnings::add));
         assertThat(warnings).singleElement().asString().contains("Mount the shared directory");
 
         warnings.clear();
         Files.createDirectories(root.resolve("archive/main"));
-        BackupMachineCheck.joining(repository, plan, 15, null, new Obstacles(true, warnings::add));
+        BackupMachineCheck.joining(
+                repository, "main", Path.of("/data"), 15, null, new Obstacles(true, warnings::add));
         assertThat(warnings).noneMatch(warning -> warning.contains("Mount"));
     }
 }

@@ -1,5 +1,6 @@
-package io.tamada.cli.setup;
+package io.tamada.features.backup.newnode;
 
+import io.tamada.command.LauncherScript;
 import io.tamada.command.ProgressList;
 import io.tamada.command.ShellWord;
 import io.tamada.features.backup.repository.Repository;
@@ -12,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /// A backup repository, and the secrets with which it is used.
@@ -64,8 +66,8 @@ record RepositoryAccess(Repository repository, RepositorySecrets secrets, boolea
     }
 
     /// Returns the command line with which an operator sets up backups to this repository.
-    String setupCommand(NodeService service) {
-        return service.command(
+    String setupCommand(UnaryOperator<String> commandLine) {
+        return commandLine.apply(
                 setupArguments().stream().map(ShellWord::of).collect(Collectors.joining(" ")));
     }
 
@@ -74,12 +76,12 @@ record RepositoryAccess(Repository repository, RepositorySecrets secrets, boolea
     /// needs no confirmation.
     ///
     /// @return whether the command has succeeded.
-    boolean setUp(NodeService service, ProgressList progress) throws InterruptedException {
+    boolean setUp(Path file, ProgressList progress) throws InterruptedException {
         progress.message("");
         progress.begin("Setting up backups to " + repository.location());
-        List<String> line = new ArrayList<>(List.of(NodeService.launcher().toString()));
+        List<String> line = new ArrayList<>(List.of(LauncherScript.path()));
         line.addAll(setupArguments());
-        line.addAll(List.of("--force", "-c", service.file().toString()));
+        line.addAll(List.of("--force", "-c", file.toString()));
         boolean succeeded = false;
         try {
             succeeded =

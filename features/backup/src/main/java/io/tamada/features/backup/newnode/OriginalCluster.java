@@ -1,4 +1,4 @@
-package io.tamada.cli.setup;
+package io.tamada.features.backup.newnode;
 
 import io.tamada.command.ClusterAccount;
 import io.tamada.config.AgentSettings;
@@ -39,18 +39,18 @@ record OriginalCluster(@Nullable ClusterProfile profile) {
 
     /// Returns the parameters of PostgreSQL in the latest dynamic configuration.
     Map<String, String> parameters() {
-        return RestoredConfig.of(profile == null ? null : profile.config(), "").parameters();
+        return OriginalConfig.of(profile == null ? null : profile.config(), "").parameters();
     }
 
     /// Returns the latest dynamic configuration or else that of the backup, and says which it is.
     ///
     /// @param saved the file that keeps the configuration of the original.
-    RestoredConfig latestConfig(RestoredConfig ofBackup, Path saved, Consumer<String> messages)
+    OriginalConfig latestConfig(OriginalConfig ofBackup, Path saved, Consumer<String> messages)
             throws IOException {
         if (profile != null) {
             var _ = DurableFiles.replace(saved, profile.config());
             messages.accept("The dynamic configuration is the latest one of the original.");
-            return RestoredConfig.of(profile.config(), ofBackup.hbaFile());
+            return OriginalConfig.of(profile.config(), ofBackup.hbaFile());
         }
         if (ofBackup.original() != null) {
             messages.accept(

@@ -1,4 +1,4 @@
-package io.tamada.cli.setup;
+package io.tamada.features.backup.newnode;
 
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
@@ -127,7 +127,7 @@ public final class NodeRestoreCommand extends DcsCommand {
                             new OriginalCluster(null),
                             /* isCopy= */ true,
                             progress);
-            restore.finish();
+            NodeRestore.finish(staging);
         }
         Files.move(staging, data, StandardCopyOption.ATOMIC_MOVE);
         DurableFiles.syncDirectory(Objects.requireNonNull(data.getParent()));

@@ -1,4 +1,4 @@
-package io.tamada.cli.setup;
+package io.tamada.features.backup.newnode;
 
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.ExitCodes;
@@ -34,7 +34,8 @@ final class BackupMachineCheck {
     /// a standby. It gets the keys of an S3 repository only after it has joined.
     static void joining(
             Repository repository,
-            NodePlan plan,
+            String cluster,
+            Path data,
             int postgresMajor,
             @Nullable UnixUser owner,
             Obstacles obstacles) {
@@ -45,9 +46,7 @@ final class BackupMachineCheck {
             problems.add(missing.reason());
         }
         String stanza =
-                new PgBackRestConfig(
-                                repository, RepositorySecrets.NONE, plan.cluster(), plan.data())
-                        .stanza();
+                new PgBackRestConfig(repository, RepositorySecrets.NONE, cluster, data).stanza();
         if (!repository.isS3()
                 && !PathCheck.permits(
                         owner, "-w", Path.of(repository.location(), "archive", stanza))) {

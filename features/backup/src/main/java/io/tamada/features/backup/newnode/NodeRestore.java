@@ -1,4 +1,4 @@
-package io.tamada.cli.setup;
+package io.tamada.features.backup.newnode;
 
 import io.tamada.command.ClusterAccount;
 import io.tamada.command.DcsOptions.CommandException;
@@ -265,7 +265,7 @@ final class NodeRestore implements AutoCloseable {
     /// @param isCopy whether the original may go on running. Its subscriptions are then disabled in
     ///     the copy, which would otherwise consume the changes that are meant for the original.
     /// @return the original's dynamic configuration, as far as this machine can provide it.
-    RestoredConfig run(
+    OriginalConfig run(
             AgentSettings settings,
             Path binDirectory,
             OriginalCluster original,
@@ -375,7 +375,7 @@ final class NodeRestore implements AutoCloseable {
     }
 
     /// The file is moved away, because an agent prefers it to `bootstrap.dcs`.
-    private RestoredConfig takeConfig() throws IOException {
+    private OriginalConfig takeConfig() throws IOException {
         String json = DurableFiles.readOrNull(data.resolve(DYNAMIC_CONFIG));
         if (json != null) {
             Files.move(
@@ -385,7 +385,7 @@ final class NodeRestore implements AutoCloseable {
             DurableFiles.syncDirectory(data);
         }
         String hba = DurableFiles.readOrNull(data.resolve("pg_hba.conf"));
-        return RestoredConfig.of(json, Objects.requireNonNullElse(hba, ""));
+        return OriginalConfig.of(json, Objects.requireNonNullElse(hba, ""));
     }
 
     /// Returns the file that keeps the dynamic configuration of the original.
@@ -394,8 +394,8 @@ final class NodeRestore implements AutoCloseable {
     }
 
     /// Protects the data directory from another restore, once the node is configured.
-    void finish() throws IOException {
-        var _ = DurableFiles.remove(state.resolve(MARKER));
+    static void finish(Path data) throws IOException {
+        var _ = DurableFiles.remove(InstanceSettings.stateDirectoryOf(data).resolve(MARKER));
     }
 
     @Override

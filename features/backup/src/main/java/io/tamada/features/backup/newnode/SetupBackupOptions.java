@@ -1,5 +1,9 @@
-package io.tamada.cli.setup;
+package io.tamada.features.backup.newnode;
 
+import io.tamada.command.DcsOptions.CommandException;
+import io.tamada.features.api.SetupExtension;
+import io.tamada.features.api.SetupExtension.SetupRun;
+import io.tamada.features.api.SetupExtension.SetupSteps;
 import io.tamada.features.backup.command.RepositoryOptions;
 import io.tamada.features.backup.command.RestoreTargetOptions;
 import org.jspecify.annotations.Nullable;
@@ -7,7 +11,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// The options of `tamada setup` that concern backups.
-final class SetupBackupOptions {
+public final class SetupBackupOptions implements SetupExtension {
 
     @Option(
             names = "--backup-to",
@@ -32,4 +36,35 @@ final class SetupBackupOptions {
     boolean encrypt;
 
     @Mixin RepositoryOptions repository = new RepositoryOptions();
+
+    @Override
+    public boolean providesData() {
+        return restoreFrom != null;
+    }
+
+    @Override
+    public String variablePrefix() {
+        return RepositoryAccess.VARIABLE_PREFIX;
+    }
+
+    @Override
+    public void refuseConflicts(boolean joins, boolean migrates) throws CommandException {
+        if (providesData() && joins) {
+            throw CommandException.invalid(
+                    "--restore-from",
+                    "--join",
+                    "a first node; the other nodes join it without this option");
+        }
+        if (migrates && (providesData() || backupTo != null)) {
+            throw CommandException.invalid(
+                    providesData() ? "--restore-from" : "--backup-to",
+                    "--from-patroni",
+                    "a new cluster");
+        }
+    }
+
+    @Override
+    public SetupSteps begin(SetupRun run) throws CommandException {
+        return new NodeBackupSteps(this, run);
+    }
 }

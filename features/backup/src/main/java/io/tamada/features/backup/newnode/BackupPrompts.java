@@ -1,4 +1,4 @@
-package io.tamada.cli.setup;
+package io.tamada.features.backup.newnode;
 
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.ExitCodes;
@@ -7,6 +7,7 @@ import io.tamada.features.backup.command.RepositoryOptions;
 import io.tamada.features.backup.repository.Repository;
 import io.tamada.features.backup.repository.RepositoryPlacement;
 import io.tamada.features.backup.repository.RepositorySecrets;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -37,8 +38,9 @@ record BackupPrompts(
     }
 
     /// Returns the repository of a cluster that is not restored, or null if it gets none.
-    @Nullable RepositoryAccess destination(NodePlan plan) throws CommandException {
-        boolean isPossible = plan.isFirst() && !plan.takesOver();
+    @Nullable RepositoryAccess destination(Path data, boolean isFirst, boolean takesOver)
+            throws CommandException {
+        boolean isPossible = isFirst && !takesOver;
         String location = options.backupTo;
         if (location == null && isPossible && dialogue != null) {
             location = optionalAnswer(dialogue);
@@ -49,21 +51,21 @@ record BackupPrompts(
         if (!isPossible) {
             throw CommandException.invalid(
                     "--backup-to",
-                    plan.isFirst()
+                    isFirst
                             ? "a running server that is taken over, which archiving may have to restart"
                             : "a node that joins a cluster",
                     "a new, empty cluster; omit the option, and run tamada backup setup later");
         }
-        return outsideData(access("--backup-to", location, null), plan);
+        return outsideData(access("--backup-to", location, null), data);
     }
 
     /// Refuses a destination inside the directories of the new node.
-    static @Nullable RepositoryAccess outsideData(
-            @Nullable RepositoryAccess destination, NodePlan plan) throws CommandException {
+    static @Nullable RepositoryAccess outsideData(@Nullable RepositoryAccess destination, Path data)
+            throws CommandException {
         String problem =
                 destination == null
                         ? null
-                        : RepositoryPlacement.problem(destination.repository(), plan.data());
+                        : RepositoryPlacement.problem(destination.repository(), data);
         if (problem != null) {
             throw new CommandException(ExitCodes.BAD_CONFIGURATION, problem);
         }

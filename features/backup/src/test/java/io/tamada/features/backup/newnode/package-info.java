@@ -1,0 +1,4 @@
+@NullMarked
+package io.tamada.features.backup.newnode;
+
+import org.jspecify.annotations.NullMarked;
