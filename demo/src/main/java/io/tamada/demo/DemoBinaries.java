@@ -1,10 +1,9 @@
 package io.tamada.demo;
 
-import java.io.IOException;
+import io.tamada.postgres.settings.PostgresBinDirectory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 
 /// Finds the binaries that the demo runs, and explains how to install those that are missing.
@@ -12,10 +11,6 @@ final class DemoBinaries {
 
     private static final List<String> SYSTEM =
             List.of("/usr/sbin", "/usr/local/sbin", "/usr/bin", "/usr/local/bin", "/sbin", "/bin");
-
-    /// The directories in which packages install the PostgreSQL versions: first that of Debian and
-    /// its derivatives, then that of the PGDG packages for Red Hat.
-    private static final List<String> VERSIONED = List.of("/usr/lib/postgresql", "/usr");
 
     private static final int OLDEST_POSTGRES = 13;
 
@@ -35,25 +30,11 @@ final class DemoBinaries {
 
     /// Returns the binary directory of the newest installed PostgreSQL server.
     static Path postgres() throws DemoFailure {
-        var found = new ArrayList<InstalledVersion>();
-        for (String base : VERSIONED) {
-            try (var entries = Files.list(Path.of(base))) {
-                for (Path entry : entries.toList()) {
-                    String name = entry.getFileName().toString();
-                    String number = name.startsWith("pgsql-") ? name.substring(6) : name;
-                    Path bin = entry.resolve("bin");
-                    if (number.matches("\\d{1,3}") && holdsServer(bin)) {
-                        found.add(new InstalledVersion(Integer.parseInt(number), bin));
-                    }
-                }
-            } catch (IOException _) {
-                // This distribution uses a different directory layout.
+        for (Path bin :
+                PostgresBinDirectory.packaged().tailMap(OLDEST_POSTGRES).reversed().values()) {
+            if (holdsServer(bin)) {
+                return bin;
             }
-        }
-        found.removeIf(version -> version.major() < OLDEST_POSTGRES);
-        if (!found.isEmpty()) {
-            found.sort(Comparator.comparingInt(InstalledVersion::major));
-            return found.getLast().bin();
         }
         for (String directory : searchPath()) {
             if (holdsServer(Path.of(directory))) {
@@ -95,6 +76,4 @@ final class DemoBinaries {
         directories.addAll(SYSTEM);
         return directories;
     }
-
-    private record InstalledVersion(int major, Path bin) {}
 }

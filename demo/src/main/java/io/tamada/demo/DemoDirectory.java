@@ -1,29 +1,18 @@
 package io.tamada.demo;
 
+import io.tamada.platform.files.DurableFiles;
 import java.io.IOException;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.jspecify.annotations.Nullable;
 
 /// The directory under `$TMPDIR` or `/tmp` that holds all files of a demo.
-final class DemoDirectory {
+record DemoDirectory(Path root, DemoAccount account) {
 
     /// Matches a path that is short enough for a Unix socket below it and needs no quoting in YAML,
     /// the shell or HAProxy.
     private static final String PLAIN = "/[A-Za-z0-9/._-]{1,40}";
-
-    private final Path root;
-    private final DemoAccount account;
-
-    private DemoDirectory(Path root, DemoAccount account) {
-        this.root = root;
-        this.account = account;
-    }
 
     static DemoDirectory create(DemoAccount account, @Nullable String tmpdir) throws DemoFailure {
         Path base = base(tmpdir);
@@ -41,10 +30,6 @@ final class DemoDirectory {
     /// Returns the parent directory of all demo directories.
     static Path base(@Nullable String tmpdir) {
         return Path.of(tmpdir != null && tmpdir.matches(PLAIN) ? tmpdir : "/tmp");
-    }
-
-    Path root() {
-        return root;
     }
 
     Path log(String name) {
@@ -78,11 +63,11 @@ final class DemoDirectory {
     }
 
     void delete() throws IOException {
-        delete(root);
+        DurableFiles.deleteTree(root);
     }
 
     void delete(String name) throws IOException {
-        delete(root.resolve(name));
+        DurableFiles.deleteTree(root.resolve(name));
     }
 
     /// Used after a failure, when the logs are needed to find the cause.
@@ -90,42 +75,9 @@ final class DemoDirectory {
         try (var entries = Files.list(root)) {
             for (Path entry : entries.toList()) {
                 if (!entry.equals(root.resolve("log"))) {
-                    delete(entry);
+                    DurableFiles.deleteTree(entry);
                 }
             }
         }
-    }
-
-    private static void delete(Path tree) throws IOException {
-        Files.walkFileTree(
-                tree,
-                new SimpleFileVisitor<>() {
-                    @Override
-                    public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
-                            throws IOException {
-                        Files.deleteIfExists(file);
-                        return FileVisitResult.CONTINUE;
-                    }
-
-                    @Override
-                    public FileVisitResult visitFileFailed(Path file, IOException failure)
-                            throws IOException {
-                        // An exiting process may delete one of its files during the traversal.
-                        if (failure instanceof NoSuchFileException) {
-                            return FileVisitResult.CONTINUE;
-                        }
-                        throw failure;
-                    }
-
-                    @Override
-                    public FileVisitResult postVisitDirectory(
-                            Path directory, @Nullable IOException failure) throws IOException {
-                        if (failure != null) {
-                            throw failure;
-                        }
-                        Files.deleteIfExists(directory);
-                        return FileVisitResult.CONTINUE;
-                    }
-                });
     }
 }

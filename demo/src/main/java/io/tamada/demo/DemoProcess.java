@@ -12,20 +12,10 @@ import java.util.concurrent.TimeUnit;
 
 /// A child process of the demo. It runs in its own session, so that Ctrl-C reaches only the demo.
 /// Its output goes to a file, so that it never blocks on a full pipe.
-final class DemoProcess {
+record DemoProcess(String name, Process process, Path log) {
 
     private static final int LAST_LINES = 20;
     private static final int LAST_BYTES = 16 * 1024;
-
-    private final String name;
-    private final Process process;
-    private final Path log;
-
-    private DemoProcess(String name, Process process, Path log) {
-        this.name = name;
-        this.process = process;
-        this.log = log;
-    }
 
     /// @param workDirectory the working directory, by which [KillScript] identifies the process.
     static DemoProcess start(
@@ -105,9 +95,5 @@ final class DemoProcess {
         } catch (IOException unreadable) {
             return "  (none: " + unreadable.getMessage() + ")";
         }
-    }
-
-    Path log() {
-        return log;
     }
 }
