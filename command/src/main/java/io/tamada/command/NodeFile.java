@@ -87,13 +87,6 @@ public final class NodeFile {
                     PosixFilePermissions.asFileAttribute(
                             PosixFilePermissions.fromString("rwx------")));
         }
-        giveTo(owner, path);
-    }
-
-    public static void giveTo(@Nullable UnixUser owner, Path path) throws IOException {
-        if (owner != null) {
-            Files.setAttribute(path, "unix:uid", owner.uid(), LinkOption.NOFOLLOW_LINKS);
-            Files.setAttribute(path, "unix:gid", owner.gid(), LinkOption.NOFOLLOW_LINKS);
-        }
+        UnixUser.giveTo(owner, path);
     }
 }

@@ -63,8 +63,9 @@ final class ConfigTrial {
         Path binDirectory = SettingsMapping.binDirectory(agent);
         InstanceSettings server =
                 binDirectory == null ? null : SettingsMapping.postgres(() -> agent, binDirectory);
-        boolean here = server != null && LocalParameters.isAvailable(server);
-        if (!here) {
+        InstanceSettings local =
+                server != null && LocalParameters.isAvailable(server) ? server : null;
+        if (local == null) {
             notes.add(
                     "PostgreSQL parameters were not checked: no PostgreSQL server is available on this machine");
         }
@@ -73,43 +74,44 @@ final class ConfigTrial {
                 new ServerConfigCheck.CheckedServer() {
                     @Override
                     public SortedMap<String, String> refused(PostgresSection wanted) {
-                        return here && server != null
-                                ? asked(
-                                        () -> LocalParameters.refused(server, wanted),
-                                        new TreeMap<>(),
-                                        notes)
-                                : new TreeMap<>();
+                        return asked(
+                                local,
+                                it -> LocalParameters.refused(it, wanted),
+                                new TreeMap<>(),
+                                notes);
                     }
 
                     @Override
                     public List<String> tooLittle(PostgresSection wanted) {
-                        return here && server != null
-                                ? asked(
-                                        () -> LocalParameters.tooLittle(server, wanted),
-                                        List.of(),
-                                        notes)
-                                : List.of();
+                        return asked(
+                                local,
+                                it -> LocalParameters.tooLittle(it, wanted),
+                                List.of(),
+                                notes);
                     }
 
                     @Override
                     public List<String> whyNoStart(PostgresSection wanted) {
-                        return here && server != null
-                                ? asked(
-                                        () -> LocalParameters.whyNoStart(server, wanted),
-                                        List.of(),
-                                        notes)
-                                : List.of();
+                        return asked(
+                                local,
+                                it -> LocalParameters.whyNoStart(it, wanted),
+                                List.of(),
+                                notes);
                     }
                 });
     }
 
     private interface TrialQuery<T> {
-        T query() throws IOException, InterruptedException;
+        T query(InstanceSettings server) throws IOException, InterruptedException;
     }
 
-    private static <T> T asked(TrialQuery<T> question, T unknown, SortedSet<String> notes) {
+    private static <T> T asked(
+            @Nullable InstanceSettings server,
+            TrialQuery<T> question,
+            T unknown,
+            SortedSet<String> notes) {
         try {
-            return question.query();
+            return server == null ? unknown : question.query(server);
         } catch (IOException failure) {
             notes.add("PostgreSQL parameters were not checked: " + failure.getMessage());
         } catch (InterruptedException _) {

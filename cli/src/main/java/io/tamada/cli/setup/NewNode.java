@@ -231,7 +231,7 @@ record NewNode(NodeService service, ProgressList progress, Obstacles obstacles) 
         NodeFile.privateDirectory(plan.data(), owner);
         // The agent keeps this file, so the node and the public copy have the same bytes.
         CaCertificate.publish(node.caCertificate(), ca);
-        NodeFile.giveTo(owner, node.caCertificate());
+        UnixUser.giveTo(owner, node.caCertificate());
         if (owner != null) {
             publicDirectory(service.file().getParent());
         }

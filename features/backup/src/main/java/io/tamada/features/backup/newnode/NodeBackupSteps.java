@@ -96,7 +96,7 @@ final class NodeBackupSteps implements SetupSteps {
             }
             return null;
         }
-        try (var restore = NodeRestore.plan(source, request, cluster, data, binDirectory, owner)) {
+        try (var restore = NodeRestore.of(source, request, cluster, data, binDirectory, owner)) {
             restore.checkSpace(obstacles);
             progress.done();
             progress.message(restore.summary());

@@ -53,7 +53,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The restore finishes before the configuration file is written, and that file does not mention
 /// it. An agent therefore never starts on a partial restore, and never repeats a restore.
-final class NodeRestore implements AutoCloseable {
+record NodeRestore(
+        RebuildSource source,
+        RestorePlan plan,
+        Map<String, String> overrides,
+        @Nullable UnixUser owner,
+        Path data)
+        implements AutoCloseable {
 
     /// This file in the state directory says that the data directory has an unfinished restore,
     /// which the next one may overwrite. It is locked while a restore runs.
@@ -79,28 +85,6 @@ final class NodeRestore implements AutoCloseable {
                         throw new CommandException(ExitCodes.BAD_CONFIGURATION, reason);
             };
         }
-    }
-
-    private final RebuildSource source;
-
-    private final RestorePlan plan;
-    private final Map<String, String> overrides;
-    private final @Nullable UnixUser owner;
-    private final Path data;
-    private final Path state;
-
-    private NodeRestore(
-            RebuildSource source,
-            RestorePlan plan,
-            Map<String, String> overrides,
-            @Nullable UnixUser owner,
-            Path data) {
-        this.source = source;
-        this.overrides = overrides;
-        this.plan = plan;
-        this.owner = owner;
-        this.data = data;
-        this.state = InstanceSettings.stateDirectoryOf(data);
     }
 
     /// Returns the name of the cluster to restore: the given one, or the only one in the
@@ -197,7 +181,7 @@ final class NodeRestore implements AutoCloseable {
     }
 
     /// Reads the repository, and checks that this machine can restore the target. Changes nothing.
-    static NodeRestore plan(
+    static NodeRestore of(
             RepositoryAccess access,
             RestoreRequest request,
             String cluster,
@@ -272,6 +256,7 @@ final class NodeRestore implements AutoCloseable {
             boolean isCopy,
             ProgressList progress)
             throws CommandException, IOException, InterruptedException {
+        Path state = InstanceSettings.stateDirectoryOf(data);
         try (FileChannel marker =
                 FileChannel.open(
                         state.resolve(MARKER),
@@ -390,7 +375,7 @@ final class NodeRestore implements AutoCloseable {
 
     /// Returns the file that keeps the dynamic configuration of the original.
     Path originalConfig() {
-        return state.resolve("original-config.json");
+        return InstanceSettings.stateDirectoryOf(data).resolve("original-config.json");
     }
 
     /// Protects the data directory from another restore, once the node is configured.

@@ -111,7 +111,7 @@ public final class NodeRestoreCommand extends DcsCommand {
         Path binaries = PathCheck.binaries(agent.postgresql().binaryDirectory());
         var progress = new ProgressList(this::print);
         try (NodeRestore restore =
-                NodeRestore.plan(source, wanted, cluster, staging, binaries, null)) {
+                NodeRestore.of(source, wanted, cluster, staging, binaries, null)) {
             restore.checkSpace(new Obstacles(/* startsNode= */ true, progress::message));
             progress.message(restore.summary());
             var ownerOnly =

@@ -9,7 +9,6 @@ import io.tamada.platform.os.FileFailure;
 import io.tamada.platform.os.UnixUser;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
@@ -36,9 +35,9 @@ public final class RebuildSource implements AutoCloseable {
         directory = Files.createTempDirectory("tamada-restore");
         Runtime.getRuntime().addShutdownHook(cleanUp);
         pgBackRest = PgBackRest.configure(program, config, directory).asUser(owner);
-        giveToOwner(pgBackRest.configFile());
+        UnixUser.giveTo(owner, pgBackRest.configFile());
         for (String name : List.of("lock", "spool")) {
-            giveToOwner(Files.createDirectory(directory.resolve(name)));
+            UnixUser.giveTo(owner, Files.createDirectory(directory.resolve(name)));
         }
         if (owner != null) {
             Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx--x--x"));
@@ -57,13 +56,6 @@ public final class RebuildSource implements AutoCloseable {
     /// Returns pgBackRest's names of the clusters in the repository.
     public List<String> clusters() throws BackupException, InterruptedException {
         return pgBackRest.run(PgBackRest.SHORT_TIMEOUT, "repo-ls", "backup").lines().toList();
-    }
-
-    private void giveToOwner(Path path) throws IOException {
-        if (owner != null) {
-            Files.setAttribute(path, "unix:uid", owner.uid(), LinkOption.NOFOLLOW_LINKS);
-            Files.setAttribute(path, "unix:gid", owner.gid(), LinkOption.NOFOLLOW_LINKS);
-        }
     }
 
     @Override

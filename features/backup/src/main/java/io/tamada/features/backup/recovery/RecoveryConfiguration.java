@@ -8,6 +8,7 @@ import io.tamada.features.backup.catalog.RestorePlan;
 import io.tamada.features.backup.recovery.RecoveryParameters.Adjustment;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.platform.files.DurableFiles;
+import io.tamada.platform.os.UnixUser;
 import io.tamada.platform.process.ShortCommand;
 import io.tamada.postgres.config.ParameterFiles;
 import io.tamada.postgres.files.ControlFile;
@@ -111,7 +112,7 @@ final class RecoveryConfiguration {
         }
         try (Stream<Path> all = Files.walk(wal)) {
             for (Path file : all.toList()) {
-                site.giveToOwner(file);
+                UnixUser.giveTo(site.owner(), file);
             }
         }
     }

@@ -9,8 +9,6 @@ import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.postgres.settings.InstanceSettings.PostgresBinaries;
 import io.tamada.postgres.settings.PostgresBinDirectory;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -95,13 +93,6 @@ public record RecoverySite(
     /// Replaces a file, which only the owner of the data can read.
     void write(Path file, String text) throws IOException {
         boolean _ = DurableFiles.replace(file, text);
-        giveToOwner(file);
-    }
-
-    void giveToOwner(Path path) throws IOException {
-        if (owner != null) {
-            Files.setAttribute(path, "unix:uid", owner.uid(), LinkOption.NOFOLLOW_LINKS);
-            Files.setAttribute(path, "unix:gid", owner.gid(), LinkOption.NOFOLLOW_LINKS);
-        }
+        UnixUser.giveTo(owner, file);
     }
 }
