@@ -80,11 +80,14 @@ public final class DcsOptions {
             this.isOfStore = isOfStore;
         }
 
+        /// Creates the failure for an error in the command line or in the configuration.
+        public static CommandException usage(String message) {
+            return new CommandException(ExitCodes.BAD_CONFIGURATION, message);
+        }
+
         /// Creates the failure for an option or a variable that has an unusable value.
-        public static CommandException invalid(String option, String found, String expected) {
-            return new CommandException(
-                    ExitCodes.BAD_CONFIGURATION,
-                    "%s: found %s, expected %s".formatted(option, found, expected));
+        public static CommandException invalid(String option, Object found, String expected) {
+            return usage("%s: found %s, expected %s".formatted(option, found, expected));
         }
 
         /// Creates the failure for an unreachable DCS, from which some commands can recover.
@@ -181,8 +184,7 @@ public final class DcsOptions {
             case DcsSettings.DcsSettingsResult.Loaded(var settings) ->
                     insecure ? settings.insecure() : settings;
             case DcsSettings.DcsSettingsResult.Refused(var errors) ->
-                    throw new CommandException(
-                            ExitCodes.BAD_CONFIGURATION,
+                    throw CommandException.usage(
                             hasNothing(errors)
                                     ? "no configuration file was found: use -c FILE or set PATRONICTL_CONFIG_FILE (could not read %s, %s or %s)"
                                             .formatted(usersFile(), MACHINES_FILE, usual())
@@ -233,17 +235,14 @@ public final class DcsOptions {
         return switch (agentFile()) {
             case SettingsResult.Loaded(var loaded, _)
                     when namedCluster != null && !namedCluster.equals(loaded.scope()) ->
-                    throw new CommandException(
-                            ExitCodes.BAD_CONFIGURATION,
+                    throw CommandException.usage(
                             "--cluster: found '%.80s', expected %s, because this command works only on a node of the cluster"
                                     .formatted(namedCluster, loaded.scope()));
             case SettingsResult.Loaded(var loaded, _) -> loaded;
             case SettingsResult.Refused(var errors, _) ->
-                    throw new CommandException(
-                            ExitCodes.BAD_CONFIGURATION, String.join("\n", errors));
+                    throw CommandException.usage(String.join("\n", errors));
             case null ->
-                    throw new CommandException(
-                            ExitCodes.BAD_CONFIGURATION,
+                    throw CommandException.usage(
                             "this command needs the configuration file of an agent: run it on a node, or use -c FILE");
         };
     }
@@ -297,14 +296,12 @@ public final class DcsOptions {
             throws CommandException {
         String scope = named == null ? settings.scope() : named;
         if (settings.isRemote() && !Objects.equals(scope, settings.scope())) {
-            throw new CommandException(
-                    ExitCodes.BAD_CONFIGURATION,
+            throw CommandException.usage(
                     "cluster: found '%.80s', expected %s, to which %s leads"
                             .formatted(scope, settings.scope(), RemoteCluster.URL));
         }
         if (scope == null) {
-            throw new CommandException(
-                    ExitCodes.BAD_CONFIGURATION,
+            throw CommandException.usage(
                     "scope: found nothing, expected the name of the cluster as an argument, or"
                             + " scope in the configuration file");
         }
@@ -344,8 +341,7 @@ public final class DcsOptions {
             throws CommandException {
         ClusterView view = read(settings, scope).view();
         if (!scope.equals(settings.scope()) && view.config() == null && view.members().isEmpty()) {
-            throw new CommandException(
-                    ExitCodes.BAD_CONFIGURATION,
+            throw CommandException.usage(
                     "There is no cluster named %.80s. Run tamada cluster list.".formatted(scope));
         }
         return view;
@@ -377,7 +373,7 @@ public final class DcsOptions {
         try {
             return EtcdConnection.open(SettingsMapping.etcd(settings.etcd3()));
         } catch (IllegalArgumentException wrong) {
-            throw new CommandException(ExitCodes.BAD_CONFIGURATION, "etcd3: " + wrong.getMessage());
+            throw CommandException.usage("etcd3: " + wrong.getMessage());
         }
     }
 }

@@ -135,8 +135,7 @@ public final class MemberApi {
             context.init(identity, trust, null);
             return context;
         } catch (TlsFileException | GeneralSecurityException unusable) {
-            throw new DcsOptions.CommandException(
-                    ExitCodes.BAD_CONFIGURATION, "ctl: " + unusable.getMessage());
+            throw DcsOptions.CommandException.usage("ctl: " + unusable.getMessage());
         }
     }
 

@@ -37,8 +37,7 @@ public final class MemberOption {
                 view.members().stream().map(member -> member.name().value()).sorted().toList();
         for (String name : names) {
             if (!known.contains(name)) {
-                throw new DcsOptions.CommandException(
-                        ExitCodes.BAD_CONFIGURATION,
+                throw DcsOptions.CommandException.usage(
                         "%s: found '%s', expected %s"
                                 .formatted(
                                         NAME,

@@ -20,8 +20,7 @@ public final class NodeFile {
     public static void refuseToReplace(Path file, boolean force)
             throws DcsOptions.CommandException {
         if (!force && Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
-            throw new DcsOptions.CommandException(
-                    ExitCodes.BAD_CONFIGURATION,
+            throw DcsOptions.CommandException.usage(
                     file
                             + " exists already and may hold the only copy of its passwords;"
                             + " specify a new file, or use --overwrite to replace it");

@@ -53,8 +53,7 @@ public final class RemoteCluster {
 
     /// Returns the failure of a command that needs etcd or the files of a node.
     public static CommandException needsNode() {
-        return new CommandException(
-                ExitCodes.BAD_CONFIGURATION,
+        return CommandException.usage(
                 URL
                         + " is set, but this command works only on a node of the cluster. Run it there, without that variable.");
     }
@@ -64,8 +63,7 @@ public final class RemoteCluster {
             throws CommandException {
         String caFile = environment.getOrDefault(CA_FILE, "");
         if (!caFile.isEmpty() && !Files.isReadable(Path.of(caFile))) {
-            throw new CommandException(
-                    ExitCodes.BAD_CONFIGURATION,
+            throw CommandException.usage(
                     "%s: found no readable file at %.200s, expected what tamada access ca-certificate prints on a node"
                             .formatted(CA_FILE, caFile));
         }
@@ -90,8 +88,7 @@ public final class RemoteCluster {
     private static String token(Map<String, String> environment) throws CommandException {
         String token = environment.getOrDefault(TOKEN, "").strip();
         if (!token.matches(AccessAuthority.TOKEN_PREFIX + "\\w{1,100}")) {
-            throw new CommandException(
-                    ExitCodes.BAD_CONFIGURATION,
+            throw CommandException.usage(
                     "%s: found %s, expected a token from tamada access create, because %s is set"
                             .formatted(TOKEN, token.isEmpty() ? "nothing" : "other text", URL));
         }
@@ -106,8 +103,7 @@ public final class RemoteCluster {
             String url = address.matches() ? url(address) : null;
             if (url == null) {
                 // The value is not shown, because it may contain a password.
-                throw new CommandException(
-                        ExitCodes.BAD_CONFIGURATION,
+                throw CommandException.usage(
                         URL
                                 + ": found other text, expected addresses of members, such as https://db1:8008,https://db2:8008");
             }

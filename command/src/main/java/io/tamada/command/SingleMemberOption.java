@@ -16,8 +16,7 @@ public final class SingleMemberOption {
     /// Returns the member that the option or the argument names; null if neither is given.
     public @Nullable String selected(@Nullable String argument) throws DcsOptions.CommandException {
         if (name != null && argument != null) {
-            throw new DcsOptions.CommandException(
-                    ExitCodes.BAD_CONFIGURATION,
+            throw DcsOptions.CommandException.usage(
                     MemberOption.NAME
                             + ": found both the option and an argument, expected only one of them");
         }

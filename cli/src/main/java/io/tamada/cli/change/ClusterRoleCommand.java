@@ -1,5 +1,6 @@
 package io.tamada.cli.change;
 
+import io.tamada.command.ClusterArgument;
 import io.tamada.command.ControlCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.GroupedAs;
@@ -17,19 +18,15 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /// Turns a cluster into a standby cluster, or promotes a standby cluster.
 public abstract class ClusterRoleCommand extends ControlCommand {
 
     private static final Duration COMPLETION_TIMEOUT = Duration.ofMinutes(10);
 
-    @Parameters(
-            arity = "0..1",
-            paramLabel = "CLUSTER",
-            description = "Name of the cluster. Default: scope in the configuration file.")
-    private @Nullable String scope;
+    @Mixin private ClusterArgument clusterArgument = new ClusterArgument();
 
     private final String verb;
     private final MemberRole wanted;
@@ -121,7 +118,7 @@ public abstract class ClusterRoleCommand extends ControlCommand {
     /// @param standby the new value of `standby_cluster`, or null to remove it.
     void change(DcsOptions store, @Nullable Map<String, ?> standby)
             throws DcsOptions.CommandException {
-        ClusterContext place = place(store, scope);
+        ClusterContext place = place(store, clusterArgument.name);
         Member leader = place.leader();
         if (leader == null) {
             throw new DcsOptions.CommandException(

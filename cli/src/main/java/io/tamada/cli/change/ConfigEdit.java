@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.command.DcsOptions;
-import io.tamada.command.ExitCodes;
 import io.tamada.config.YamlDocument;
 import io.tamada.config.YamlText;
 import io.tamada.rest.control.ConfigPatch;
@@ -32,8 +31,7 @@ final class ConfigEdit {
         if (node instanceof ObjectNode object) {
             return object;
         }
-        throw new DcsOptions.CommandException(
-                ExitCodes.BAD_CONFIGURATION,
+        throw DcsOptions.CommandException.usage(
                 source + ": found no settings, expected a mapping (key: value)");
     }
 
@@ -41,8 +39,7 @@ final class ConfigEdit {
         return switch (YamlDocument.parse(yaml, source)) {
             case YamlDocument.YamlResult.Read(var value) -> asStored(value);
             case YamlDocument.YamlResult.Refused(var errors) ->
-                    throw new DcsOptions.CommandException(
-                            ExitCodes.BAD_CONFIGURATION, String.join("\n", errors));
+                    throw DcsOptions.CommandException.usage(String.join("\n", errors));
         };
     }
 

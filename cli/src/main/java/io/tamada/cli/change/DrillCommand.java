@@ -5,7 +5,6 @@ import io.tamada.agent.run.SingleAgentCheck;
 import io.tamada.command.ControlCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
-import io.tamada.command.ExitCodes;
 import io.tamada.command.GroupedAs;
 import io.tamada.command.MemberApi;
 import io.tamada.command.WatchOptions;
@@ -91,8 +90,7 @@ public final class DrillCommand extends ControlCommand {
                         ? output
                         : Path.of("tamada-drill-" + began.toString().replace(":", "") + ".md");
         if (Files.exists(file) || !Files.isWritable(file.toAbsolutePath().resolveSibling("."))) {
-            throw new CommandException(
-                    ExitCodes.BAD_CONFIGURATION,
+            throw CommandException.usage(
                     "--output: found "
                             + file
                             + ", expected a new file in a directory that you may write to");

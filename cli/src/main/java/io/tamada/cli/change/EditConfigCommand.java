@@ -2,6 +2,7 @@ package io.tamada.cli.change;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.cli.editor.Editor;
+import io.tamada.command.ClusterArgument;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.GroupedAs;
@@ -27,7 +28,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /// Changes the dynamic configuration, by options, a file, or an editor.
 @GroupedAs(parent = "config", name = "edit")
@@ -48,11 +48,7 @@ public final class EditConfigCommand extends DcsCommand {
     private static final String YAML = "a YAML file";
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    @Parameters(
-            arity = "0..1",
-            paramLabel = "CLUSTER",
-            description = "Name of the cluster. Default: scope in the configuration file.")
-    private @Nullable String scope;
+    @Mixin private ClusterArgument clusterArgument = new ClusterArgument();
 
     @Option(
             names = {"-q", "--quiet"},
@@ -97,7 +93,7 @@ public final class EditConfigCommand extends DcsCommand {
     @Override
     public void run(DcsOptions store) throws DcsOptions.CommandException {
         DcsSettings settings = store.settings();
-        String name = DcsOptions.scope(scope, settings);
+        String name = DcsOptions.scope(clusterArgument.name, settings);
         StoredConfig stored = DcsOptions.read(settings, name).seen().config();
         if (stored == null) {
             throw new DcsOptions.CommandException(

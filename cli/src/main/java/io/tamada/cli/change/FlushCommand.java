@@ -2,7 +2,6 @@ package io.tamada.cli.change;
 
 import io.tamada.command.ControlCommand;
 import io.tamada.command.DcsOptions;
-import io.tamada.command.ExitCodes;
 import io.tamada.command.GroupedAs;
 import io.tamada.command.MemberApi;
 import io.tamada.command.MemberOption;
@@ -73,8 +72,7 @@ public final class FlushCommand extends ControlCommand {
             case "restart" -> restarts(place(store, scope));
             case "switchover" -> {
                 if (memberOption.isGiven()) {
-                    throw new DcsOptions.CommandException(
-                            ExitCodes.BAD_CONFIGURATION,
+                    throw DcsOptions.CommandException.usage(
                             "--member can be used only with flush restart, because a switchover belongs to the whole cluster");
                 }
                 switchover(place(store, scope));

@@ -2,6 +2,7 @@ package io.tamada.cli.change;
 
 import io.tamada.cli.haproxy.ProxySurvey;
 import io.tamada.cli.node.VoteSettling;
+import io.tamada.command.ClusterArgument;
 import io.tamada.command.ControlCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.MemberApi;
@@ -22,16 +23,11 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /// The base class of the commands that change the leader.
 public abstract class LeaderCommand extends ControlCommand {
 
-    @Parameters(
-            arity = "0..1",
-            paramLabel = "CLUSTER",
-            description = "Name of the cluster. Default: scope in the configuration file.")
-    @Nullable String scope;
+    @Mixin ClusterArgument clusterArgument = new ClusterArgument();
 
     @Option(
             names = {"--candidate"},
@@ -82,7 +78,7 @@ public abstract class LeaderCommand extends ControlCommand {
 
         @Override
         public void run(DcsOptions store) throws DcsOptions.CommandException {
-            ClusterContext place = place(store, scope);
+            ClusterContext place = place(store, clusterArgument.name);
             showTopology(place);
             Member now = place.leader();
             if (now == null) {
@@ -171,7 +167,7 @@ public abstract class LeaderCommand extends ControlCommand {
 
         @Override
         public void run(DcsOptions store) throws DcsOptions.CommandException {
-            ClusterContext place = place(store, scope);
+            ClusterContext place = place(store, clusterArgument.name);
             showTopology(place);
             String to = candidate(place, "failover");
             if (to.isEmpty()) {

@@ -1,6 +1,7 @@
 package io.tamada.cli.change;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tamada.command.ClusterArgument;
 import io.tamada.command.ControlCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.GroupedAs;
@@ -22,8 +23,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /// Turns maintenance mode on and off.
 public abstract class PauseCommand extends ControlCommand {
@@ -31,11 +32,7 @@ public abstract class PauseCommand extends ControlCommand {
     private static final Duration PROPAGATION_TIMEOUT = Duration.ofSeconds(60);
     private static final int USAGE = 2;
 
-    @Parameters(
-            arity = "0..1",
-            paramLabel = "CLUSTER",
-            description = "Name of the cluster. Default: scope in the configuration file.")
-    private @Nullable String scope;
+    @Mixin private ClusterArgument clusterArgument = new ClusterArgument();
 
     @Option(
             names = {"--wait"},
@@ -144,7 +141,7 @@ public abstract class PauseCommand extends ControlCommand {
     @Override
     public void run(DcsOptions store) throws DcsOptions.CommandException {
         PauseNote note = note();
-        ClusterContext place = place(store, scope);
+        ClusterContext place = place(store, clusterArgument.name);
         boolean worded = !note.equals(PauseNote.NONE);
         if (place.isPaused() == paused && !worded) {
             throw new DcsOptions.CommandException(

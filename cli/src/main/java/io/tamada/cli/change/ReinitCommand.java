@@ -3,7 +3,6 @@ package io.tamada.cli.change;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.command.ControlCommand;
 import io.tamada.command.DcsOptions;
-import io.tamada.command.ExitCodes;
 import io.tamada.command.GroupedAs;
 import io.tamada.command.MemberApi;
 import io.tamada.command.MemberOption;
@@ -77,8 +76,7 @@ public final class ReinitCommand extends ControlCommand {
         List<Member> members = members(place, RoleChoice.REPLICA, wanted);
         if (wanted.isEmpty()) {
             if (!prompts()) {
-                throw new DcsOptions.CommandException(
-                        ExitCodes.BAD_CONFIGURATION,
+                throw DcsOptions.CommandException.usage(
                         "with %s, name the standbys to reinitialize: --member NAME"
                                 .formatted(force ? "--force" : "--yes"));
             }

@@ -2,7 +2,6 @@ package io.tamada.cli.change;
 
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
-import io.tamada.command.ExitCodes;
 import io.tamada.command.FormatOption;
 import io.tamada.command.GroupedAs;
 import io.tamada.command.MemberRows;
@@ -49,8 +48,7 @@ public final class RemoveCommand extends DcsCommand {
     @Override
     public void run(DcsOptions store) throws DcsOptions.CommandException {
         if (scope.replace("/", "").isBlank()) {
-            throw new DcsOptions.CommandException(
-                    ExitCodes.BAD_CONFIGURATION,
+            throw DcsOptions.CommandException.usage(
                     "found '" + scope + "', expected the name of one cluster");
         }
         DcsSettings settings = store.settings();

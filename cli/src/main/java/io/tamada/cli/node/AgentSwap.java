@@ -4,7 +4,6 @@ import io.tamada.agent.run.SingleAgentCheck;
 import io.tamada.agent.run.StandInMark;
 import io.tamada.agent.run.Version;
 import io.tamada.command.DcsOptions.CommandException;
-import io.tamada.command.ExitCodes;
 import io.tamada.command.MemberApi;
 import io.tamada.command.WatchOptions;
 import io.tamada.config.AgentSettings;
@@ -178,8 +177,7 @@ final class AgentSwap {
             var _ = api.get(Member.at(self.name(), url), "/health");
             return standIn;
         } catch (TlsFileException unusable) {
-            throw new CommandException(
-                    ExitCodes.BAD_CONFIGURATION, "restapi: " + unusable.getMessage());
+            throw CommandException.usage("restapi: " + unusable.getMessage());
         }
     }
 

@@ -2,7 +2,6 @@ package io.tamada.cli.node;
 
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
-import io.tamada.command.ExitCodes;
 import io.tamada.command.GroupedAs;
 import io.tamada.command.NodeOnly;
 import io.tamada.command.SingleMemberOption;
@@ -52,8 +51,7 @@ public final class LeaveCommand extends DcsCommand {
             new LocalDeparture(store.localAgent(), this::printMessage).run(this::confirm);
         } else if (name.isBlank() || name.length() > NAME_LIMIT) {
             // A script's unset variable must not remove the local node.
-            throw new DcsOptions.CommandException(
-                    ExitCodes.BAD_CONFIGURATION,
+            throw DcsOptions.CommandException.usage(
                     "NAME: found %d characters, expected the name of a member, of 1 to %d characters"
                             .formatted(name.strip().length(), NAME_LIMIT));
         } else {

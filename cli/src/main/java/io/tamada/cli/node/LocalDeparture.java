@@ -2,7 +2,6 @@ package io.tamada.cli.node;
 
 import io.tamada.agent.run.SingleAgentCheck;
 import io.tamada.command.DcsOptions.CommandException;
-import io.tamada.command.ExitCodes;
 import io.tamada.command.Systemctl;
 import io.tamada.config.AgentSettings;
 import io.tamada.node.NodeVolume;
@@ -27,8 +26,7 @@ record LocalDeparture(@Nullable AgentSettings agent, Consumer<String> out) {
         Path volume = NodeVolume.of(agent);
         if (!NodeVolume.hasNode(volume)
                 || !System.getenv().getOrDefault("ETCD_HOSTS", "").isBlank()) {
-            throw new CommandException(
-                    ExitCodes.BAD_CONFIGURATION,
+            throw CommandException.usage(
                     ("found no node with managed etcd in %s. To remove a member that uses an"
                                     + " external etcd (etcd3 or ETCD_HOSTS), or a node of another"
                                     + " machine, stop it and run: tamada node remove NAME")

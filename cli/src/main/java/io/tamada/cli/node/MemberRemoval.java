@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.EtcdMembershipReader;
-import io.tamada.command.ExitCodes;
 import io.tamada.command.LeaderHistory;
 import io.tamada.command.MemberApi;
 import io.tamada.command.Prompter;
@@ -78,8 +77,7 @@ final class MemberRemoval {
                 case RemovalResult.Refused(String reason) -> throw new CommandException(1, reason);
                 case RemovalResult.LeaseNotExpired(MemberName name) -> throw stillRegistered(name);
                 case RemovalResult.Unknown(List<String> known) ->
-                        throw new CommandException(
-                                ExitCodes.BAD_CONFIGURATION,
+                        throw CommandException.usage(
                                 "NAME: found '%s', expected a member of the cluster %s: %s"
                                         .formatted(typed, scope, String.join(", ", known)));
             }

@@ -4,7 +4,6 @@ import io.tamada.agent.run.SingleAgentCheck;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
-import io.tamada.command.ExitCodes;
 import io.tamada.command.GroupedAs;
 import io.tamada.command.NodeOnly;
 import io.tamada.command.Systemctl;
@@ -65,7 +64,7 @@ public final class RestartAgentCommand extends DcsCommand {
             }
             // The kernel lets only processes of one user share a port.
             if (Privileges.dropFor(data) instanceof Privileges.Refused(String why)) {
-                throw new CommandException(ExitCodes.BAD_CONFIGURATION, why);
+                throw CommandException.usage(why);
             }
             Duration away = new AgentSwap(settings, cluster, agent).run();
             print(

@@ -1,7 +1,6 @@
 package io.tamada.cli.query;
 
 import io.tamada.command.DcsOptions;
-import io.tamada.command.ExitCodes;
 import java.net.URI;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -106,8 +105,7 @@ public final class ConnectionString {
 
     /// The message does not quote the string, because it may contain a password.
     private static DcsOptions.CommandException wrong() {
-        return new DcsOptions.CommandException(
-                ExitCodes.BAD_CONFIGURATION,
+        return DcsOptions.CommandException.usage(
                 "--dsn: found an invalid value, expected a connection string such as"
                         + " 'host=/var/run/postgresql user=postgres'");
     }

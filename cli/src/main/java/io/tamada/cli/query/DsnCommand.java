@@ -1,5 +1,6 @@
 package io.tamada.cli.query;
 
+import io.tamada.command.ClusterArgument;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.GroupedAs;
@@ -11,8 +12,8 @@ import io.tamada.core.net.HostPort;
 import io.tamada.rest.api.Unaudited;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /// Prints the address of a member's PostgreSQL server.
 @Unaudited
@@ -31,11 +32,7 @@ import picocli.CommandLine.Parameters;
         })
 public final class DsnCommand extends DcsCommand {
 
-    @Parameters(
-            arity = "0..1",
-            paramLabel = "CLUSTER",
-            description = "Name of the cluster. Default: scope in the configuration file.")
-    private @Nullable String scope;
+    @Mixin private ClusterArgument clusterArgument = new ClusterArgument();
 
     @Option(
             names = {"-r", "--role"},
@@ -58,7 +55,8 @@ public final class DsnCommand extends DcsCommand {
         DcsSettings settings = store.settings();
         Member found =
                 RoleChoice.pick(
-                        DcsOptions.read(settings, DcsOptions.scope(scope, settings)).view(),
+                        DcsOptions.read(settings, DcsOptions.scope(clusterArgument.name, settings))
+                                .view(),
                         role,
                         member);
         HostPort address =

@@ -1,5 +1,6 @@
 package io.tamada.cli.query;
 
+import io.tamada.command.ClusterArgument;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.GroupedAs;
 import io.tamada.command.MemberRows;
@@ -23,7 +24,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /// Runs SQL on a member's server. As in patronictl, `-c` and `-d` mean the SQL command and the
 /// database here, so the short options that locate the cluster must precede the command's name.
@@ -59,11 +59,7 @@ public final class QueryCommand extends OperatorCommand {
                     "Address of etcd, which overrides the configuration file. Default: $DCS_URL.")
     private @Nullable String dcs;
 
-    @Parameters(
-            arity = "0..1",
-            paramLabel = "CLUSTER",
-            description = "Name of the cluster. Default: scope in the configuration file.")
-    private @Nullable String scope;
+    @Mixin private ClusterArgument clusterArgument = new ClusterArgument();
 
     @Option(
             names = {"-c", "--command"},
@@ -146,7 +142,7 @@ public final class QueryCommand extends OperatorCommand {
                         database,
                         System.getenv());
         DcsSettings settings = store.settings();
-        String name = DcsOptions.scope(scope, settings);
+        String name = DcsOptions.scope(clusterArgument.name, settings);
         do {
             Member asked = RoleChoice.pick(DcsOptions.read(settings, name).view(), role, member);
             show(asked, login, sql);

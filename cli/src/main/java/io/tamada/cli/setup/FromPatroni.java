@@ -49,8 +49,7 @@ final class FromPatroni {
     private void take(Path source, NodeService service, boolean force)
             throws IOException, DcsOptions.CommandException {
         if (Files.isDirectory(source)) {
-            throw new DcsOptions.CommandException(
-                    ExitCodes.BAD_CONFIGURATION,
+            throw DcsOptions.CommandException.usage(
                     source + ": found a directory, expected Patroni's YAML file");
         }
         PatroniService.HostServices machine = PatroniService.HostServices.local();
@@ -131,8 +130,7 @@ final class FromPatroni {
         Path file = service.file();
         byte[] content = Files.readAllBytes(source);
         if (Files.isDirectory(file)) {
-            throw new DcsOptions.CommandException(
-                    ExitCodes.BAD_CONFIGURATION,
+            throw DcsOptions.CommandException.usage(
                     file + ": found a directory, expected the name of a file to write");
         }
         boolean isThere = Files.exists(file) && Arrays.equals(content, Files.readAllBytes(file));

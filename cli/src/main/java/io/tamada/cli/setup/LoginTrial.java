@@ -2,7 +2,6 @@ package io.tamada.cli.setup;
 
 import io.tamada.command.ClusterAccount;
 import io.tamada.command.DcsOptions.CommandException;
-import io.tamada.command.ExitCodes;
 import io.tamada.command.Obstacles;
 import io.tamada.command.OperatorIdentity;
 import io.tamada.config.AgentSettings;
@@ -59,7 +58,7 @@ record LoginTrial(RunningCluster cluster, CaCertificate ca, int major, Obstacles
         }
         text.append(
                 "Nothing was changed. `tamada node join-command` on a running node prints a line with the current passwords.");
-        return new CommandException(ExitCodes.BAD_CONFIGURATION, text.toString());
+        return CommandException.usage(text.toString());
     }
 
     private boolean apiRejects(AgentSettings settings) {

@@ -2,7 +2,6 @@ package io.tamada.cli.setup;
 
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
-import io.tamada.command.ExitCodes;
 import io.tamada.command.Obstacles;
 import io.tamada.command.PathCheck;
 import io.tamada.config.DcsSettings;
@@ -41,16 +40,14 @@ final class MachineCheck {
                 var _ = PgBouncerRelease.find(null);
             }
         } catch (IOException missing) {
-            throw new CommandException(
-                    ExitCodes.BAD_CONFIGURATION, "--pooling: " + missing.getMessage());
+            throw CommandException.usage("--pooling: " + missing.getMessage());
         }
         try {
             if (plan.etcd().isEmpty()) {
                 var _ = EtcdBinary.find(System.getenv("PATH"));
             }
         } catch (IOException missing) {
-            throw new CommandException(
-                    ExitCodes.BAD_CONFIGURATION,
+            throw CommandException.usage(
                     missing.getMessage() + ", or specify an external etcd with --etcd");
         }
     }

@@ -2,7 +2,6 @@ package io.tamada.cli.setup;
 
 import io.tamada.command.ClusterAccount;
 import io.tamada.command.DcsOptions.CommandException;
-import io.tamada.command.ExitCodes;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.DcsSettings;
 import io.tamada.config.SettingTrees;
@@ -81,8 +80,7 @@ record NodeDraft(NodePlan plan, String text, AgentSettings settings, DcsSettings
     }
 
     private static CommandException refused(List<String> errors, Path file) {
-        return new CommandException(
-                ExitCodes.BAD_CONFIGURATION,
+        return CommandException.usage(
                 String.join("\n", errors).replace(file.toString(), "the new configuration"));
     }
 }

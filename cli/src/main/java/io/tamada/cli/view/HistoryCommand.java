@@ -1,5 +1,6 @@
 package io.tamada.cli.view;
 
+import io.tamada.command.ClusterArgument;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.FormatOption;
@@ -10,10 +11,8 @@ import io.tamada.rest.api.Unaudited;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Parameters;
 
 /// Shows the timeline history, which has an entry for each failover and switchover.
 @Unaudited
@@ -28,11 +27,7 @@ import picocli.CommandLine.Parameters;
         footer = {"  tamada cluster history", "  tamada cluster history --format json"})
 public final class HistoryCommand extends DcsCommand {
 
-    @Parameters(
-            arity = "0..1",
-            paramLabel = "CLUSTER",
-            description = "Name of the cluster. Default: scope in the configuration file.")
-    private @Nullable String scope;
+    @Mixin private ClusterArgument clusterArgument = new ClusterArgument();
 
     @Mixin private FormatOption output = new FormatOption();
 
@@ -40,7 +35,8 @@ public final class HistoryCommand extends DcsCommand {
     public void run(DcsOptions store) throws DcsOptions.CommandException {
         DcsSettings settings = store.settings();
         var cluster =
-                DcsOptions.read(settings, List.of(DcsOptions.scope(scope, settings))).getFirst();
+                DcsOptions.read(settings, List.of(DcsOptions.scope(clusterArgument.name, settings)))
+                        .getFirst();
         List<List<Object>> rows = new ArrayList<>();
         for (TimelineHistory.Entry entry : cluster.seen().view().history().entries()) {
             rows.add(

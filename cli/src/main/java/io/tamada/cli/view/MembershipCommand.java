@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DocumentFormatOption;
-import io.tamada.command.ExitCodes;
 import io.tamada.command.GroupedAs;
 import io.tamada.command.MajorityAdvice;
 import io.tamada.command.MemberApi;
@@ -57,8 +56,7 @@ public final class MembershipCommand extends DcsCommand {
     @Override
     public void run(DcsOptions store) throws DcsOptions.CommandException {
         if (part != null && !part.toLowerCase(Locale.ROOT).equals(PLAN)) {
-            throw new DcsOptions.CommandException(
-                    ExitCodes.BAD_CONFIGURATION,
+            throw DcsOptions.CommandException.usage(
                     "found " + part + ", expected plan or no argument");
         }
         DcsSettings settings = store.settings();

@@ -2,9 +2,9 @@ package io.tamada.cli.view;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tamada.command.ClusterArgument;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
-import io.tamada.command.ExitCodes;
 import io.tamada.command.GroupedAs;
 import io.tamada.command.OutputFormat;
 import io.tamada.config.DcsSettings;
@@ -20,8 +20,8 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /// Shows the dynamic configuration or the history of its changes.
 @Unaudited
@@ -35,11 +35,7 @@ public final class ShowConfigCommand extends DcsCommand {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    @Parameters(
-            arity = "0..1",
-            paramLabel = "CLUSTER",
-            description = "Name of the cluster. Default: scope in the configuration file.")
-    private @Nullable String scope;
+    @Mixin private ClusterArgument clusterArgument = new ClusterArgument();
 
     @Option(
             names = {"--history"},
@@ -59,14 +55,13 @@ public final class ShowConfigCommand extends DcsCommand {
     @Override
     public void run(DcsOptions store) throws DcsOptions.CommandException {
         DcsSettings settings = store.settings();
-        String name = DcsOptions.scope(scope, settings);
+        String name = DcsOptions.scope(clusterArgument.name, settings);
         if (history) {
             showHistory(settings, name);
             return;
         }
         if (format == OutputFormat.TSV) {
-            throw new DcsOptions.CommandException(
-                    ExitCodes.BAD_CONFIGURATION, "--format tsv can be used only with --history");
+            throw DcsOptions.CommandException.usage("--format tsv can be used only with --history");
         }
         StoredConfig config = DcsOptions.read(settings, List.of(name)).getFirst().seen().config();
         if (config == null) {

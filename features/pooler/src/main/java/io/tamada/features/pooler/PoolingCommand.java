@@ -3,7 +3,6 @@ package io.tamada.features.pooler;
 import com.fasterxml.jackson.databind.node.NullNode;
 import io.tamada.command.ControlCommand;
 import io.tamada.command.DcsOptions;
-import io.tamada.command.ExitCodes;
 import io.tamada.command.GroupedAs;
 import io.tamada.command.MemberApi;
 import io.tamada.command.OutputFormat;
@@ -204,8 +203,7 @@ final class PoolingCommand extends ControlCommand {
     private static int atLeast(int least, String option, int value)
             throws DcsOptions.CommandException {
         if (value < least) {
-            throw new DcsOptions.CommandException(
-                    ExitCodes.BAD_CONFIGURATION,
+            throw DcsOptions.CommandException.usage(
                     "%s: found %d, expected %d or more".formatted(option, value, least));
         }
         return value;

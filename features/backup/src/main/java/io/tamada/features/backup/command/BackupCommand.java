@@ -6,7 +6,6 @@ import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.DocumentFormatOption;
-import io.tamada.command.ExitCodes;
 import io.tamada.command.HelpGroup;
 import io.tamada.command.NodeOnly;
 import io.tamada.command.OperatorIdentity;
@@ -141,8 +140,7 @@ public final class BackupCommand extends DcsCommand {
         @Override
         void run(ClusterBackups backups, DcsOptions store) throws CommandException {
             if (printsDocument() && !noWait.waits()) {
-                throw new CommandException(
-                        ExitCodes.BAD_CONFIGURATION,
+                throw CommandException.usage(
                         "--format prints the finished backup, so it cannot be combined with --no-wait");
             }
             var request = new BackupRequest(full, keep, note);

@@ -4,7 +4,6 @@ import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.DocumentFormatOption;
-import io.tamada.command.ExitCodes;
 import io.tamada.command.NodeOnly;
 import io.tamada.command.TextTable;
 import io.tamada.config.SafeText;
@@ -92,12 +91,12 @@ final class ChangesCommand extends DcsCommand {
         Instant end = to == null ? now : time("--to", to, now);
         Instant start = from == null ? end.minus(DEFAULT_PERIOD) : time("--from", from, now);
         if (!start.isBefore(end)) {
-            throw refusal(
+            throw CommandException.invalid(
                     "--from",
                     RestoreTargets.shown(start),
                     "a time before " + RestoreTargets.shown(end));
         } else if (minRows < 1) {
-            throw refusal("--min-rows", minRows, "a number of at least 1");
+            throw CommandException.invalid("--min-rows", minRows, "a number of at least 1");
         }
         LocalNode node = LocalNode.open(this, store);
         LocalNode.dropPrivileges(
@@ -128,7 +127,8 @@ final class ChangesCommand extends DcsCommand {
         Set<Integer> timelines = new TreeSet<>();
         catalog.all().forEach(version -> timelines.addAll(version.archive().timelines()));
         if (timeline != null && !timelines.contains(timeline)) {
-            throw refusal("--timeline", timeline, "one of the archived timelines " + timelines);
+            throw CommandException.invalid(
+                    "--timeline", timeline, "one of the archived timelines " + timelines);
         }
         progress("Reading the archived WAL.\n");
         int current = marker == null ? catalog.newestTimeline() : marker.segment().timeline();
@@ -212,13 +212,7 @@ final class ChangesCommand extends DcsCommand {
                 instanceof RestoreTarget.AtTime(Instant time)) {
             return time;
         }
-        throw refusal(
+        throw CommandException.invalid(
                 option, SafeText.text(text), "a time such as \"2027-01-31 14:30\" or \"6h ago\"");
-    }
-
-    private static CommandException refusal(String option, Object found, String expected) {
-        return new CommandException(
-                ExitCodes.BAD_CONFIGURATION,
-                "%s: found %s, expected %s".formatted(option, found, expected));
     }
 }

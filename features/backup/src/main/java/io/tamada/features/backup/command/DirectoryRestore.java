@@ -2,7 +2,6 @@ package io.tamada.features.backup.command;
 
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
-import io.tamada.command.ExitCodes;
 import io.tamada.command.OperatorCommand;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.scratch.MemberConfigFile;
@@ -61,8 +60,7 @@ final class DirectoryRestore {
             if (!remove) {
                 restore(command, store, target, scratch);
             } else if (target.given() != null || readOnly) {
-                throw new CommandException(
-                        ExitCodes.BAD_CONFIGURATION,
+                throw CommandException.usage(
                         "--remove: found %s, expected only --to-dir DIR"
                                 .formatted(
                                         Objects.requireNonNullElse(target.given(), "--read-only")));
@@ -154,8 +152,6 @@ final class DirectoryRestore {
     }
 
     private static CommandException refusal(Object found, String expected) {
-        return new CommandException(
-                ExitCodes.BAD_CONFIGURATION,
-                "--to-dir: found %s, expected %s".formatted(found, expected));
+        return CommandException.usage("--to-dir: found %s, expected %s".formatted(found, expected));
     }
 }

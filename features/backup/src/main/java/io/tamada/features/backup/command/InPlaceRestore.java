@@ -3,7 +3,6 @@ package io.tamada.features.backup.command;
 import io.tamada.command.ApiResult;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
-import io.tamada.command.ExitCodes;
 import io.tamada.command.OperatorCommand;
 import io.tamada.command.ReadableUnits;
 import io.tamada.core.member.Member;
@@ -149,6 +148,6 @@ final class InPlaceRestore {
     }
 
     private static CommandException invalid(String message) {
-        return new CommandException(ExitCodes.BAD_CONFIGURATION, message);
+        return CommandException.usage(message);
     }
 }

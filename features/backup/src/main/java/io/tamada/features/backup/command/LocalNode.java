@@ -2,7 +2,6 @@ package io.tamada.features.backup.command;
 
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
-import io.tamada.command.ExitCodes;
 import io.tamada.command.OperatorCommand;
 import io.tamada.command.ShellWord;
 import io.tamada.config.AgentSettings;
@@ -50,8 +49,7 @@ record LocalNode(OperatorCommand command, InstanceSettings member, ClusterView c
         AgentSettings agent = store.requireAgent();
         Path binaries = SettingsMapping.binDirectory(agent);
         if (binaries == null) {
-            throw new CommandException(
-                    ExitCodes.BAD_CONFIGURATION,
+            throw CommandException.usage(
                     "postgresql.bin_dir: found no PostgreSQL, expected the directory of its binaries");
         }
         InstanceSettings member = SettingsMapping.postgres(() -> agent, binaries);
@@ -77,7 +75,7 @@ record LocalNode(OperatorCommand command, InstanceSettings member, ClusterView c
     /// Makes a process of root continue as the owner of a directory.
     static void dropPrivileges(Path owned) throws CommandException {
         if (Privileges.dropFor(owned) instanceof Privileges.Refused(String reason)) {
-            throw new CommandException(ExitCodes.BAD_CONFIGURATION, reason);
+            throw CommandException.usage(reason);
         }
     }
 

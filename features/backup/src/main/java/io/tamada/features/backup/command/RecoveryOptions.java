@@ -1,7 +1,6 @@
 package io.tamada.features.backup.command;
 
 import io.tamada.command.DcsOptions.CommandException;
-import io.tamada.command.ExitCodes;
 import io.tamada.features.backup.recovery.RecoveryChoices;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,9 +43,7 @@ public final class RecoveryOptions {
         for (String setting : settings) {
             String[] parts = setting.split("=", 2);
             if (parts.length < 2) {
-                throw new CommandException(
-                        ExitCodes.BAD_CONFIGURATION,
-                        "--set: found no equals sign, expected NAME=VALUE");
+                throw CommandException.usage("--set: found no equals sign, expected NAME=VALUE");
             }
             // The name and the value may be spelled as on the command line or in a file of
             // PostgreSQL.
@@ -60,7 +57,7 @@ public final class RecoveryOptions {
                         values);
         String problem = choices.problem("--base-backup", "--set");
         if (problem != null) {
-            throw new CommandException(ExitCodes.BAD_CONFIGURATION, problem);
+            throw CommandException.usage(problem);
         }
         return choices;
     }

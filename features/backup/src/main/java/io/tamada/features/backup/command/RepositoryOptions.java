@@ -1,7 +1,6 @@
 package io.tamada.features.backup.command;
 
 import io.tamada.command.DcsOptions.CommandException;
-import io.tamada.command.ExitCodes;
 import io.tamada.command.Prompter;
 import io.tamada.features.backup.repository.Repository;
 import io.tamada.features.backup.repository.RepositorySecrets;
@@ -138,7 +137,7 @@ public final class RepositoryOptions {
 
     private static void refuse(@Nullable String problem) throws CommandException {
         if (problem != null) {
-            throw new CommandException(ExitCodes.BAD_CONFIGURATION, problem);
+            throw CommandException.usage(problem);
         }
     }
 }

@@ -4,7 +4,6 @@ import io.tamada.command.CommandGroup;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
-import io.tamada.command.ExitCodes;
 import io.tamada.command.HelpGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -31,8 +30,7 @@ public final class RestoreCommand extends DcsCommand {
     @Override
     public void run(DcsOptions store) throws CommandException {
         if (toDirectory.isRequested() == inPlace.isRequested()) {
-            throw new CommandException(
-                    ExitCodes.BAD_CONFIGURATION,
+            throw CommandException.usage(
                     "restore: found %s, expected either --to-dir DIR or --in-place, each with its own options"
                             .formatted(
                                     inPlace.isRequested()

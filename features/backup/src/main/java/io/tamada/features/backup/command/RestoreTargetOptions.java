@@ -1,7 +1,6 @@
 package io.tamada.features.backup.command;
 
 import io.tamada.command.DcsOptions.CommandException;
-import io.tamada.command.ExitCodes;
 import io.tamada.features.backup.catalog.RestoreTarget;
 import io.tamada.features.backup.catalog.RestoreTargets;
 import java.time.Instant;
@@ -50,8 +49,7 @@ public final class RestoreTargetOptions {
         }
         RestoreTarget target = RestoreTargets.parse(at, Instant.now(), ZoneId.systemDefault());
         if (target == null) {
-            throw new CommandException(
-                    ExitCodes.BAD_CONFIGURATION,
+            throw CommandException.usage(
                     "--at: found '%.80s', expected %s. A local time at which the clocks change needs an offset."
                             .formatted(at, RestoreTargets.EXPECTED));
         }
@@ -61,8 +59,7 @@ public final class RestoreTargetOptions {
     /// Returns null unless the user has chosen a timeline.
     public @Nullable Integer timeline() throws CommandException {
         if (timeline != null && timeline < 1) {
-            throw new CommandException(
-                    ExitCodes.BAD_CONFIGURATION,
+            throw CommandException.usage(
                     "--timeline: found %d, expected a number of at least 1".formatted(timeline));
         }
         return timeline;

@@ -1,7 +1,6 @@
 package io.tamada.features.backup.command;
 
 import io.tamada.command.DcsOptions.CommandException;
-import io.tamada.command.ExitCodes;
 import io.tamada.command.OperatorCommand;
 import io.tamada.command.ReadableUnits;
 import io.tamada.features.backup.catalog.BackupEntry;
@@ -223,8 +222,7 @@ final class TemporaryRestore {
             isUnchanged = false;
         }
         if (!isUnchanged) {
-            throw new CommandException(
-                    ExitCodes.BAD_CONFIGURATION,
+            throw CommandException.usage(
                     "--to-dir: found %s, whose temporary server may have your changes, expected a running server that has not been written to. Use --remove first."
                             .formatted(directory.root()));
         }
@@ -252,7 +250,7 @@ final class TemporaryRestore {
                 choices.baseBackup())) {
             case RestorePlanner.RestoreChoice.Reachable(RestorePlan plan) -> plan;
             case RestorePlanner.RestoreChoice.Unreachable(String reason) ->
-                    throw new CommandException(ExitCodes.BAD_CONFIGURATION, reason);
+                    throw CommandException.usage(reason);
         };
     }
 

@@ -1,7 +1,6 @@
 package io.tamada.features.backup.newnode;
 
 import io.tamada.command.DcsOptions.CommandException;
-import io.tamada.command.ExitCodes;
 import io.tamada.command.Obstacles;
 import io.tamada.command.PathCheck;
 import io.tamada.features.backup.repository.BackupException;
@@ -25,8 +24,7 @@ final class BackupMachineCheck {
         try {
             PgBackRestProgram.find().requireSupportFor(postgresMajor);
         } catch (BackupException missing) {
-            throw new CommandException(
-                    ExitCodes.BAD_CONFIGURATION, option + ": " + missing.reason());
+            throw CommandException.usage(option + ": " + missing.reason());
         }
     }
 

@@ -1,7 +1,6 @@
 package io.tamada.features.backup.newnode;
 
 import io.tamada.command.DcsOptions.CommandException;
-import io.tamada.command.ExitCodes;
 import io.tamada.command.Prompter;
 import io.tamada.features.backup.command.RepositoryOptions;
 import io.tamada.features.backup.repository.Repository;
@@ -67,7 +66,7 @@ record BackupPrompts(
                         ? null
                         : RepositoryPlacement.problem(destination.repository(), data);
         if (problem != null) {
-            throw new CommandException(ExitCodes.BAD_CONFIGURATION, problem);
+            throw CommandException.usage(problem);
         }
         return destination;
     }

@@ -2,7 +2,6 @@ package io.tamada.features.backup.newnode;
 
 import io.tamada.command.ClusterAccount;
 import io.tamada.command.DcsOptions.CommandException;
-import io.tamada.command.ExitCodes;
 import io.tamada.command.NodeFile;
 import io.tamada.command.Obstacles;
 import io.tamada.command.PathCheck;
@@ -82,7 +81,7 @@ record NodeRestore(
             return switch (RestorePlanner.startingFrom(choice, choices.baseBackup())) {
                 case RestorePlanner.RestoreChoice.Reachable(RestorePlan plan) -> plan;
                 case RestorePlanner.RestoreChoice.Unreachable(String reason) ->
-                        throw new CommandException(ExitCodes.BAD_CONFIGURATION, reason);
+                        throw CommandException.usage(reason);
             };
         }
     }
@@ -125,8 +124,7 @@ record NodeRestore(
                 reason.contains("Permission denied")
                         ? "\nThe repository is read as the owner of the data directory. Give a copy to that user, for example with chown -R postgres: DIRECTORY."
                         : "";
-        return new CommandException(
-                ExitCodes.BAD_CONFIGURATION, "--restore-from: " + reason + hint);
+        return CommandException.usage("--restore-from: " + reason + hint);
     }
 
     /// Refuses directories that contain anything but an unfinished restore. The state directory of

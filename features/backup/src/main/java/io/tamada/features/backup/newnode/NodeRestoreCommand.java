@@ -3,7 +3,6 @@ package io.tamada.features.backup.newnode;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
-import io.tamada.command.ExitCodes;
 import io.tamada.command.GroupedAs;
 import io.tamada.command.NodeOnly;
 import io.tamada.command.Obstacles;
@@ -170,7 +169,7 @@ public final class NodeRestoreCommand extends DcsCommand {
         String problem =
                 repository.problem() != null ? repository.problem() : secrets.problem(repository);
         if (problem != null) {
-            throw new CommandException(ExitCodes.BAD_CONFIGURATION, "RESTORE_FROM: " + problem);
+            throw CommandException.usage("RESTORE_FROM: " + problem);
         }
         return new RepositoryAccess(repository, secrets);
     }

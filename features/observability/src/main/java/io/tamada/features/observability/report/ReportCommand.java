@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
-import io.tamada.command.ExitCodes;
 import io.tamada.command.GroupedAs;
 import io.tamada.command.MemberApi;
 import io.tamada.command.MembersWithoutDcs;
@@ -208,8 +207,7 @@ public final class ReportCommand extends DcsCommand {
                 zip.write(redaction.file(one.getValue()).getBytes(StandardCharsets.UTF_8));
             }
         } catch (IOException failure) {
-            throw new CommandException(
-                    ExitCodes.BAD_CONFIGURATION,
+            throw CommandException.usage(
                     "--output: " + FileFailure.text(failure) + "; expected a new file");
         }
     }

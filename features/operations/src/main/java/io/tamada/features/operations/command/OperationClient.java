@@ -3,7 +3,6 @@ package io.tamada.features.operations.command;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.command.ApiResult;
 import io.tamada.command.DcsOptions.CommandException;
-import io.tamada.command.ExitCodes;
 import io.tamada.command.OperatorIdentity;
 import io.tamada.command.RemoteCluster;
 import io.tamada.command.StoreConnection;
@@ -90,7 +89,7 @@ public final class OperationClient implements AutoCloseable {
                 yield planned;
             }
             case PlanResult.InvalidParameters(String message) ->
-                    throw new CommandException(ExitCodes.BAD_CONFIGURATION, message);
+                    throw CommandException.usage(message);
             case PlanResult.NotPossible(String message) -> throw new CommandException(1, message);
             case PlanResult.NothingToDo(String message) -> {
                 out.accept(message + "\n");
@@ -209,7 +208,7 @@ public final class OperationClient implements AutoCloseable {
             case OperationStore.StartResult.Conflict(String message) ->
                     throw new CommandException(1, message + " See tamada operation list.");
             case OperationStore.StartResult.TooLarge(String message) ->
-                    throw new CommandException(ExitCodes.BAD_CONFIGURATION, message);
+                    throw CommandException.usage(message);
         }
         return id;
     }
@@ -361,8 +360,7 @@ public final class OperationClient implements AutoCloseable {
     static StoredOperation existing(String id, @Nullable StoredOperation stored)
             throws CommandException {
         if (stored == null) {
-            throw new CommandException(
-                    ExitCodes.BAD_CONFIGURATION,
+            throw CommandException.usage(
                     "ID: found '%s', expected an ID that tamada operation list shows"
                             .formatted(
                                     id.length() <= MAX_QUOTED_LENGTH

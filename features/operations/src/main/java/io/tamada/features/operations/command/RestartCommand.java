@@ -3,7 +3,6 @@ package io.tamada.features.operations.command;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.command.CommandGroup;
 import io.tamada.command.DcsOptions;
-import io.tamada.command.ExitCodes;
 import io.tamada.command.HelpGroup;
 import io.tamada.command.MemberApi;
 import io.tamada.command.MembersCommand;
@@ -188,7 +187,7 @@ public final class RestartCommand extends MembersCommand {
     private static void refuseIf(boolean invalid, String message)
             throws DcsOptions.CommandException {
         if (invalid) {
-            throw new DcsOptions.CommandException(ExitCodes.BAD_CONFIGURATION, message);
+            throw DcsOptions.CommandException.usage(message);
         }
     }
 
