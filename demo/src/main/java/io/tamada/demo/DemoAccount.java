@@ -9,41 +9,32 @@ import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.UserPrincipal;
 import java.nio.file.attribute.UserPrincipalNotFoundException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The user that runs the demo's processes and owns its files. This is the calling user, or
 /// `postgres` if the caller is root, because PostgreSQL refuses to run as root.
-sealed interface DemoAccount {
+///
+/// @param user null for the calling user, which already owns the files that it creates.
+record DemoAccount(@Nullable UserPrincipal user, @Nullable GroupPrincipal group) {
+
+    static final DemoAccount CALLER = new DemoAccount(null, null);
+
+    private static final String USER = "postgres";
 
     /// Returns the arguments to put before a command so that it runs as this user.
-    List<String> prefix();
-
-    void own(Path path) throws IOException;
-
-    record Own() implements DemoAccount {
-        @Override
-        public List<String> prefix() {
-            return List.of();
-        }
-
-        @Override
-        public void own(Path path) {
-            // The calling user already owns the files that it creates.
-        }
+    List<String> prefix() {
+        return user == null || group == null
+                ? List.of()
+                : List.of(
+                        "setpriv",
+                        "--reuid=" + user.getName(),
+                        "--regid=" + group.getName(),
+                        "--init-groups",
+                        "--");
     }
 
-    record Unprivileged(UserPrincipal user, GroupPrincipal group) implements DemoAccount {
-        @Override
-        public List<String> prefix() {
-            return List.of(
-                    "setpriv",
-                    "--reuid=" + user.getName(),
-                    "--regid=" + group.getName(),
-                    "--init-groups",
-                    "--");
-        }
-
-        @Override
-        public void own(Path path) throws IOException {
+    void own(Path path) throws IOException {
+        if (user != null && group != null) {
             var view =
                     Files.getFileAttributeView(
                             path, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
@@ -52,15 +43,13 @@ sealed interface DemoAccount {
         }
     }
 
-    String USER = "postgres";
-
     static DemoAccount current() throws DemoFailure {
         if (!"root".equals(System.getProperty("user.name"))) {
-            return new Own();
+            return CALLER;
         }
         try {
             var lookup = Path.of("/").getFileSystem().getUserPrincipalLookupService();
-            return new Unprivileged(
+            return new DemoAccount(
                     lookup.lookupPrincipalByName(USER), lookup.lookupPrincipalByGroupName(USER));
         } catch (UserPrincipalNotFoundException _) {
             throw new DemoFailure(

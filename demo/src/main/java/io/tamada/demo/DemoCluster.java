@@ -70,7 +70,7 @@ final class DemoCluster {
         this.requests = new ProvisionerRequests(directory);
         this.agentAccount =
                 switch (settings.agentAccount()) {
-                    case AS_STARTED -> new DemoAccount.Own();
+                    case AS_STARTED -> DemoAccount.CALLER;
                     case UNPRIVILEGED -> account;
                 };
         Path socket = directory.root().resolve("haproxy.sock");

@@ -165,7 +165,7 @@ final class TableRescue implements AutoCloseable {
         Files.deleteIfExists(log);
         List<String> line = Stream.concat(program.stream(), arguments.stream()).toList();
         DemoProcess process =
-                DemoProcess.start(name, new DemoAccount.Own(), directory.root(), log, line);
+                DemoProcess.start(name, DemoAccount.CALLER, directory.root(), log, line);
         // The removal of the temporary server must not be terminated when the demo ends.
         running = arguments.contains("--remove") ? null : process;
         if (!process.endedWithin(COMMAND_TIMEOUT)) {

@@ -69,54 +69,42 @@ final class ConfigTrial {
             notes.add(
                     "PostgreSQL parameters were not checked: no PostgreSQL server is available on this machine");
         }
-        return new ServerConfigCheck(
-                () -> agent,
-                new ServerConfigCheck.CheckedServer() {
-                    @Override
-                    public SortedMap<String, String> refused(PostgresSection wanted) {
-                        return asked(
-                                local,
-                                it -> LocalParameters.refused(it, wanted),
-                                new TreeMap<>(),
-                                notes);
-                    }
-
-                    @Override
-                    public List<String> tooLittle(PostgresSection wanted) {
-                        return asked(
-                                local,
-                                it -> LocalParameters.tooLittle(it, wanted),
-                                List.of(),
-                                notes);
-                    }
-
-                    @Override
-                    public List<String> whyNoStart(PostgresSection wanted) {
-                        return asked(
-                                local,
-                                it -> LocalParameters.whyNoStart(it, wanted),
-                                List.of(),
-                                notes);
-                    }
-                });
+        return new ServerConfigCheck(() -> agent, new LocalServerTrial(local, notes));
     }
 
     private interface TrialQuery<T> {
-        T query(InstanceSettings server) throws IOException, InterruptedException;
+        T query(InstanceSettings server, PostgresSection wanted)
+                throws IOException, InterruptedException;
     }
 
-    private static <T> T asked(
-            @Nullable InstanceSettings server,
-            TrialQuery<T> question,
-            T unknown,
-            SortedSet<String> notes) {
-        try {
-            return server == null ? unknown : question.query(server);
-        } catch (IOException failure) {
-            notes.add("PostgreSQL parameters were not checked: " + failure.getMessage());
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
+    /// @param server null if this machine has none.
+    private record LocalServerTrial(@Nullable InstanceSettings server, SortedSet<String> notes)
+            implements ServerConfigCheck.CheckedServer {
+
+        @Override
+        public SortedMap<String, String> refused(PostgresSection wanted) {
+            return query(LocalParameters::refused, wanted, new TreeMap<>());
         }
-        return unknown;
+
+        @Override
+        public List<String> tooLittle(PostgresSection wanted) {
+            return query(LocalParameters::tooLittle, wanted, List.of());
+        }
+
+        @Override
+        public List<String> whyNoStart(PostgresSection wanted) {
+            return query(LocalParameters::whyNoStart, wanted, List.of());
+        }
+
+        private <T> T query(TrialQuery<T> query, PostgresSection wanted, T unknown) {
+            try {
+                return server == null ? unknown : query.query(server, wanted);
+            } catch (IOException failure) {
+                notes.add("PostgreSQL parameters were not checked: " + failure.getMessage());
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+            }
+            return unknown;
+        }
     }
 }

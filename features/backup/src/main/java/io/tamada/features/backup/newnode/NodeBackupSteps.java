@@ -11,12 +11,17 @@ import io.tamada.features.api.SetupExtension.ProvidedData;
 import io.tamada.features.api.SetupExtension.SetupOutcome;
 import io.tamada.features.api.SetupExtension.SetupRun;
 import io.tamada.features.api.SetupExtension.SetupSteps;
+import io.tamada.features.backup.repository.BackupException;
+import io.tamada.features.backup.repository.PgBackRestConfig;
+import io.tamada.features.backup.repository.PgBackRestProgram;
 import io.tamada.features.backup.repository.Repository;
+import io.tamada.features.backup.repository.RepositorySecrets;
 import io.tamada.features.backup.settings.BackupSettings;
 import io.tamada.platform.os.UnixUser;
 import io.tamada.postgres.settings.InstanceSettings;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
@@ -67,7 +72,7 @@ final class NodeBackupSteps implements SetupSteps {
     @Override
     public void checkPrograms(Path binDirectory) throws CommandException {
         if (destination != null) {
-            BackupMachineCheck.program("--backup-to", PathCheck.major(binDirectory));
+            requireProgram("--backup-to", PathCheck.major(binDirectory));
         }
     }
 
@@ -91,7 +96,7 @@ final class NodeBackupSteps implements SetupSteps {
         if (source == null) {
             Repository repository = BackupSettings.of(joined).repository();
             if (repository != null) {
-                BackupMachineCheck.joining(
+                checkJoining(
                         repository, cluster, data, PathCheck.major(binDirectory), owner, obstacles);
             }
             return null;
@@ -173,5 +178,48 @@ final class NodeBackupSteps implements SetupSteps {
                 "Backups are not set up yet%s. While the node is running, run:"
                         .formatted(isRestored ? ", and WAL accumulates until they are" : ""),
                 "  " + destination.setupCommand(commandLine));
+    }
+
+    /// Refuses a first node on which backups cannot be set up.
+    static void requireProgram(String option, int postgresMajor) throws CommandException {
+        try {
+            PgBackRestProgram.find().requireSupportFor(postgresMajor);
+        } catch (BackupException missing) {
+            throw CommandException.usage(option + ": " + missing.reason());
+        }
+    }
+
+    /// Warns about a joining node that could not archive WAL as the primary. The node can still be
+    /// a standby. It gets the keys of an S3 repository only after it has joined.
+    static void checkJoining(
+            Repository repository,
+            String cluster,
+            Path data,
+            int postgresMajor,
+            @Nullable UnixUser owner,
+            Obstacles obstacles) {
+        List<String> problems = new ArrayList<>();
+        try {
+            PgBackRestProgram.find().requireSupportFor(postgresMajor);
+        } catch (BackupException missing) {
+            problems.add(missing.reason());
+        }
+        String stanza =
+                new PgBackRestConfig(repository, RepositorySecrets.NONE, cluster, data).stanza();
+        if (!repository.isS3()
+                && !PathCheck.permits(
+                        owner, "-w", Path.of(repository.location(), "archive", stanza))) {
+            problems.add(
+                    "The owner of the data directory cannot write to the cluster's archive there. Mount the shared directory at this path.");
+        }
+        String ca = repository.s3CaFile();
+        if (!ca.isEmpty() && !PathCheck.permits(owner, "-r", Path.of(ca))) {
+            problems.add("The CA certificate %s cannot be read. Copy it here.".formatted(ca));
+        }
+        if (!problems.isEmpty()) {
+            obstacles.warn(
+                    "the cluster is backed up to %s, but this node could not archive WAL as the primary. %s"
+                            .formatted(repository.location(), String.join(" ", problems)));
+        }
     }
 }

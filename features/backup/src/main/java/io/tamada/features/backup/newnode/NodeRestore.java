@@ -202,7 +202,7 @@ record NodeRestore(
                         "PostgreSQL %d, which the cluster ran at the target: %s"
                                 .formatted(major, needed));
             }
-            BackupMachineCheck.program("--restore-from", major);
+            NodeBackupSteps.requireProgram("--restore-from", major);
             return new NodeRestore(source, plan, request.choices().settings(), owner, data);
         } catch (BackupException failure) {
             throw refusal(failure.reason());

@@ -123,13 +123,13 @@ class BackupPromptsTest {
         Repository repository = Repository.directory(root.toString());
         List<String> warnings = new ArrayList<>();
 
-        BackupMachineCheck.joining(
+        NodeBackupSteps.checkJoining(
                 repository, "main", Path.of("/data"), 15, null, new Obstacles(true, warnings::add));
         assertThat(warnings).singleElement().asString().contains("Mount the shared directory");
 
         warnings.clear();
         Files.createDirectories(root.resolve("archive/main"));
-        BackupMachineCheck.joining(
+        NodeBackupSteps.checkJoining(
                 repository, "main", Path.of("/data"), 15, null, new Obstacles(true, warnings::add));
         assertThat(warnings).noneMatch(warning -> warning.contains("Mount"));
     }
