@@ -21,7 +21,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Formats the members of one cluster as a table with patronictl's columns and terms.
-public final class MemberRows {
+public record MemberRows(String scope, ClusterView view) {
 
     /// The default port of a connection URL.
     public static final int POSTGRES_PORT = 5432;
@@ -41,16 +41,8 @@ public final class MemberRows {
                     "Replay LSN",
                     "Replay Lag");
 
-    private final ClusterView view;
-    private final String scope;
-
     public MemberRows(DcsOptions.Cluster cluster) {
         this(cluster.scope(), cluster.view());
-    }
-
-    public MemberRows(String scope, ClusterView view) {
-        this.scope = scope;
-        this.view = view;
     }
 
     public String write(OutputFormat format, boolean extended) {

@@ -1,5 +1,6 @@
 package io.tamada.command;
 
+import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.os.FileFailure;
 import io.tamada.platform.os.UnixUser;
 import java.io.IOException;
@@ -41,13 +42,7 @@ public final class NodeFile {
             if (directory != null) {
                 Files.createDirectories(directory);
             }
-            fresh =
-                    Files.createTempFile(
-                            directory,
-                            "tamada-",
-                            ".new",
-                            PosixFilePermissions.asFileAttribute(
-                                    PosixFilePermissions.fromString("rw-------")));
+            fresh = Files.createTempFile(directory, "tamada-", ".new", DurableFiles.PRIVATE_FILE);
             Files.write(fresh, content);
             if (reader != null) {
                 Files.setAttribute(fresh, "unix:gid", reader.gid());
@@ -81,10 +76,7 @@ public final class NodeFile {
             privateDirectory(parent, owner);
         }
         if (Files.notExists(path)) {
-            Files.createDirectory(
-                    path,
-                    PosixFilePermissions.asFileAttribute(
-                            PosixFilePermissions.fromString("rwx------")));
+            Files.createDirectory(path, DurableFiles.PRIVATE_DIRECTORY);
         }
         UnixUser.giveTo(owner, path);
     }

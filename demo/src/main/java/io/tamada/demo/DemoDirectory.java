@@ -4,7 +4,6 @@ import io.tamada.platform.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import org.jspecify.annotations.Nullable;
 
 /// The directory under `$TMPDIR` or `/tmp` that holds all files of a demo.
@@ -38,9 +37,7 @@ record DemoDirectory(Path root, DemoAccount account) {
 
     Path directory(String name) throws IOException {
         Path path = root.resolve(name);
-        Files.createDirectory(
-                path,
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        Files.createDirectory(path, DurableFiles.PRIVATE_DIRECTORY);
         account.own(path);
         return path;
     }
@@ -50,9 +47,7 @@ record DemoDirectory(Path root, DemoAccount account) {
         Path path = root.resolve(name);
         Path draft = root.resolve(name + ".draft");
         Files.deleteIfExists(draft);
-        Files.createFile(
-                draft,
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        Files.createFile(draft, DurableFiles.PRIVATE_FILE);
         Files.writeString(draft, content);
         account.own(draft);
         return Files.move(

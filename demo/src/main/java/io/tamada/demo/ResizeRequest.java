@@ -7,16 +7,10 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /// Passes a new number of nodes from another shell to a running demo through a file.
-final class ResizeRequest {
+record ResizeRequest(DemoDirectory directory) {
 
     private static final String PROCESS = "demo.pid";
     private static final String SIZE = "size";
-
-    private final DemoDirectory directory;
-
-    ResizeRequest(DemoDirectory directory) {
-        this.directory = directory;
-    }
 
     /// Writes the PID file by which other processes find this demo.
     void open() throws DemoFailure {

@@ -23,7 +23,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Checks a cluster, based on the keys in etcd and the responses of its members.
-final class MemberChecks {
+///
+/// @param change the failover or switchover in progress, or null.
+record MemberChecks(Diagnosis diagnosis, @Nullable LeaderChange change) {
 
     private static final Duration CLOCK_WARN = Duration.ofSeconds(1);
     private static final Duration CLOCK_FAIL = Duration.ofSeconds(30);
@@ -44,17 +46,8 @@ final class MemberChecks {
             String unreachableReason,
             Instant askedAt) {}
 
-    private final Diagnosis diagnosis;
-    private final @Nullable LeaderChange change;
-
     MemberChecks(Diagnosis diagnosis) {
         this(diagnosis, null);
-    }
-
-    /// @param change the failover or switchover in progress, or null.
-    MemberChecks(Diagnosis diagnosis, @Nullable LeaderChange change) {
-        this.change = change;
-        this.diagnosis = diagnosis;
     }
 
     void times(ClusterView view) {

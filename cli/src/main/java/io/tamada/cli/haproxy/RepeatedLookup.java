@@ -19,7 +19,7 @@ import javax.naming.NamingException;
 /// HAProxy queries the name servers with the name as written, and uses `/etc/hosts` and search
 /// domains only at startup. If the name servers deny a name for long, HAProxy disables that server
 /// even if it is healthy.
-final class RepeatedLookup {
+record RepeatedLookup(NameResolution machine, Consumer<String> warnings) {
 
     /// @param members the members, names qualified where only a search domain makes them known
     /// @param hosts those of their hosts that HAProxy can look up again
@@ -37,14 +37,6 @@ final class RepeatedLookup {
         boolean known(String name);
 
         List<String> searchDomains();
-    }
-
-    private final NameResolution machine;
-    private final Consumer<String> warnings;
-
-    RepeatedLookup(NameResolution machine, Consumer<String> warnings) {
-        this.machine = machine;
-        this.warnings = warnings;
     }
 
     QualifiedNames of(List<ProxyMember> members) {

@@ -17,20 +17,13 @@ import org.jspecify.annotations.Nullable;
 /// Ends a command that adds or removes a node, or moves the primary: waits until the etcd votes are
 /// distributed again, so that the operator's next step is safe, and reports what is left to do. It
 /// does nothing for a cluster with an external etcd.
-public final class VoteSettling {
+///
+/// @param out receives complete lines, without a line break.
+public record VoteSettling(DcsSettings settings, Consumer<String> out) {
 
     private static final Duration SETTLE_TIMEOUT = Duration.ofSeconds(45);
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
     private static final double POLL_INTERVAL_SECONDS = 0.5;
-
-    private final DcsSettings settings;
-    private final Consumer<String> out;
-
-    /// @param out receives complete lines, without a line break.
-    public VoteSettling(DcsSettings settings, Consumer<String> out) {
-        this.settings = settings;
-        this.out = out;
-    }
 
     /// The membership as it was last read, which is null if it could not be read.
     private record VoteWaitResult(@Nullable EtcdMembership etcd, boolean timedOut) {}

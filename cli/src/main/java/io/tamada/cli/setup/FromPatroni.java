@@ -25,18 +25,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Migrates a node from Patroni: copies its configuration file unchanged, and prints the order in
 /// which to replace the services.
-final class FromPatroni {
+///
+/// @param out receives complete lines, as does `warnings`.
+record FromPatroni(Consumer<String> out, Consumer<String> warnings) {
 
     private static final String DEFAULT_USER = "postgres";
-
-    private final Consumer<String> out;
-    private final Consumer<String> warnings;
-
-    /// @param out receives complete lines, as does `warnings`.
-    FromPatroni(Consumer<String> out, Consumer<String> warnings) {
-        this.out = out;
-        this.warnings = warnings;
-    }
 
     void run(Path source, NodeService service, boolean force) throws DcsOptions.CommandException {
         try {

@@ -17,18 +17,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads `GET /cluster` from one member. A single timeout covers the whole request, from connecting
 /// to the last byte.
-public final class ClusterSource {
+public record ClusterSource(WebClient client, Duration timeout) {
 
     private static final int OK = 200;
     private static final int UNAUTHORIZED = 401;
-
-    private final WebClient client;
-    private final Duration timeout;
-
-    private ClusterSource(WebClient client, Duration timeout) {
-        this.client = client;
-        this.timeout = timeout;
-    }
 
     /// @param caFile the CA certificates for HTTPS, or null to use those of the Java runtime.
     /// @throws IOException if the file cannot be read as certificates.

@@ -7,7 +7,6 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 
 /// The data directory of this node's etcd member. Data that is no longer used is moved aside
 /// instead of being deleted, and the latest such copy is kept.
@@ -30,10 +29,7 @@ final class MemberData {
     DataState inspect() {
         try {
             if (!Files.exists(directory)) {
-                Files.createDirectories(
-                        directory,
-                        PosixFilePermissions.asFileAttribute(
-                                PosixFilePermissions.fromString("rwx------")));
+                Files.createDirectories(directory, DurableFiles.PRIVATE_DIRECTORY);
             }
             if (!Files.isWritable(directory)) {
                 return DataState.UNUSABLE;

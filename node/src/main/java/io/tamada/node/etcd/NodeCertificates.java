@@ -280,9 +280,7 @@ public final class NodeCertificates {
         if (!force && isCaFileCurrent && isGood(names)) {
             return false;
         }
-        Files.createDirectories(
-                directory,
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        Files.createDirectories(directory, DurableFiles.PRIVATE_DIRECTORY);
         Path work = Files.createTempDirectory(directory, "work-");
         try {
             return make(work, names, force);

@@ -15,6 +15,7 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Objects;
@@ -24,6 +25,14 @@ import org.jspecify.annotations.Nullable;
 /// Writes files atomically and durably, so that a file is never partially written and survives a
 /// power failure.
 public final class DurableFiles {
+
+    /// Creates a file that only its owner can access.
+    public static final FileAttribute<?> PRIVATE_FILE =
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
+
+    /// Creates a directory that only its owner can access.
+    public static final FileAttribute<?> PRIVATE_DIRECTORY =
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
 
     private static final String OWNER_ONLY = "rw-------";
     private static final String GROUP_READS = "rw-r-----";

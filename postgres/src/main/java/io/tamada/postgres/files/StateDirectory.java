@@ -10,7 +10,6 @@ import io.tamada.postgres.settings.PostgresBinDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.List;
 import java.util.SortedSet;
@@ -54,9 +53,7 @@ public final class StateDirectory {
         if (Files.isDirectory(directory)) {
             return;
         }
-        Files.createDirectories(
-                directory,
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        Files.createDirectories(directory, DurableFiles.PRIVATE_DIRECTORY);
     }
 
     /// The id of this installation, made once.

@@ -24,7 +24,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.Map;
@@ -113,11 +112,9 @@ public final class NodeRestoreCommand extends DcsCommand {
                 NodeRestore.of(source, wanted, cluster, staging, binaries, null)) {
             restore.checkSpace(new Obstacles(/* startsNode= */ true, progress::message));
             progress.message(restore.summary());
-            var ownerOnly =
-                    PosixFilePermissions.asFileAttribute(
-                            PosixFilePermissions.fromString("rwx------"));
-            Files.createDirectories(InstanceSettings.stateDirectoryOf(staging), ownerOnly);
-            Files.createDirectories(staging, ownerOnly);
+            Files.createDirectories(
+                    InstanceSettings.stateDirectoryOf(staging), DurableFiles.PRIVATE_DIRECTORY);
+            Files.createDirectories(staging, DurableFiles.PRIVATE_DIRECTORY);
             // The dynamic configuration of a container comes from its variables.
             var _ =
                     restore.run(

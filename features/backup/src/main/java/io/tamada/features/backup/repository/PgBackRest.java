@@ -11,7 +11,6 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,10 +81,7 @@ public final class PgBackRest {
         PgBackRest result =
                 new PgBackRest(program, config, workDirectory, Map.of(), false, null, null);
         try {
-            Files.createDirectories(
-                    workDirectory,
-                    PosixFilePermissions.asFileAttribute(
-                            PosixFilePermissions.fromString("rwx------")));
+            Files.createDirectories(workDirectory, DurableFiles.PRIVATE_DIRECTORY);
             DurableFiles.replace(result.configFile(), config.text(workDirectory));
         } catch (IOException failure) {
             throw new BackupException(

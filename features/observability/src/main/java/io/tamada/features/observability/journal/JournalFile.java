@@ -1,5 +1,6 @@
 package io.tamada.features.observability.journal;
 
+import io.tamada.platform.files.DurableFiles;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -8,7 +9,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -77,10 +77,7 @@ public final class JournalFile implements JournalSink, AutoCloseable {
 
     private OutputStream open() throws IOException {
         if (!Files.exists(file)) {
-            Files.createFile(
-                    file,
-                    PosixFilePermissions.asFileAttribute(
-                            PosixFilePermissions.fromString("rw-------")));
+            Files.createFile(file, DurableFiles.PRIVATE_FILE);
         }
         size = Files.size(file);
         OutputStream opened = Files.newOutputStream(file, StandardOpenOption.APPEND);

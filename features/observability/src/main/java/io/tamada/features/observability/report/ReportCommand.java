@@ -18,6 +18,7 @@ import io.tamada.features.observability.command.ClusterEvents;
 import io.tamada.features.observability.events.ClusterEvent;
 import io.tamada.features.observability.journal.Journal;
 import io.tamada.features.observability.journal.JournalFile;
+import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.os.FileFailure;
 import io.tamada.postgres.server.ServerInspection;
 import io.tamada.postgres.settings.InstanceSettings;
@@ -27,7 +28,6 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -197,11 +197,7 @@ public final class ReportCommand extends DcsCommand {
     private void write(Path file) throws CommandException {
         try (var zip =
                 new ZipOutputStream(
-                        Files.newOutputStream(
-                                Files.createFile(
-                                        file,
-                                        PosixFilePermissions.asFileAttribute(
-                                                PosixFilePermissions.fromString("rw-------")))))) {
+                        Files.newOutputStream(Files.createFile(file, DurableFiles.PRIVATE_FILE)))) {
             for (Map.Entry<String, String> one : files.entrySet()) {
                 zip.putNextEntry(new ZipEntry(one.getKey()));
                 zip.write(redaction.file(one.getValue()).getBytes(StandardCharsets.UTF_8));
