@@ -58,58 +58,71 @@
     <dependency>
       <groupId>io.tamada</groupId>
       <artifactId>tamada-pooler</artifactId>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>io.tamada</groupId>
       <artifactId>tamada-address</artifactId>
       <version>${project.version}</version>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>io.tamada</groupId>
       <artifactId>tamada-insights</artifactId>
       <version>${project.version}</version>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>io.tamada</groupId>
       <artifactId>tamada-observability</artifactId>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>io.tamada</groupId>
       <artifactId>tamada-operations</artifactId>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>io.tamada</groupId>
       <artifactId>tamada-backup</artifactId>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>io.tamada</groupId>
       <artifactId>tamada-databases</artifactId>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>io.tamada</groupId>
       <artifactId>tamada-rotation</artifactId>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>io.tamada</groupId>
       <artifactId>tamada-access</artifactId>
       <version>${project.version}</version>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>io.tamada</groupId>
       <artifactId>tamada-clusters</artifactId>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>io.tamada</groupId>
       <artifactId>tamada-upgrade</artifactId>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>io.tamada</groupId>
       <artifactId>tamada-topology</artifactId>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>io.tamada</groupId>
       <artifactId>tamada-kubernetes</artifactId>
       <version>${project.version}</version>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>io.tamada</groupId>

@@ -65,11 +65,7 @@
     </dependency>
     <dependency>
       <groupId>io.tamada</groupId>
-      <artifactId>tamada-operations</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.tamada</groupId>
-      <artifactId>tamada-backup</artifactId>
+      <artifactId>tamada-clusters</artifactId>
     </dependency>
     <dependency>
       <groupId>io.tamada</groupId>

@@ -100,6 +100,23 @@ class FeatureBoundariesTest {
         assertThat(dependencies((from, to) -> !isInFeature(from) && isInFeature(to))).isEmpty();
     }
 
+    @Test
+    void theCommandLineNamesNoFeature() {
+        JavaClasses commandLine =
+                new ClassFileImporter()
+                        .withImportOption(new ImportOption.DoNotIncludeTests())
+                        .importPackages("io.tamada.cli");
+        assertThat(commandLine).isNotEmpty();
+        assertThat(
+                        commandLine.stream()
+                                // This class reads the requests of the clusters feature.
+                                .filter(type -> !type.getSimpleName().equals("ClusterService"))
+                                .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
+                                .filter(it -> isInFeature(it.getTargetClass()))
+                                .map(Dependency::getDescription))
+                .isEmpty();
+    }
+
     /// A virtual thread does not inherit the feature's thread group, so its uncaught exception
     /// would halt the agent.
     @Test

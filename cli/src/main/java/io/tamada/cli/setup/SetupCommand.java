@@ -132,7 +132,6 @@ public final class SetupCommand extends OperatorCommand {
                                             TokenExchange.environment(options, System.getenv()),
                                             yes || !Prompter.isTerminal() ? null : dialogue()));
             NodePlan plan = node.draft().plan();
-
             CommandException failedAddress = null;
             if (noStart) {
                 printMessage("");
