@@ -60,9 +60,8 @@ public interface SetupExtension {
     /// @param failure the error that is reported after the closing text; null for none.
     record SetupOutcome(List<String> notes, List<String> summary, @Nullable String failure) {}
 
-    /// The steps of one run, in their order. [#findCluster], [#chooseBinaries] and
-    // [#checkDirectories]
-    /// run only if the extension provides the data.
+    /// The steps of one run, in their order. `findCluster`, `chooseBinaries` and
+    /// `checkDirectories` run only if the extension provides the data.
     interface SetupSteps {
 
         /// Returns the name of the cluster. The arguments are those of the command line.
@@ -79,9 +78,8 @@ public interface SetupExtension {
 
         void checkDirectories(Path data) throws CommandException, IOException;
 
-        /// Runs after all other checks, and before the configuration file is written. Returns null
-        // unless
-        /// it has filled the data directory.
+        /// Runs after all other checks, and before the configuration file is written. Returns
+        /// null unless it has filled the data directory.
         ///
         /// @param owner the user that the agent will run as; null if that is the caller.
         /// @param joined the dynamic configuration of the cluster that the node joins, if known.
