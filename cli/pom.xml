@@ -65,15 +65,15 @@
     </dependency>
     <dependency>
       <groupId>io.tamada</groupId>
-      <artifactId>tamada-operations</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.tamada</groupId>
-      <artifactId>tamada-backup</artifactId>
+      <artifactId>tamada-clusters</artifactId>
     </dependency>
     <dependency>
       <groupId>io.tamada</groupId>
       <artifactId>tamada-command</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tamada</groupId>
+      <artifactId>tamada-demo</artifactId>
     </dependency>
     <dependency>
       <groupId>io.tamada</groupId>

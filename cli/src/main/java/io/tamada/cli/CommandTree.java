@@ -9,7 +9,6 @@ import io.tamada.cli.change.PauseCommand;
 import io.tamada.cli.change.ReinitCommand;
 import io.tamada.cli.change.ReloadCommand;
 import io.tamada.cli.change.RemoveCommand;
-import io.tamada.cli.change.RestartCommand;
 import io.tamada.cli.doctor.DoctorCommand;
 import io.tamada.cli.explain.ExplainCommand;
 import io.tamada.cli.haproxy.HaproxyConfigCommand;
@@ -20,11 +19,9 @@ import io.tamada.cli.node.RecoverEtcdCommand;
 import io.tamada.cli.node.RestartAgentCommand;
 import io.tamada.cli.query.DsnCommand;
 import io.tamada.cli.query.QueryCommand;
-import io.tamada.cli.report.ReportCommand;
 import io.tamada.cli.setup.CaCertificateCommand;
 import io.tamada.cli.setup.GenerateConfigCommand;
 import io.tamada.cli.setup.JoinCommand;
-import io.tamada.cli.setup.NodeRestoreCommand;
 import io.tamada.cli.setup.SetupCommand;
 import io.tamada.cli.view.HistoryCommand;
 import io.tamada.cli.view.ListCommand;
@@ -35,6 +32,7 @@ import io.tamada.command.CommandGroup;
 import io.tamada.command.GroupedAs;
 import io.tamada.command.HelpGroup;
 import io.tamada.command.RootCommand;
+import io.tamada.demo.DemoCommand;
 import io.tamada.features.api.InstalledFeatures;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,7 +66,6 @@ final class CommandTree {
                     ReinitCommand.class,
                     RestartAgentCommand.class,
                     RecoverEtcdCommand.class,
-                    NodeRestoreCommand.class,
                     LocationApiCommand.class,
                     TopologyCommand.class,
                     HistoryCommand.class,
@@ -81,7 +78,6 @@ final class CommandTree {
                     ClusterRoleCommand.Demote.class,
                     ClusterRoleCommand.Promote.class,
                     RemoveCommand.class,
-                    ReportCommand.class,
                     CaCertificateCommand.class);
 
     private CommandTree() {}
@@ -94,8 +90,7 @@ final class CommandTree {
             case MAINTAIN ->
                     List.of(
                             LeaderCommand.SwitchoverCommand.class,
-                            LeaderCommand.FailoverCommand.class,
-                            RestartCommand.class);
+                            LeaderCommand.FailoverCommand.class);
             case DATABASES, BACKUP -> List.of();
             case CONFIGURE -> List.of(ConfigCommand.class);
             case NODES -> List.of(AgentCommand.class, NodeCommand.class);

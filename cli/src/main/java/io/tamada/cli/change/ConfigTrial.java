@@ -7,8 +7,8 @@ import io.tamada.config.mapping.SettingsAsWritten;
 import io.tamada.config.mapping.SettingsMapping;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterConfig.PostgresSection;
-import io.tamada.features.backup.repository.RepositoryPlacement;
-import io.tamada.features.backup.settings.BackupSettings;
+import io.tamada.features.api.FeatureProvider;
+import io.tamada.features.api.InstalledFeatures;
 import io.tamada.postgres.LocalParameters;
 import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.rest.control.ConfigCheck;
@@ -38,17 +38,20 @@ final class ConfigTrial {
     static TrialResult of(String before, String after, @Nullable AgentSettings agent) {
         SortedSet<String> notes = new TreeSet<>();
         List<String> errors = new ArrayList<>(check(agent, notes).newErrors(before, after));
-        String misplaced = misplacedRepository(after, agent);
-        if (misplaced != null && !misplaced.equals(misplacedRepository(before, agent))) {
-            errors.add(misplaced);
+        for (FeatureProvider feature : InstalledFeatures.providers()) {
+            String error = errorOf(feature, after, agent);
+            if (error != null && !error.equals(errorOf(feature, before, agent))) {
+                errors.add(error);
+            }
         }
         return new TrialResult(errors, List.copyOf(notes), UnknownKeys.added(before, after));
     }
 
-    private static @Nullable String misplacedRepository(
-            String json, @Nullable AgentSettings agent) {
-        return RepositoryPlacement.problem(
-                BackupSettings.of(ClusterConfig.DEFAULTS.withJson(json)).repository(), agent);
+    private static @Nullable String errorOf(
+            FeatureProvider feature, String json, @Nullable AgentSettings agent) {
+        return agent == null
+                ? null
+                : feature.checkConfig(ClusterConfig.DEFAULTS.withJson(json), agent);
     }
 
     private static ConfigCheck check(@Nullable AgentSettings agent, SortedSet<String> notes) {
@@ -60,58 +63,48 @@ final class ConfigTrial {
         Path binDirectory = SettingsMapping.binDirectory(agent);
         InstanceSettings server =
                 binDirectory == null ? null : SettingsMapping.postgres(() -> agent, binDirectory);
-        boolean here = server != null && LocalParameters.isAvailable(server);
-        if (!here) {
+        InstanceSettings local =
+                server != null && LocalParameters.isAvailable(server) ? server : null;
+        if (local == null) {
             notes.add(
                     "PostgreSQL parameters were not checked: no PostgreSQL server is available on this machine");
         }
-        return new ServerConfigCheck(
-                () -> agent,
-                new ServerConfigCheck.CheckedServer() {
-                    @Override
-                    public SortedMap<String, String> refused(PostgresSection wanted) {
-                        return here && server != null
-                                ? asked(
-                                        () -> LocalParameters.refused(server, wanted),
-                                        new TreeMap<>(),
-                                        notes)
-                                : new TreeMap<>();
-                    }
-
-                    @Override
-                    public List<String> tooLittle(PostgresSection wanted) {
-                        return here && server != null
-                                ? asked(
-                                        () -> LocalParameters.tooLittle(server, wanted),
-                                        List.of(),
-                                        notes)
-                                : List.of();
-                    }
-
-                    @Override
-                    public List<String> whyNoStart(PostgresSection wanted) {
-                        return here && server != null
-                                ? asked(
-                                        () -> LocalParameters.whyNoStart(server, wanted),
-                                        List.of(),
-                                        notes)
-                                : List.of();
-                    }
-                });
+        return new ServerConfigCheck(() -> agent, new LocalServerTrial(local, notes));
     }
 
     private interface TrialQuery<T> {
-        T query() throws IOException, InterruptedException;
+        T query(InstanceSettings server, PostgresSection wanted)
+                throws IOException, InterruptedException;
     }
 
-    private static <T> T asked(TrialQuery<T> question, T unknown, SortedSet<String> notes) {
-        try {
-            return question.query();
-        } catch (IOException failure) {
-            notes.add("PostgreSQL parameters were not checked: " + failure.getMessage());
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
+    /// @param server null if this machine has none.
+    private record LocalServerTrial(@Nullable InstanceSettings server, SortedSet<String> notes)
+            implements ServerConfigCheck.CheckedServer {
+
+        @Override
+        public SortedMap<String, String> refused(PostgresSection wanted) {
+            return query(LocalParameters::refused, wanted, new TreeMap<>());
         }
-        return unknown;
+
+        @Override
+        public List<String> tooLittle(PostgresSection wanted) {
+            return query(LocalParameters::tooLittle, wanted, List.of());
+        }
+
+        @Override
+        public List<String> whyNoStart(PostgresSection wanted) {
+            return query(LocalParameters::whyNoStart, wanted, List.of());
+        }
+
+        private <T> T query(TrialQuery<T> query, PostgresSection wanted, T unknown) {
+            try {
+                return server == null ? unknown : query.query(server, wanted);
+            } catch (IOException failure) {
+                notes.add("PostgreSQL parameters were not checked: " + failure.getMessage());
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+            }
+            return unknown;
+        }
     }
 }

@@ -5,7 +5,6 @@ import io.tamada.agent.run.SingleAgentCheck;
 import io.tamada.command.ControlCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
-import io.tamada.command.ExitCodes;
 import io.tamada.command.GroupedAs;
 import io.tamada.command.MemberApi;
 import io.tamada.command.WatchOptions;
@@ -15,8 +14,7 @@ import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.MemberHealth;
 import io.tamada.core.member.Member;
 import io.tamada.core.postgres.Upstream;
-import io.tamada.features.observability.command.ClusterEvents;
-import io.tamada.features.observability.events.ClusterEvent;
+import io.tamada.features.api.RecordedEvents;
 import io.tamada.platform.os.FileFailure;
 import io.tamada.platform.os.PosixKill;
 import io.tamada.platform.supervision.DelayedSignal;
@@ -92,8 +90,7 @@ public final class DrillCommand extends ControlCommand {
                         ? output
                         : Path.of("tamada-drill-" + began.toString().replace(":", "") + ".md");
         if (Files.exists(file) || !Files.isWritable(file.toAbsolutePath().resolveSibling("."))) {
-            throw new CommandException(
-                    ExitCodes.BAD_CONFIGURATION,
+            throw CommandException.usage(
                     "--output: found "
                             + file
                             + ", expected a new file in a directory that you may write to");
@@ -119,7 +116,7 @@ public final class DrillCommand extends ControlCommand {
                                                 place, member -> String.valueOf(member.proxyUrl())))
                                 .start());
             }
-            long lastEvent = ClusterEvents.read(place.settings()).last();
+            long lastEvent = RecordedEvents.installed().last(place.settings());
             awaitWrites(writers, FIRST_WRITES);
             String reported = runDrill(place, leader, agent, writers);
             boolean whole = awaitHealthy(place);
@@ -131,7 +128,8 @@ public final class DrillCommand extends ControlCommand {
                                     drill.description(leader.name()),
                                     table(writers),
                                     reported,
-                                    events(place, lastEvent));
+                                    RecordedEvents.installed()
+                                            .describeAfter(place.settings(), lastEvent));
             print(report);
             Files.writeString(file, report, StandardOpenOption.CREATE_NEW);
             print("\nThis report was written to " + file + "\n");
@@ -280,18 +278,6 @@ public final class DrillCommand extends ControlCommand {
                                     seen.failed(),
                                     seen.lost(),
                                     seen.acknowledged()));
-        }
-        return text.toString();
-    }
-
-    private static String events(ClusterContext place, long after) throws CommandException {
-        StringBuilder text = new StringBuilder();
-        for (ClusterEvent event : ClusterEvents.read(place.settings()).after(after)) {
-            text.append("    ").append(ClusterEvents.line(event)).append('\n');
-            event.phases()
-                    .forEach(
-                            (phase, millis) ->
-                                    text.append("        %-8s %6d ms\n".formatted(phase, millis)));
         }
         return text.toString();
     }

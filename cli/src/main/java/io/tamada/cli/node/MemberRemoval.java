@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.EtcdMembershipReader;
-import io.tamada.command.ExitCodes;
 import io.tamada.command.LeaderHistory;
 import io.tamada.command.MemberApi;
 import io.tamada.command.Prompter;
@@ -24,7 +23,7 @@ import io.tamada.core.port.EtcdCluster.EtcdResult;
 import io.tamada.core.slot.SlotName;
 import io.tamada.dcs.EtcdDepartures;
 import io.tamada.dcs.grpc.EtcdConnection;
-import io.tamada.features.observability.command.ClusterEvents;
+import io.tamada.features.api.RecordedEvents;
 import io.tamada.platform.dependency.Dependencies;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -78,8 +77,7 @@ final class MemberRemoval {
                 case RemovalResult.Refused(String reason) -> throw new CommandException(1, reason);
                 case RemovalResult.LeaseNotExpired(MemberName name) -> throw stillRegistered(name);
                 case RemovalResult.Unknown(List<String> known) ->
-                        throw new CommandException(
-                                ExitCodes.BAD_CONFIGURATION,
+                        throw CommandException.usage(
                                 "NAME: found '%s', expected a member of the cluster %s: %s"
                                         .formatted(typed, scope, String.join(", ", known)));
             }
@@ -125,7 +123,7 @@ final class MemberRemoval {
     /// The user of an external etcd may lack the right to read the events.
     private Set<String> membersInEvents() {
         try {
-            return ClusterEvents.read(settings).told().members().keySet();
+            return RecordedEvents.installed().members(settings);
         } catch (CommandException unreadable) {
             return Set.of();
         }

@@ -6,6 +6,8 @@ import io.tamada.cli.node.VoteSettling;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.MemberApi;
+import io.tamada.command.NodeFile;
+import io.tamada.command.ProgressList;
 import io.tamada.command.ShellWord;
 import io.tamada.command.Systemctl;
 import io.tamada.command.WatchOptions;
@@ -160,7 +162,9 @@ record FirstStart(NodeService service, NodePlan plan, ProgressList progress) {
         progress.begin("Starting the agent");
         Map<String, String> environment = new HashMap<>(System.getenv());
         environment.remove(SetupOptions.SECRET_VARIABLE);
-        environment.keySet().removeIf(name -> name.startsWith(RepositoryAccess.VARIABLE_PREFIX));
+        environment
+                .keySet()
+                .removeIf(name -> name.startsWith(plan.options().extension.variablePrefix()));
         // These values are in the file now. As variables, they would override later edits of it.
         environment.keySet().removeIf(name -> name.startsWith("PATRONI_"));
         return Tool.start(

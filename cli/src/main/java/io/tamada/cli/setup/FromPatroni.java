@@ -2,6 +2,7 @@ package io.tamada.cli.setup;
 
 import io.tamada.command.DcsOptions;
 import io.tamada.command.ExitCodes;
+import io.tamada.command.NodeFile;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.DcsSettings;
 import io.tamada.config.SettingsReader;
@@ -24,18 +25,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Migrates a node from Patroni: copies its configuration file unchanged, and prints the order in
 /// which to replace the services.
-final class FromPatroni {
+///
+/// @param out receives complete lines, as does `warnings`.
+record FromPatroni(Consumer<String> out, Consumer<String> warnings) {
 
     private static final String DEFAULT_USER = "postgres";
-
-    private final Consumer<String> out;
-    private final Consumer<String> warnings;
-
-    /// @param out receives complete lines, as does `warnings`.
-    FromPatroni(Consumer<String> out, Consumer<String> warnings) {
-        this.out = out;
-        this.warnings = warnings;
-    }
 
     void run(Path source, NodeService service, boolean force) throws DcsOptions.CommandException {
         try {
@@ -48,8 +42,7 @@ final class FromPatroni {
     private void take(Path source, NodeService service, boolean force)
             throws IOException, DcsOptions.CommandException {
         if (Files.isDirectory(source)) {
-            throw new DcsOptions.CommandException(
-                    ExitCodes.BAD_CONFIGURATION,
+            throw DcsOptions.CommandException.usage(
                     source + ": found a directory, expected Patroni's YAML file");
         }
         PatroniService.HostServices machine = PatroniService.HostServices.local();
@@ -130,8 +123,7 @@ final class FromPatroni {
         Path file = service.file();
         byte[] content = Files.readAllBytes(source);
         if (Files.isDirectory(file)) {
-            throw new DcsOptions.CommandException(
-                    ExitCodes.BAD_CONFIGURATION,
+            throw DcsOptions.CommandException.usage(
                     file + ": found a directory, expected the name of a file to write");
         }
         boolean isThere = Files.exists(file) && Arrays.equals(content, Files.readAllBytes(file));

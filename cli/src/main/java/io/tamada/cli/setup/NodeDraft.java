@@ -1,7 +1,7 @@
 package io.tamada.cli.setup;
 
+import io.tamada.command.ClusterAccount;
 import io.tamada.command.DcsOptions.CommandException;
-import io.tamada.command.ExitCodes;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.DcsSettings;
 import io.tamada.config.SettingTrees;
@@ -34,7 +34,9 @@ record NodeDraft(NodePlan plan, String text, AgentSettings settings, DcsSettings
             overrides.remove(account.passwordVariable());
         }
         // The secrets of a repository belong in the secret store, not in the file.
-        overrides.keySet().removeIf(name -> name.startsWith(RepositoryAccess.VARIABLE_PREFIX));
+        overrides
+                .keySet()
+                .removeIf(name -> name.startsWith(plan.options().extension.variablePrefix()));
         String text =
                 GeneratedConfig.text(
                         SettingTrees.overlaid(config, YamlDocument.ofEnvironment(overrides)),
@@ -47,7 +49,7 @@ record NodeDraft(NodePlan plan, String text, AgentSettings settings, DcsSettings
                 };
         for (ClusterAccount account : ClusterAccount.values()) {
             if (!plan.password(account).equals(account.password(settings))) {
-                throw SetupPrompts.wrong(
+                throw CommandException.invalid(
                         account.option,
                         "an invisible character that the configuration file cannot hold",
                         "a password without it");
@@ -70,7 +72,7 @@ record NodeDraft(NodePlan plan, String text, AgentSettings settings, DcsSettings
     private static void same(String option, Object planned, Object read, String variable)
             throws CommandException {
         if (!planned.equals(read)) {
-            throw SetupPrompts.wrong(
+            throw CommandException.invalid(
                     option,
                     "that the agent would use '%s' instead of '%s'".formatted(read, planned),
                     "a value without surrounding spaces, and no other value in " + variable);
@@ -78,8 +80,7 @@ record NodeDraft(NodePlan plan, String text, AgentSettings settings, DcsSettings
     }
 
     private static CommandException refused(List<String> errors, Path file) {
-        return new CommandException(
-                ExitCodes.BAD_CONFIGURATION,
+        return CommandException.usage(
                 String.join("\n", errors).replace(file.toString(), "the new configuration"));
     }
 }

@@ -2,18 +2,20 @@ package io.tamada.cli.setup;
 
 import io.tamada.cli.haproxy.ProxySurvey;
 import io.tamada.command.DcsOptions;
+import io.tamada.command.DcsOptions.CommandException;
+import io.tamada.command.Obstacles;
 import io.tamada.command.OperatorCommand;
+import io.tamada.command.PathCheck;
+import io.tamada.command.ProgressList;
 import io.tamada.command.Prompter;
 import io.tamada.command.ShellWord;
 import io.tamada.features.api.JoinToken;
-import io.tamada.features.backup.settings.BackupSettings;
 import io.tamada.platform.os.FileFailure;
 import io.tamada.rest.api.Unaudited;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -101,13 +103,14 @@ public final class SetupCommand extends OperatorCommand {
     }
 
     @Override
-    public void run(DcsOptions store) throws DcsOptions.CommandException {
+    public void run(DcsOptions store) throws CommandException {
         NodeService service =
                 NodeService.of(
                         output == null
                                 ? NodeService.usualFile()
                                 : PathCheck.checked("--output", output));
-        refuseConflicts();
+        boolean joins = options.join != null && !options.join.strip().equalsIgnoreCase("none");
+        options.extension.refuseConflicts(joins, patroni != null);
         if (patroni != null) {
             new FromPatroni(this::printMessage, this::warn)
                     .run(patroni, service, overwrites || force);
@@ -129,9 +132,7 @@ public final class SetupCommand extends OperatorCommand {
                                             TokenExchange.environment(options, System.getenv()),
                                             yes || !Prompter.isTerminal() ? null : dialogue()));
             NodePlan plan = node.draft().plan();
-            RepositoryAccess destination = node.destination();
-            boolean isBackedUp = false;
-            DcsOptions.CommandException failedAddress = null;
+            CommandException failedAddress = null;
             if (noStart) {
                 printMessage("");
                 printMessage("The node is configured, but has not been started.");
@@ -142,14 +143,9 @@ public final class SetupCommand extends OperatorCommand {
                     ProxySurvey.warnAboutNewMember(service.file(), warnings);
                 }
                 failedAddress = VirtualIpSetup.verify(plan, service, progress);
-                isBackedUp = destination != null && destination.setUp(service, progress);
             }
-            node.clientChanges().forEach(this::printMessage);
-            List<String> backups =
-                    !plan.isFirst() && BackupSettings.of(node.config()).repository() != null
-                            ? List.of()
-                            : ClosingText.aboutBackups(
-                                    destination, isBackedUp, options.restores(), service);
+            var outcome = node.steps().finish(!noStart, plan.isFirst(), node.config());
+            outcome.notes().forEach(this::printMessage);
             var closing =
                     new ClosingText(
                             plan,
@@ -157,52 +153,34 @@ public final class SetupCommand extends OperatorCommand {
                             service,
                             node.servers(),
                             node.config(),
-                            backups);
+                            outcome.summary());
             boolean hasToken = !System.getenv().getOrDefault(JoinToken.VARIABLE, "").isBlank();
             (hasToken ? closing.linesDuringExpansion() : closing.lines())
                     .forEach(this::printMessage);
             if (failedAddress != null) {
                 throw failedAddress;
             }
-            if (destination != null && !noStart && !isBackedUp) {
-                throw new DcsOptions.CommandException(
-                        1,
-                        "The cluster is running, but its backups are not set up. Correct the problem, and run: "
-                                + destination.setupCommand(service));
+            String failure = outcome.failure();
+            if (failure != null) {
+                throw new CommandException(1, failure);
             }
         } catch (IOException failure) {
-            throw new DcsOptions.CommandException(1, FileFailure.text(failure));
+            throw new CommandException(1, FileFailure.text(failure));
         } catch (InterruptedException told) {
             Thread.currentThread().interrupt();
-            throw DcsOptions.CommandException.bare(1, "Aborted!");
+            throw CommandException.bare(1, "Aborted!");
         } finally {
             // A step is still in progress only if an exception has ended it.
             progress.end("failed");
         }
     }
 
-    private void refuseConflicts() throws DcsOptions.CommandException {
-        boolean joins = options.join != null && !options.join.strip().equalsIgnoreCase("none");
-        if (options.restores() && joins) {
-            throw SetupPrompts.wrong(
-                    "--restore-from",
-                    "--join",
-                    "a first node; the other nodes join it without this option");
-        }
-        if (patroni != null && (options.restores() || options.backup.backupTo != null)) {
-            throw SetupPrompts.wrong(
-                    options.restores() ? "--restore-from" : "--backup-to",
-                    "--from-patroni",
-                    "a new cluster");
-        }
-    }
-
-    private void refuseToReplace(Path file) throws DcsOptions.CommandException {
+    private void refuseToReplace(Path file) throws CommandException {
         if (!overwrites && !force && Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
             Path other =
                     file.resolveSibling(
                             (options.cluster == null ? "NAME" : options.cluster) + ".yml");
-            throw SetupPrompts.wrong(
+            throw CommandException.invalid(
                     "--output",
                     "that " + file + " already exists",
                     "a new file. For a second cluster on this machine, use --output %s. With --overwrite, the existing file is replaced, and its secret and passwords are lost"

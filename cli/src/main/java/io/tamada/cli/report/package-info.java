@@ -1,5 +1,0 @@
-/// The commands that produce reports to share: an archive for a bug report and a failover report.
-@NullMarked
-package io.tamada.cli.report;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.tamada.cli.report;
-
-import org.jspecify.annotations.NullMarked;
