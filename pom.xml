@@ -39,6 +39,7 @@
     <module>features/rotation</module>
     <module>features/access</module>
     <module>features/address</module>
+    <module>features/logical</module>
     <module>features/clusters</module>
     <module>features/upgrade</module>
     <module>features/topology</module>
@@ -171,6 +172,11 @@
       <dependency>
         <groupId>io.tamada</groupId>
         <artifactId>tamada-clusters</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tamada</groupId>
+        <artifactId>tamada-logical</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -65,10 +65,6 @@
     </dependency>
     <dependency>
       <groupId>io.tamada</groupId>
-      <artifactId>tamada-clusters</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.tamada</groupId>
       <artifactId>tamada-command</artifactId>
     </dependency>
     <dependency>

@@ -14,6 +14,14 @@
   <dependencies>
     <dependency>
       <groupId>io.tamada</groupId>
+      <artifactId>tamada-backup</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tamada</groupId>
+      <artifactId>tamada-logical</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tamada</groupId>
       <artifactId>tamada-operations</artifactId>
     </dependency>
     <dependency>

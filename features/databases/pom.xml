@@ -14,6 +14,18 @@
   <dependencies>
     <dependency>
       <groupId>io.tamada</groupId>
+      <artifactId>tamada-address</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tamada</groupId>
+      <artifactId>tamada-clusters</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tamada</groupId>
+      <artifactId>tamada-logical</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tamada</groupId>
       <artifactId>tamada-operations</artifactId>
     </dependency>
     <dependency>

@@ -14,6 +14,10 @@
   <dependencies>
     <dependency>
       <groupId>io.tamada</groupId>
+      <artifactId>tamada-clusters</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tamada</groupId>
       <artifactId>tamada-rest</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>

@@ -15,6 +15,13 @@
     <dependency>
       <groupId>io.tamada</groupId>
       <artifactId>tamada-operations</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.tamada</groupId>
+      <artifactId>tamada-operations</artifactId>
     </dependency>
   </dependencies>
 </project>

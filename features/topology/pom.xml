@@ -14,6 +14,21 @@
   <dependencies>
     <dependency>
       <groupId>io.tamada</groupId>
+      <artifactId>tamada-backup</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tamada</groupId>
+      <artifactId>tamada-clusters</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tamada</groupId>
+      <artifactId>tamada-operations</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.tamada</groupId>
       <artifactId>tamada-operations</artifactId>
     </dependency>
     <dependency>

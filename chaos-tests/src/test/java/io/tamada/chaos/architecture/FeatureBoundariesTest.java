@@ -15,20 +15,21 @@ import java.util.Set;
 import java.util.function.BiPredicate;
 import org.junit.jupiter.api.Test;
 
-/// Checks that a feature can be added or removed without a change to the code of another one.
+/// Checks that the features use only what other features export. Maven refuses a cycle among them.
 class FeatureBoundariesTest {
 
     private static final String FEATURES = "io.tamada.features.";
 
-    /// The packages of features that other features may use: to define durable operations, to start
-    /// them, and to show their progress.
-    private static final Set<String> SHARED_PACKAGES =
+    /// A feature exports its package `shared`. The modules below are libraries for all features,
+    /// and export these packages instead.
+    private static final Set<String> LIBRARY_PACKAGES =
             Set.of(
+                    FEATURES + "logical",
                     FEATURES + "operations",
                     FEATURES + "operations.model",
                     FEATURES + "operations.command");
 
-    private static final JavaClasses CLASSES = imported();
+    static final JavaClasses CLASSES = imported();
 
     private static JavaClasses imported() {
         ArchConfiguration.get().setResolveMissingDependenciesFromClassPath(false);
@@ -38,7 +39,7 @@ class FeatureBoundariesTest {
     }
 
     /// Returns the name of the module below `features`; empty for any other class.
-    private static String moduleOf(JavaClass type) {
+    static String moduleOf(JavaClass type) {
         String name = type.getPackageName();
         return name.startsWith(FEATURES)
                 ? name.substring(FEATURES.length()).replaceFirst("\\..*", "")
@@ -66,6 +67,7 @@ class FeatureBoundariesTest {
                         CLASSES.stream()
                                 .filter(FeatureBoundariesTest::isInFeature)
                                 .map(FeatureBoundariesTest::moduleOf)
+                                .filter(module -> !module.equals("logical"))
                                 .distinct())
                 .contains("pooler")
                 .containsExactlyInAnyOrderElementsOf(
@@ -80,7 +82,9 @@ class FeatureBoundariesTest {
                                         isInFeature(from)
                                                 && isInFeature(to)
                                                 && !moduleOf(from).equals(moduleOf(to))
-                                                && !SHARED_PACKAGES.contains(to.getPackageName())))
+                                                && !to.getPackageName()
+                                                        .equals(FEATURES + moduleOf(to) + ".shared")
+                                                && !LIBRARY_PACKAGES.contains(to.getPackageName())))
                 .isEmpty();
     }
 
@@ -109,8 +113,6 @@ class FeatureBoundariesTest {
         assertThat(commandLine).isNotEmpty();
         assertThat(
                         commandLine.stream()
-                                // This class reads the requests of the clusters feature.
-                                .filter(type -> !type.getSimpleName().equals("ClusterService"))
                                 .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
                                 .filter(it -> isInFeature(it.getTargetClass()))
                                 .map(Dependency::getDescription))

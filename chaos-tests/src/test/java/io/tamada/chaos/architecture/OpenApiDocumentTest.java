@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.micronaut.context.ApplicationContext;
 import io.micronaut.http.HttpMethod;
 import io.micronaut.web.router.Router;
-import io.tamada.features.api.JoinToken;
+import io.tamada.command.JoinToken;
 import io.tamada.rest.control.TrialStartCheck;
 import io.tamada.rest.health.FeatureHealthChecks;
 import io.tamada.rest.http.HealthPath;

@@ -1,8 +1,8 @@
 package io.tamada.chaos.cluster;
 
-import io.tamada.features.api.logical.CopyServer;
-import io.tamada.features.api.logical.CopyTools;
-import io.tamada.features.api.logical.ToolAccess;
+import io.tamada.features.logical.CopyServer;
+import io.tamada.features.logical.CopyTools;
+import io.tamada.features.logical.ToolAccess;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.postgres.server.SessionSettings;
 import io.tamada.postgres.sql.SqlFailure;

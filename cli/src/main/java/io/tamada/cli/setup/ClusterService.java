@@ -3,17 +3,16 @@ package io.tamada.cli.setup;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.DedicatedFiles;
+import io.tamada.command.MachineAddress;
 import io.tamada.command.NodeFile;
+import io.tamada.command.ServiceRequest;
+import io.tamada.command.ServiceRequest.NodeParameters;
 import io.tamada.command.Systemctl;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.NodeDirectory;
 import io.tamada.config.SettingTrees;
 import io.tamada.config.TamadaSettings;
 import io.tamada.config.mapping.SettingsMapping;
-import io.tamada.features.clusters.host.MachineAddress;
-import io.tamada.features.clusters.inventory.ResourcePlan;
-import io.tamada.features.clusters.inventory.ServiceRequest;
-import io.tamada.features.clusters.inventory.ServiceRequest.NodeParameters;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.os.FileFailure;
 import io.tamada.platform.os.UnixUser;
@@ -179,7 +178,7 @@ public record ClusterService(AgentSettings host, DedicatedFiles files, @Nullable
                                         "postgresql",
                                         Map.of(
                                                 "parameters",
-                                                ResourcePlan.parameters(node.memoryMb())))));
+                                                ServiceRequest.memorySettings(node.memoryMb())))));
         return GeneratedConfig.text(
                 SharedMemorySetting.addedTo(
                         SettingTrees.overlaid(config, Map.of("bootstrap", bootstrap)), owner),

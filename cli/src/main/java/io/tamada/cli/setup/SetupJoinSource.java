@@ -1,7 +1,7 @@
 package io.tamada.cli.setup;
 
+import io.tamada.command.JoinCommandSource;
 import io.tamada.config.AgentSettings;
-import io.tamada.features.api.JoinCommandSource;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 

@@ -2,10 +2,10 @@ package io.tamada.cli.setup;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.command.DcsOptions.CommandException;
+import io.tamada.command.JoinToken;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.net.HostPort;
-import io.tamada.features.api.JoinToken;
 import io.tamada.platform.http.PeerTls;
 import io.tamada.platform.http.WebRequests;
 import io.tamada.rest.api.ApiJson;

@@ -50,7 +50,7 @@ public final class SecretStores {
         return settings.values().find(SECRET_FILE) != null || settings.tamada().node() != null;
     }
 
-    static Path keyFile(FeatureContext context) {
+    public static Path keyFile(FeatureContext context) {
         return context.stateDirectory().resolve("secret-store-key");
     }
 

@@ -1,6 +1,5 @@
 package io.tamada.features.backup;
 
-import io.tamada.features.api.SharedRepository.SetupInvocation;
 import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.PgBackRest;
@@ -10,6 +9,7 @@ import io.tamada.features.backup.repository.Repository;
 import io.tamada.features.backup.repository.RepositorySecrets;
 import io.tamada.features.backup.repository.StanzaInfo;
 import io.tamada.features.backup.settings.BackupSettings;
+import io.tamada.features.backup.shared.SharedRepository.SetupInvocation;
 import io.tamada.platform.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,11 +1,11 @@
 package io.tamada.features.clusters;
 
 import io.tamada.command.DedicatedFiles;
+import io.tamada.command.PortBlock;
 import io.tamada.dcs.ClusterKeys;
 import io.tamada.features.api.Diagnosis;
 import io.tamada.features.api.Feature;
 import io.tamada.features.api.FeatureContext;
-import io.tamada.features.api.HostedClusters;
 import io.tamada.features.api.OnDemandWorker;
 import io.tamada.features.clusters.changeover.ChangeoverConfirmation;
 import io.tamada.features.clusters.changeover.ChangeoverOperation;
@@ -13,7 +13,6 @@ import io.tamada.features.clusters.changeover.ChangeoverRollback;
 import io.tamada.features.clusters.host.ClusterRelay;
 import io.tamada.features.clusters.host.HostMachine;
 import io.tamada.features.clusters.host.HostReport;
-import io.tamada.features.clusters.inventory.PortBlock;
 import io.tamada.features.clusters.lifecycle.CreateClusterOperation;
 import io.tamada.features.clusters.lifecycle.CreationKind;
 import io.tamada.features.clusters.lifecycle.DedicatedDatabaseCreation;
@@ -22,6 +21,7 @@ import io.tamada.features.clusters.lifecycle.DestroyClusterOperation;
 import io.tamada.features.clusters.lifecycle.LocalClusters;
 import io.tamada.features.clusters.lifecycle.MachineSurvey;
 import io.tamada.features.clusters.lifecycle.UnfollowOperation;
+import io.tamada.features.clusters.shared.HostedClusters;
 import io.tamada.features.operations.OperationKindSource;
 import io.tamada.features.operations.model.OperationKind;
 import io.tamada.node.NodeSecret;

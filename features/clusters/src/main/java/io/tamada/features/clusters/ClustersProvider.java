@@ -5,6 +5,7 @@ import io.tamada.features.api.FeatureContext;
 import io.tamada.features.api.FeatureProvider;
 import io.tamada.features.clusters.command.ClusterCommand;
 import io.tamada.features.clusters.inventory.DedicatedSettings;
+import io.tamada.features.clusters.shared.ChangeoverSettings;
 import io.tamada.platform.settings.SettingDefinition;
 import java.util.List;
 
@@ -27,7 +28,10 @@ public final class ClustersProvider implements FeatureProvider {
                 DedicatedSettings.PLANS,
                 DedicatedSettings.FIRST_PORT,
                 DedicatedSettings.BACKUP_RETENTION,
-                DedicatedSettings.RETENTION_RULE.confirmation());
+                DedicatedSettings.RETENTION_RULE.confirmation(),
+                ChangeoverSettings.SOURCE,
+                ChangeoverSettings.TARGET,
+                ChangeoverSettings.SERVERS);
     }
 
     @Override

@@ -1,8 +1,8 @@
 package io.tamada.features.databases;
 
 import io.tamada.features.api.FeatureContext;
-import io.tamada.features.api.HostedClusters;
 import io.tamada.features.api.OnDemandWorker;
+import io.tamada.features.clusters.shared.HostedClusters;
 import io.tamada.features.databases.connection.ConnectionDocument;
 import io.tamada.features.databases.model.AttachmentRequest;
 import io.tamada.features.databases.model.AttachmentRules;

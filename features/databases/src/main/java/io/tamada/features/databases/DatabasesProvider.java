@@ -1,6 +1,5 @@
 package io.tamada.features.databases;
 
-import io.tamada.features.api.ChangeoverSettings;
 import io.tamada.features.api.Feature;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.api.FeatureProvider;
@@ -27,10 +26,7 @@ public final class DatabasesProvider implements FeatureProvider {
         return List.of(
                 DatabaseSettings.DATABASES,
                 DatabaseSettings.CLIENT_ADDRESS,
-                DatabaseSettings.READ_ADDRESS,
-                ChangeoverSettings.SOURCE,
-                ChangeoverSettings.TARGET,
-                ChangeoverSettings.SERVERS);
+                DatabaseSettings.READ_ADDRESS);
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.tamada.features.databases;
 
 import io.tamada.command.DedicatedFiles;
-import io.tamada.features.api.HostedClusters;
+import io.tamada.features.clusters.shared.HostedClusters;
 import io.tamada.features.databases.connection.ConnectionDocument;
 import io.tamada.features.databases.model.Attachment;
 import io.tamada.features.databases.model.QueryString;

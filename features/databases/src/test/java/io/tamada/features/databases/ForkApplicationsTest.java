@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tamada.features.api.HostedClusters;
+import io.tamada.features.clusters.shared.HostedClusters;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.ProblemException;
 import java.util.HashMap;

@@ -14,7 +14,6 @@ import io.tamada.features.api.Feature;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.api.OnDemandWorker;
 import io.tamada.features.api.PrimaryTerm;
-import io.tamada.features.api.SecretStoreKeeper;
 import io.tamada.features.api.SecretStores;
 import io.tamada.features.operations.OperationKindSource;
 import io.tamada.features.operations.OperationsFeature;

@@ -1,6 +1,6 @@
 package io.tamada.features.upgrade;
 
-import io.tamada.features.api.ExtensionScripts;
+import io.tamada.features.logical.ExtensionScripts;
 import io.tamada.features.operations.model.StepCheck;
 import io.tamada.postgres.sql.SqlCursor;
 import io.tamada.postgres.sql.SqlFailure;

@@ -1,6 +1,6 @@
 package io.tamada.features.upgrade;
 
-import io.tamada.features.api.logical.ExtensionCopy;
+import io.tamada.features.logical.ExtensionCopy;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlSession;

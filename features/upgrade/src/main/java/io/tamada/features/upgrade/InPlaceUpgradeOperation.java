@@ -9,7 +9,7 @@ import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.wal.Lsn;
 import io.tamada.features.api.ClusterAccess;
-import io.tamada.features.api.UpgradeBackups;
+import io.tamada.features.backup.shared.UpgradeBackups;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationKind;
 import io.tamada.features.operations.model.OperationParameters;

@@ -1,7 +1,7 @@
 package io.tamada.features.upgrade;
 
-import io.tamada.features.api.logical.CopyServer;
-import io.tamada.features.api.logical.RestoreGuard;
+import io.tamada.features.logical.CopyServer;
+import io.tamada.features.logical.RestoreGuard;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.postgres.server.SessionSettings;
 import io.tamada.postgres.sql.SqlFailure;

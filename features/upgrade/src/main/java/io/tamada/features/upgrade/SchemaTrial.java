@@ -1,12 +1,12 @@
 package io.tamada.features.upgrade;
 
 import io.tamada.core.postgres.Upstream;
-import io.tamada.features.api.DumpFailure;
-import io.tamada.features.api.logical.AcceptedDifferences;
-import io.tamada.features.api.logical.CopyDifference;
-import io.tamada.features.api.logical.CopyServer;
-import io.tamada.features.api.logical.DatabasePair;
-import io.tamada.features.api.logical.DefinitionComparison;
+import io.tamada.features.logical.AcceptedDifferences;
+import io.tamada.features.logical.CopyDifference;
+import io.tamada.features.logical.CopyServer;
+import io.tamada.features.logical.DatabasePair;
+import io.tamada.features.logical.DefinitionComparison;
+import io.tamada.features.logical.DumpFailure;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.process.Tool;
 import io.tamada.postgres.sql.SqlFailure;

@@ -4,7 +4,7 @@ import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.VersionChange;
 import io.tamada.core.wal.Timeline;
-import io.tamada.features.api.FollowerSlots;
+import io.tamada.features.clusters.shared.FollowerSlots;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -9,7 +9,7 @@ import io.tamada.core.postgres.LocalPostgres;
 import io.tamada.features.api.ClusterAccess;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.api.StoppedServer;
-import io.tamada.features.api.UpgradeBackups;
+import io.tamada.features.backup.shared.UpgradeBackups;
 import io.tamada.features.operations.OperationsFeature;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.postgres.settings.InstanceSettings;

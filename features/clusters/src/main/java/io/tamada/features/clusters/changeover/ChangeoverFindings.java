@@ -2,10 +2,10 @@ package io.tamada.features.clusters.changeover;
 
 import io.tamada.command.ReadableUnits;
 import io.tamada.features.api.Diagnosis;
-import io.tamada.features.api.logical.CopyObstacle;
 import io.tamada.features.clusters.host.HostReport;
 import io.tamada.features.clusters.inventory.ResourcePlan;
 import io.tamada.features.clusters.lifecycle.ClusterRequest;
+import io.tamada.features.logical.CopyObstacle;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;

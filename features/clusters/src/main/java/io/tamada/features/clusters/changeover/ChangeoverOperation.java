@@ -2,16 +2,16 @@ package io.tamada.features.clusters.changeover;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.ClusterView;
-import io.tamada.features.api.Changeover;
 import io.tamada.features.api.Diagnosis;
-import io.tamada.features.api.logical.DatabasePair;
 import io.tamada.features.clusters.changeover.ChangeoverSite.ChangeoverParty;
 import io.tamada.features.clusters.host.HostMachine;
 import io.tamada.features.clusters.lifecycle.ClusterRequest;
 import io.tamada.features.clusters.lifecycle.CreateClusterOperation;
 import io.tamada.features.clusters.lifecycle.LocalClusters;
+import io.tamada.features.clusters.shared.Changeover;
 import io.tamada.features.clusters.step.BorrowedStep;
 import io.tamada.features.clusters.step.ClusterSteps;
+import io.tamada.features.logical.DatabasePair;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationKind;
 import io.tamada.features.operations.model.OperationParameters;

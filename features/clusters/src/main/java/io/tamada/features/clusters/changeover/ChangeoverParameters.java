@@ -3,10 +3,10 @@ package io.tamada.features.clusters.changeover;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tamada.command.ServiceRequest;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.features.clusters.host.CopiedConfig;
 import io.tamada.features.clusters.inventory.DedicatedCluster;
-import io.tamada.features.clusters.inventory.ResourcePlan;
 import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
 import java.util.List;
@@ -117,7 +117,7 @@ record ChangeoverParameters(ClusterConfig old, int members, int databases) {
         ObjectNode parameters = patch.withObject("/postgresql/parameters");
         // The cluster may have set up its backups already.
         parameters.remove(List.of("archive_mode", "archive_command"));
-        for (String parameter : ResourcePlan.parameters(cluster.plan().memoryMb()).keySet()) {
+        for (String parameter : ServiceRequest.memorySettings(cluster.plan().memoryMb()).keySet()) {
             if (keepsMemory && old.postgres().parameters().containsKey(parameter)) {
                 parameters.put(parameter, old.postgres().parameters().get(parameter));
             }

@@ -1,9 +1,9 @@
 package io.tamada.features.clusters.changeover;
 
 import io.tamada.config.NodeDirectory;
-import io.tamada.features.api.logical.DatabasePair;
-import io.tamada.features.api.logical.RowReplication;
 import io.tamada.features.clusters.host.NodeAccess;
+import io.tamada.features.logical.DatabasePair;
+import io.tamada.features.logical.RowReplication;
 import io.tamada.features.operations.model.StepMove;
 import io.tamada.postgres.config.ConnInfo;
 import io.tamada.postgres.files.StateDirectory;

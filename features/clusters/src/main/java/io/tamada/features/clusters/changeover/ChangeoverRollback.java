@@ -2,10 +2,10 @@ package io.tamada.features.clusters.changeover;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.ClusterView;
-import io.tamada.features.api.Changeover;
 import io.tamada.features.clusters.changeover.ChangeoverSite.ChangeoverParty;
 import io.tamada.features.clusters.host.HostMachine;
 import io.tamada.features.clusters.lifecycle.LocalClusters;
+import io.tamada.features.clusters.shared.Changeover;
 import io.tamada.features.clusters.step.ClusterSteps;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationKind;

@@ -1,14 +1,14 @@
 package io.tamada.features.clusters.changeover;
 
 import io.tamada.core.cluster.EventKind;
-import io.tamada.features.api.Changeover;
-import io.tamada.features.api.logical.AcceptedDifferences;
 import io.tamada.features.clusters.host.HostMachine;
 import io.tamada.features.clusters.inventory.ClusterInventory;
 import io.tamada.features.clusters.inventory.DedicatedCluster;
 import io.tamada.features.clusters.lifecycle.CreateClusterOperation;
 import io.tamada.features.clusters.lifecycle.CreationKind;
 import io.tamada.features.clusters.lifecycle.LocalClusters;
+import io.tamada.features.clusters.shared.Changeover;
+import io.tamada.features.logical.AcceptedDifferences;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.postgres.sql.SqlFailure;
 import java.io.IOException;

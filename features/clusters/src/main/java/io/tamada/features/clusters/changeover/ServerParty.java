@@ -1,14 +1,14 @@
 package io.tamada.features.clusters.changeover;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tamada.features.api.ChangeoverSettings;
-import io.tamada.features.api.logical.CopyProgress;
-import io.tamada.features.api.logical.DatabasePair;
-import io.tamada.features.api.logical.DdlBlock;
-import io.tamada.features.api.logical.ExtensionCopy;
-import io.tamada.features.api.logical.RowReplication;
 import io.tamada.features.clusters.host.HostMachine;
 import io.tamada.features.clusters.host.NodeAccess;
+import io.tamada.features.clusters.shared.ChangeoverSettings;
+import io.tamada.features.logical.CopyProgress;
+import io.tamada.features.logical.DatabasePair;
+import io.tamada.features.logical.DdlBlock;
+import io.tamada.features.logical.ExtensionCopy;
+import io.tamada.features.logical.RowReplication;
 import io.tamada.features.operations.model.StepMove;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlSession;

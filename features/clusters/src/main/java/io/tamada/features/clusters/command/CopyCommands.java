@@ -4,7 +4,7 @@ import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.ExitCodes;
 import io.tamada.command.YesOption;
-import io.tamada.features.api.RestoreTargetSyntax;
+import io.tamada.features.backup.shared.RestoreTargetSyntax;
 import io.tamada.features.clusters.lifecycle.ClusterRequest;
 import io.tamada.features.clusters.lifecycle.CreationKind;
 import io.tamada.features.clusters.lifecycle.UnfollowOperation;

@@ -4,11 +4,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.tamada.command.ServiceRequest;
 import io.tamada.config.NewCluster;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.features.clusters.inventory.ClusterInfo;
 import io.tamada.features.clusters.inventory.DedicatedCluster;
-import io.tamada.features.clusters.inventory.ResourcePlan;
 import io.tamada.rest.api.ApiJson;
 import java.util.Comparator;
 import java.util.List;
@@ -28,7 +28,8 @@ public final class CopiedConfig {
             "archive_(mode|command|library|cleanup_command|timeout)|restore_command|recovery_\\w+|primary_\\w+"
                     + "|synchronous_standby_names|synchronized_standby_slots|sync_replication_slots|external_pid_file|"
                     + String.join(
-                            "|", ResourcePlan.parameters(ResourcePlan.MIN_MEMORY_MB).keySet());
+                            "|",
+                            ServiceRequest.memorySettings(ServiceRequest.MIN_MEMORY_MB).keySet());
 
     private CopiedConfig() {}
 
@@ -49,7 +50,7 @@ public final class CopiedConfig {
                                 parameters.set(name, value);
                             }
                         });
-        ResourcePlan.parameters(copy.plan().memoryMb()).forEach(parameters::put);
+        ServiceRequest.memorySettings(copy.plan().memoryMb()).forEach(parameters::put);
         for (String file : List.of("pg_hba", "pg_ident")) {
             if (original.path("postgresql").get(file) instanceof ArrayNode lines) {
                 postgresql.set(file, lines);

@@ -1,6 +1,6 @@
 package io.tamada.features.clusters.host;
 
-import io.tamada.features.api.SharedRepository;
+import io.tamada.features.backup.shared.SharedRepository;
 import io.tamada.features.clusters.inventory.ClusterInventory;
 import io.tamada.features.clusters.inventory.DedicatedCluster;
 import io.tamada.platform.files.DurableFiles;

@@ -1,5 +1,6 @@
 package io.tamada.features.clusters.host;
 
+import io.tamada.command.ServiceRequest;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.RotatedAccount;
 import io.tamada.config.RotatedPasswords;
@@ -10,7 +11,6 @@ import io.tamada.config.TamadaSettings;
 import io.tamada.dcs.secret.SecretStore;
 import io.tamada.dcs.secret.SecretStoreException;
 import io.tamada.features.clusters.inventory.DedicatedCluster;
-import io.tamada.features.clusters.inventory.ServiceRequest;
 import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
 import java.nio.file.Path;

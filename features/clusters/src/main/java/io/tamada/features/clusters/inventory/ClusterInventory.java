@@ -1,5 +1,6 @@
 package io.tamada.features.clusters.inventory;
 
+import io.tamada.command.PortBlock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package io.tamada.features.clusters.inventory;
 
+import io.tamada.command.ServiceRequest;
 import org.jspecify.annotations.Nullable;
 
 /// What a dedicated cluster has taken from another cluster of the same host.

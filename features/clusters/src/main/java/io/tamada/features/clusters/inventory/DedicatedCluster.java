@@ -1,7 +1,8 @@
 package io.tamada.features.clusters.inventory;
 
+import io.tamada.command.PortBlock;
 import io.tamada.config.NewCluster;
-import io.tamada.features.api.FollowerSlots;
+import io.tamada.features.clusters.shared.FollowerSlots;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

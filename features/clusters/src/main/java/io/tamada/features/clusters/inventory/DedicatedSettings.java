@@ -1,5 +1,6 @@
 package io.tamada.features.clusters.inventory;
 
+import io.tamada.command.PortBlock;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.dcs.codec.ClusterConfigCodec;
 import io.tamada.platform.settings.RetentionSetting;

@@ -1,12 +1,12 @@
 package io.tamada.features.clusters.lifecycle;
 
 import io.tamada.command.DedicatedFiles;
+import io.tamada.command.ServiceRequest;
 import io.tamada.config.NewCluster;
-import io.tamada.features.api.RestoreTargetSyntax;
+import io.tamada.features.backup.shared.RestoreTargetSyntax;
 import io.tamada.features.clusters.host.HostReport;
 import io.tamada.features.clusters.inventory.DedicatedSettings;
 import io.tamada.features.clusters.inventory.ResourcePlan;
-import io.tamada.features.clusters.inventory.ServiceRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

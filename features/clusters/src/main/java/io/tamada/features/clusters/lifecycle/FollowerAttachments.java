@@ -1,8 +1,8 @@
 package io.tamada.features.clusters.lifecycle;
 
-import io.tamada.features.api.HostedClusters;
 import io.tamada.features.clusters.host.ClusterRelay;
 import io.tamada.features.clusters.host.HostMachine;
+import io.tamada.features.clusters.shared.HostedClusters;
 import io.tamada.features.operations.model.StepCheck;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.ProblemException;

@@ -2,13 +2,13 @@ package io.tamada.features.clusters.lifecycle;
 
 import io.tamada.command.DedicatedFiles;
 import io.tamada.command.LauncherScript;
+import io.tamada.command.MachineAddress;
+import io.tamada.command.PortBlock;
 import io.tamada.command.ShellWord;
 import io.tamada.core.net.HostPort;
 import io.tamada.features.clusters.host.HostMachine;
 import io.tamada.features.clusters.host.HostReport;
-import io.tamada.features.clusters.host.MachineAddress;
 import io.tamada.features.clusters.inventory.ClusterInventory;
-import io.tamada.features.clusters.inventory.PortBlock;
 import io.tamada.node.etcd.EtcdBinary;
 import io.tamada.postgres.settings.PostgresBinDirectory;
 import java.io.IOException;

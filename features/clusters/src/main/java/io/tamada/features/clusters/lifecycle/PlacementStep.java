@@ -1,10 +1,10 @@
 package io.tamada.features.clusters.lifecycle;
 
+import io.tamada.command.PortBlock;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.dcs.secret.SecretCipher;
 import io.tamada.dcs.secret.SecretStore;
 import io.tamada.dcs.secret.SecretStoreException;
-import io.tamada.features.api.ChangeoverSettings;
 import io.tamada.features.api.SecretStores;
 import io.tamada.features.clusters.host.HostMachine;
 import io.tamada.features.clusters.host.HostReport;
@@ -14,9 +14,9 @@ import io.tamada.features.clusters.inventory.ClusterInventory;
 import io.tamada.features.clusters.inventory.ClusterOrigin;
 import io.tamada.features.clusters.inventory.DedicatedCluster;
 import io.tamada.features.clusters.inventory.DedicatedSettings;
-import io.tamada.features.clusters.inventory.PortBlock;
 import io.tamada.features.clusters.inventory.ResourcePlan;
 import io.tamada.features.clusters.lifecycle.ClusterRequest.Placement;
+import io.tamada.features.clusters.shared.ChangeoverSettings;
 import io.tamada.features.clusters.step.ClusterSteps;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationParameters;

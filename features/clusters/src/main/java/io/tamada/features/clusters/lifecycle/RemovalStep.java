@@ -2,7 +2,6 @@ package io.tamada.features.clusters.lifecycle;
 
 import io.tamada.core.cluster.EventKind;
 import io.tamada.dcs.secret.SecretStoreException;
-import io.tamada.features.api.FollowerSlots;
 import io.tamada.features.api.SecretStores;
 import io.tamada.features.clusters.host.HostMachine;
 import io.tamada.features.clusters.host.HostReport;
@@ -11,6 +10,7 @@ import io.tamada.features.clusters.host.SourceSlot;
 import io.tamada.features.clusters.inventory.ClusterInventory;
 import io.tamada.features.clusters.inventory.DedicatedCluster;
 import io.tamada.features.clusters.inventory.DedicatedSettings;
+import io.tamada.features.clusters.shared.FollowerSlots;
 import io.tamada.features.clusters.step.ClusterSteps;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationStep;

@@ -2,6 +2,7 @@ package io.tamada.features.clusters.inventory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.command.ServiceRequest;
 import java.util.Objects;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

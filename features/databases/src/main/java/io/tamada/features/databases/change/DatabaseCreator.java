@@ -4,12 +4,12 @@ import static io.tamada.postgres.sql.SqlSession.identifier;
 
 import io.tamada.core.cluster.EventKind;
 import io.tamada.dcs.secret.SecretStoreException;
-import io.tamada.features.api.ExtensionScripts;
-import io.tamada.features.api.HostedClusters;
+import io.tamada.features.clusters.shared.HostedClusters;
 import io.tamada.features.databases.catalog.SqlRunner;
 import io.tamada.features.databases.model.Credential;
 import io.tamada.features.databases.model.DatabaseRequest;
 import io.tamada.features.databases.model.ManagedDatabase;
+import io.tamada.features.logical.ExtensionScripts;
 import io.tamada.postgres.pooler.PoolerRole;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.rest.api.ProblemException;

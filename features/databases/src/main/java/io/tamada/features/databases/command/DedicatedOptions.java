@@ -7,7 +7,7 @@ import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.DedicatedFiles;
 import io.tamada.command.DocumentFormatOption;
 import io.tamada.command.ExitCodes;
-import io.tamada.features.api.HostedClusters;
+import io.tamada.features.clusters.shared.HostedClusters;
 import io.tamada.features.databases.model.DatabaseRequest;
 import io.tamada.features.databases.report.DatabaseSummary;
 import io.tamada.features.operations.command.DryRunOption;

@@ -1,8 +1,8 @@
 package io.tamada.features.databases.connection;
 
 import io.tamada.core.net.HostPort;
+import io.tamada.features.address.shared.SharedAddress;
 import io.tamada.features.api.ClientPorts;
-import io.tamada.features.api.SharedAddress;
 import io.tamada.features.databases.connection.KnownAddresses.NodeAddresses;
 import io.tamada.features.databases.model.DatabaseSettings;
 import java.util.Collections;

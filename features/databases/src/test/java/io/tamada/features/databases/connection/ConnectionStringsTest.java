@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tamada.core.net.HostPort;
+import io.tamada.features.address.shared.SharedAddress;
 import io.tamada.features.api.ClientPorts;
 import io.tamada.features.api.ClusterScene;
-import io.tamada.features.api.SharedAddress;
 import io.tamada.features.databases.connection.ConnectionStrings.PlainLogin;
 import io.tamada.features.databases.connection.KnownAddresses.NodeAddresses;
 import io.tamada.features.databases.model.DatabaseSettings;

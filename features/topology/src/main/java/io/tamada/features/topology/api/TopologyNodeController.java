@@ -6,7 +6,7 @@ import io.micronaut.http.annotation.Controller;
 import io.micronaut.http.annotation.Get;
 import io.micronaut.http.annotation.Post;
 import io.micronaut.http.annotation.Status;
-import io.tamada.features.api.JoinToken;
+import io.tamada.command.JoinToken;
 import io.tamada.features.api.RunningFeatures;
 import io.tamada.features.topology.change.JoinTokens;
 import io.tamada.features.topology.change.LeaveStep;

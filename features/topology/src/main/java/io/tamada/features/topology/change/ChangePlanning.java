@@ -1,10 +1,10 @@
 package io.tamada.features.topology.change;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tamada.features.api.HostedClusters;
 import io.tamada.features.api.MemberClient;
 import io.tamada.features.api.MemberResponse;
-import io.tamada.features.api.SharedRepository;
+import io.tamada.features.backup.shared.SharedRepository;
+import io.tamada.features.clusters.shared.HostedClusters;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.topology.plan.ClusterShape;
 import io.tamada.features.topology.plan.PlanRefusal;

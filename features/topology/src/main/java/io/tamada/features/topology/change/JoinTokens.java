@@ -1,13 +1,13 @@
 package io.tamada.features.topology.change;
 
+import io.tamada.command.JoinCommandSource;
+import io.tamada.command.JoinToken;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.RotatedSecret;
 import io.tamada.core.slot.SlotName;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.dcs.secret.SecretCipher;
 import io.tamada.features.api.EtcdRecord;
-import io.tamada.features.api.JoinCommandSource;
-import io.tamada.features.api.JoinToken;
 import io.tamada.node.NodeSecret;
 import io.tamada.rest.api.UnavailableException;
 import java.nio.charset.StandardCharsets;

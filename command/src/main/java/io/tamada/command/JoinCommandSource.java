@@ -1,0 +1,24 @@
+package io.tamada.command;
+
+import io.tamada.config.AgentSettings;
+import java.nio.file.Path;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Describes how a machine joins a cluster. The module that contains `tamada setup` implements this
+/// interface, and a feature finds it with the service loader.
+public interface JoinCommandSource {
+
+    /// @param command a command line of `tamada setup`, which contains no secret.
+    /// @param variables the environment variables that the command needs, which are secret.
+    record JoinDetails(String command, Map<String, String> variables) {
+
+        @Override
+        public String toString() {
+            return command;
+        }
+    }
+
+    /// Returns null if `tamada setup` has not written this node's file.
+    @Nullable JoinDetails describe(AgentSettings settings, Path configFile);
+}

@@ -1,6 +1,0 @@
-/// Copies a database from any server by logical replication, and compares the copy with its source.
-/// The comparisons read only the two servers, so they do not depend on how the copy was made.
-@NullMarked
-package io.tamada.features.api.logical;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,236 @@
+package io.tamada.features.logical;
+
+import io.tamada.features.logical.RelationReader.RowChecksum;
+import io.tamada.postgres.sql.SqlFailure;
+import io.tamada.postgres.sql.SqlSession;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
+
+/// Compares the contents of tables by checksum, while the applications write to the source.
+///
+/// Both checksums of a table have to cover the same commits. The writers of the table are held back
+/// only while a mark is committed and a snapshot is taken in the source. In the target, a lock
+/// stops the replication at that mark until the second snapshot has been taken.
+
+public record RowComparison(DatabasePair pair) {
+
+    /// The writers of a table wait at most for the sum of these two.
+    private static final Duration LOCK_TIMEOUT = Duration.ofMillis(500);
+
+    private static final Duration HOLD_TIMEOUT = Duration.ofMillis(400);
+
+    private static final Duration MARK_TIMEOUT = Duration.ofMinutes(1);
+    private static final Duration MARK_POLL_INTERVAL = Duration.ofMillis(5);
+    private static final Duration WATCH_INTERVAL = Duration.ofMillis(200);
+
+    /// A smaller table is first read without a lock, which is enough if nobody is changing it.
+    private static final long SMALL_BYTES = 1 << 20;
+
+    private static final String STEP = "compared ";
+
+    /// The [CopyProgress] has this step, with the name of a table, while that table is in use.
+    public static final String BUSY = "postponed ";
+
+    /// A lock has timed out, its session has been ended, or a query has been canceled.
+    private static final Set<String> BUSY_STATES = Set.of("55P03", "25P03", "08006", "57014");
+
+    private static final String LOCKS =
+            "pg_locks WHERE database = (SELECT oid FROM pg_database WHERE datname = current_database()) AND relation = ?::regclass";
+
+    /// The table cannot be compared now without making the applications wait.
+    private static final class TableInUse extends Exception {
+        private static final long serialVersionUID = 1;
+    }
+
+    /// @param busy the first tables that have to be compared later.
+    public record RowsResult(List<CopyDifference> differences, List<String> busy) {}
+
+    private String nameOf(String table) {
+        return pair.nameOf("rows of table " + table);
+    }
+
+    /// Compares the replicated tables that no earlier call has found equal.
+    public RowsResult ofPublished() throws IOException, SqlFailure, InterruptedException {
+        List<CopyDifference> differences = new ArrayList<>();
+        List<String> busy = new ArrayList<>();
+        try (RelationBatches batches = CopiedTables.publishable(pair)) {
+            for (var tables = batches.nextInTarget();
+                    !tables.isEmpty() && differences.size() < DefinitionComparison.MAX_DIFFERENCES;
+                    tables = batches.nextInTarget()) {
+                compareBatch(tables, differences, busy);
+            }
+        }
+        pair.target()
+                .execute(
+                        "DELETE FROM tamada_changeover.progress WHERE starts_with(step, '%s')"
+                                .formatted(BUSY));
+        if (!busy.isEmpty()) {
+            CopyProgress.record(pair.target(), BUSY + busy.getFirst());
+        }
+        return new RowsResult(differences, busy);
+    }
+
+    private void compareBatch(
+            List<String> tables, List<CopyDifference> differences, List<String> busy)
+            throws IOException, SqlFailure, InterruptedException {
+        for (String table : tables) {
+            if (pair.accepted().has(nameOf(table))
+                    || CopyProgress.has(pair.target(), STEP + table)) {
+                continue;
+            }
+            try {
+                String difference = compare(table);
+                if (difference == null) {
+                    CopyProgress.record(pair.target(), STEP + table);
+                } else {
+                    differences.add(new CopyDifference(nameOf(table), difference));
+                }
+            } catch (TableInUse _) {
+                if (busy.size() < DefinitionComparison.MAX_DIFFERENCES) {
+                    busy.add(table);
+                }
+            }
+        }
+    }
+
+    /// Returns the tables that are not replicated, and whose loss has not been accepted.
+    public List<String> unpublished() throws IOException, SqlFailure {
+        return CopiedTables.unpublished(pair).stream()
+                .filter(table -> !pair.accepted().has(nameOf(table)))
+                .toList();
+    }
+
+    /// Compares tables as they are now. One that the target lacks counts as empty.
+    public List<CopyDifference> of(List<String> tables)
+            throws IOException, SqlFailure, InterruptedException {
+        List<CopyDifference> differences = new ArrayList<>();
+        for (String table : tables) {
+            var contents = new RelationReader(pair.source(), table);
+            boolean exists =
+                    pair.target().row("SELECT to_regclass(?) IS NOT NULL", table).isTrue(1);
+            String difference =
+                    contents.checksum(pair.source())
+                            .differenceTo(
+                                    exists ? contents.checksum(pair.target()) : RowChecksum.EMPTY);
+            if (difference != null && differences.size() < DefinitionComparison.MAX_DIFFERENCES) {
+                differences.add(new CopyDifference(nameOf(table), difference));
+            }
+        }
+        return differences;
+    }
+
+    private @Nullable String compare(String table)
+            throws IOException, SqlFailure, InterruptedException, TableInUse {
+        SqlSession source = pair.source();
+        if (source.row("SELECT pg_table_size(?::regclass)", table).number(1) < SMALL_BYTES
+                && of(List.of(table)).isEmpty()) {
+            return null;
+        }
+        // The target has to stop at the next mark, and not at an earlier one.
+        if (!CopyProgress.awaitMark(pair.target(), CopyProgress.mark(source), MARK_TIMEOUT)
+                || hasLongWriter(table)) {
+            throw new TableInUse();
+        }
+        var contents = new RelationReader(source, table);
+        String reader = source.row("SELECT pg_backend_pid()").text(1);
+        try (SqlSession watcher = pair.openSource()) {
+            takeSnapshots(table, watcher);
+            return checksums(table, contents, watcher, reader);
+        } catch (SqlFailure failure) {
+            if (BUSY_STATES.contains(failure.state())) {
+                throw new TableInUse();
+            }
+            throw failure;
+        } finally {
+            source.execute("ROLLBACK; RESET synchronous_commit");
+            pair.target().execute("ROLLBACK");
+        }
+    }
+
+    /// A request for the lock would probably time out, and make other writers wait for nothing.
+    private boolean hasLongWriter(String table) throws IOException, SqlFailure {
+        return !pair.source()
+                .rows(
+                        "SELECT FROM %s AND mode NOT IN ('AccessShareLock', 'RowShareLock') AND (pid IS NULL OR pid IN (SELECT pid FROM pg_stat_activity WHERE xact_start < clock_timestamp() - interval '5 s'))"
+                                .formatted(LOCKS),
+                        table)
+                .isEmpty();
+    }
+
+    /// Leaves both sessions of the pair in transactions that see the same commits to the table.
+    private void takeSnapshots(String table, SqlSession watcher)
+            throws IOException, SqlFailure, InterruptedException, TableInUse {
+        // TRUNCATE would empty the table for an earlier snapshot too, so the readers lock it.
+        String snapshot =
+                "BEGIN ISOLATION LEVEL REPEATABLE READ; LOCK TABLE ONLY %s IN ACCESS SHARE MODE NOWAIT; SELECT 1"
+                        .formatted(table);
+        pair.source().execute("SET synchronous_commit = local");
+        try (SqlSession gate = pair.openTarget();
+                SqlSession locker = pair.openSource()) {
+            gate.execute(
+                    "BEGIN; SET LOCAL idle_in_transaction_session_timeout = '10s'; LOCK TABLE %s IN SHARE MODE"
+                            .formatted(CopyProgress.MARKS));
+            // The second timeout releases the writers if this process is slow or hangs.
+            locker.execute(
+                    "BEGIN; SET LOCAL lock_timeout = %d; SET LOCAL idle_in_transaction_session_timeout = %d; LOCK TABLE ONLY %s IN SHARE MODE"
+                            .formatted(LOCK_TIMEOUT.toMillis(), HOLD_TIMEOUT.toMillis(), table));
+            var _ = CopyProgress.mark(pair.source());
+            pair.source().execute(snapshot);
+            // This fails unless the lock has been held until now.
+            locker.execute("ROLLBACK");
+            long endNanos = System.nanoTime() + MARK_TIMEOUT.toNanos();
+            String isStopped =
+                    "SELECT FROM %s AND mode = 'RowExclusiveLock' AND NOT granted".formatted(LOCKS);
+            while (gate.rows(isStopped, CopyProgress.MARKS).isEmpty()) {
+                if (System.nanoTime() - endNanos > 0 || isWanted(table, watcher)) {
+                    throw new TableInUse();
+                }
+                Thread.sleep(MARK_POLL_INTERVAL);
+            }
+            pair.target().execute(snapshot);
+            gate.execute("ROLLBACK");
+        }
+    }
+
+    /// Whether a statement such as `TRUNCATE` waits for the reader. All writers wait behind it.
+    private static boolean isWanted(String table, SqlSession watcher) throws SqlFailure {
+        return !watcher.rows(
+                        "SELECT FROM %s AND mode = 'AccessExclusiveLock' AND NOT granted"
+                                .formatted(LOCKS),
+                        table)
+                .isEmpty();
+    }
+
+    /// @param reader the process of the pair's session in the source.
+    private @Nullable String checksums(
+            String table, RelationReader contents, SqlSession watcher, String reader)
+            throws IOException, SqlFailure, InterruptedException {
+        SqlSession source = pair.source();
+        SqlSession target = pair.target();
+        try (var tasks = new CopyTasks<RowChecksum>()) {
+            Future<RowChecksum> expected =
+                    tasks.start(
+                            () -> {
+                                try {
+                                    return contents.checksum(source);
+                                } finally {
+                                    source.execute("ROLLBACK");
+                                }
+                            });
+            Future<RowChecksum> found = tasks.start(() -> contents.checksum(target));
+            while (!CopyTasks.endsWithin(expected, WATCH_INTERVAL)) {
+                if (isWanted(table, watcher)) {
+                    watcher.execute("SELECT pg_cancel_backend(%s)".formatted(reader));
+                }
+            }
+            // The session in the target has to be idle before a failure is reported.
+            RowChecksum copy = CopyTasks.resultOf(found);
+            return CopyTasks.resultOf(expected).differenceTo(copy);
+        }
+    }
+}

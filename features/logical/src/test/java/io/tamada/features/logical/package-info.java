@@ -1,0 +1,4 @@
+@NullMarked
+package io.tamada.features.logical;
+
+import org.jspecify.annotations.NullMarked;
