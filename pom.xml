@@ -181,6 +181,11 @@
       </dependency>
       <dependency>
         <groupId>io.tamada</groupId>
+        <artifactId>tamada-address</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tamada</groupId>
         <artifactId>tamada-upgrade</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -6,9 +6,9 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/// Marks a test that runs only with `./tamada test --thorough` or `--faults`. CI does not run it,
-/// because another test, a fault scenario or the simulator covers most of what it shows. A test
-/// that takes long but that CI must run has `@Tag("slow")` instead.
+/// Marks a test that takes too long to run for every change. CI runs it if the change touches one
+/// of its modules in `.ci/thorough-tests.txt` and time is left, and `./tamada test --thorough`
+/// always does.
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
 @EnabledIfSystemProperty(named = "tamada.thorough", matches = "true")

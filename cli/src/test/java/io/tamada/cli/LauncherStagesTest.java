@@ -169,6 +169,41 @@ class LauncherStagesTest {
         assertThat(ci.closingLine()).contains("Left out for lack of time: LongTest;");
     }
 
+    private void changeModule(String module) throws IOException {
+        write(
+                "check out/.ci/thorough-tests.txt",
+                "# A comment.\nfeatures/new NewTest\ncli OtherTest\n");
+        fake("bin/git", "echo %s/src/main/java/Changed.java".formatted(module));
+    }
+
+    @Test
+    void ciRunsTheThoroughTestsOfTheChangedModuleAndNamesThoseThatBeganTooLate() throws Exception {
+        changeModule("features/new");
+        write(
+                "check out/chaos-tests/target/surefire-reports/TEST-b.xml",
+                "<skipped message=\"after the deadline: NewTest\"/>");
+
+        StageRun ci = run(".ci/run");
+
+        assertThat(ci.code()).as(ci.output()).isZero();
+        assertThat(mavenCallsWith("-Dtamada.thorough=true"))
+                .singleElement()
+                .asString()
+                .contains("-Dtest=NewTest ", "-Dtamada.deadline=");
+        assertThat(ci.closingLine())
+                .endsWith("left out for lack of time, in whole or in part: NewTest.");
+        assertThat(run(".ci/run", "-Dtamada.thorough=true").closingLine()).startsWith("CI failed:");
+    }
+
+    @Test
+    void withoutTimeTheThoroughTestsAreOnlyNamed() throws Exception {
+        changeModule("cli");
+
+        assertThat(run(".ci/thorough 0").closingLine())
+                .isEqualTo("left out for lack of time: OtherTest");
+        assertThat(machine.resolve("calls")).doesNotExist();
+    }
+
     @ParameterizedTest
     @CsvSource({
         "test, quick, the tests",

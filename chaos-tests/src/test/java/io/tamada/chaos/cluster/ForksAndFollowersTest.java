@@ -18,7 +18,6 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /// Follows and forks a host cluster whose nodes run without systemd.
 @Tag("slow")
-@Thorough
 @Isolated("it starts several clusters")
 class ForksAndFollowersTest {
 
@@ -86,6 +85,30 @@ class ForksAndFollowersTest {
     }
 
     @Test
+    void aFollowerReceivesLaterCommitsAndAForkDoesNot() throws IOException {
+        nodes.first("");
+        nodes.allowClusters(1);
+        String password = nodes.tamada(1, "rotate show superuser");
+        int port = nodes.firstClusterPort();
+        String count = "SELECT count(*) FROM notes";
+        query(1, nodes.postgres, password, "CREATE TABLE notes AS SELECT 1 AS n");
+
+        operate(1, "cluster follow main reports");
+        query(1, nodes.postgres, password, "INSERT INTO notes VALUES (2)");
+        awaitValue(1, port, password, count, "2");
+        operate(1, "cluster destroy reports --confirm reports");
+        assertThat(query(1, nodes.postgres, password, FOLLOWER_SLOTS)).isEqualTo("0");
+
+        operate(1, "cluster fork main staging");
+        query(1, nodes.postgres, password, "INSERT INTO notes VALUES (3)");
+        String ownCa = "CA='%s/staging-ca.pem'; ".formatted(nodes.clusters(1));
+        String deletion = psql(1, port, password(1, "staging"), "DELETE FROM notes RETURNING n");
+        assertThat(nodes.run(ownCa + deletion).output().lines()).containsExactly("1", "2");
+        assertThat(query(1, nodes.postgres, password, count)).isEqualTo("3");
+    }
+
+    @Test
+    @Thorough
     void anEmptyClusterOfAnotherVersionTakesTheIdentityOfItsSource() throws IOException {
         nodes.first("");
         nodes.allowClusters(1);
@@ -104,6 +127,7 @@ class ForksAndFollowersTest {
     }
 
     @Test
+    @Thorough
     void aFollowerIsReadOnlyUntilItUnfollowsAndThenHasItsOwnPasswordsAndBackups()
             throws IOException {
         nodes.first("");
@@ -159,6 +183,7 @@ class ForksAndFollowersTest {
     }
 
     @Test
+    @Thorough
     void aForkHasTheDataOfItsSourceAtThePresentOrAtATimeAndNothingElse() throws IOException {
         nodes.first("");
         nodes.allowClusters(1);
@@ -196,6 +221,7 @@ class ForksAndFollowersTest {
     }
 
     @Test
+    @Thorough
     void aForkThatIsDownAffectsOnlyItsOwnApplications() throws IOException {
         nodes.first("");
         nodes.allowClusters(1);
@@ -258,6 +284,7 @@ class ForksAndFollowersTest {
     }
 
     @Test
+    @Thorough
     void aFollowerSurvivesInterruptionsAndFollowsASwitchoverAndAFailover() throws IOException {
         String join = nodes.first("").lastLine();
         nodes.run(join + nodes.own(2));
@@ -308,6 +335,7 @@ class ForksAndFollowersTest {
     }
 
     @Test
+    @Thorough
     void aDedicatedSourceDropsTheSlotOfAStoppedFollowerAndCannotBeDestroyedBeforeIt()
             throws IOException {
         nodes.first("");
@@ -394,6 +422,7 @@ class ForksAndFollowersTest {
     }
 
     @Test
+    @Thorough
     void aFollowerStopsInsteadOfWritingToATablespaceOfItsSource() throws IOException {
         nodes.first("");
         nodes.allowClusters(1);
@@ -418,6 +447,7 @@ class ForksAndFollowersTest {
     }
 
     @Test
+    @Thorough
     void aFollowerAndAForkWithTwoNodesHaveASynchronousStandbyOnceTheyAreWritable()
             throws IOException {
         nodes.run(nodes.first("").lastLine() + nodes.own(2));
@@ -443,6 +473,7 @@ class ForksAndFollowersTest {
     /// A base backup and a restart both wait for a checkpoint, so a stopped checkpointer holds an
     /// operation in the middle of a step.
     @Test
+    @Thorough
     void aCopyInProgressIsCanceledOrResumedAndAnUnfollowIsUndone() throws IOException {
         nodes.first("");
         nodes.allowClusters(1);

@@ -101,6 +101,7 @@ class InPlaceUpgradeTest {
         application.sql(
                 "CREATE EXTENSION intarray; ALTER DATABASE shop SET role = shop_owner; ALTER DATABASE shop SET exit_on_error = on");
 
+        List<String> beforeUpgrade = application.acknowledged();
         assertThat(nodes.tamada(2, "upgrade run --to 17 --dry-run")).contains("Plan:", "dry run");
         assertThat(nodes.tamada(2, "upgrade run --to 17"))
                 .contains("db2 keeps the data of PostgreSQL 15");
@@ -120,6 +121,11 @@ class InPlaceUpgradeTest {
         nodes.assertRefused(
                 1, "shrink --to 0 --plan", 1, "db2 cannot be removed while the upgrade");
         nodes.assertRefused(2, "leave", 1, "db2 cannot be removed while the upgrade");
+
+        application.sql("CREATE TABLE later ()");
+        rollBack(15);
+        assertThat(application.sql("SELECT id FROM orders").lines()).containsAll(beforeUpgrade);
+        assertThat(application.sql("SELECT to_regclass('later') IS NULL")).isEqualTo("t");
         nodes.tamada(1, "upgrade confirm --confirm main");
         assertNoFilesAreLeft();
     }

@@ -20,7 +20,6 @@ import org.junit.jupiter.api.parallel.Isolated;
 /// Breaks changes of the topology in the middle. Each one is resumed or rolled back, and says
 /// which.
 @Tag("slow")
-@Thorough
 @Isolated("HAProxy has fixed ports")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 class TopologyFailureTest {
@@ -68,6 +67,7 @@ class TopologyFailureTest {
     }
 
     @Test
+    @Thorough
     void aProvisionerThatFailsOrANodeThatNeverAnswersIsRolledBack() throws IOException {
         start(true);
         cluster.beforeAdd("echo 'quota exceeded, key hunter2'; exit 7");
@@ -90,6 +90,7 @@ class TopologyFailureTest {
     }
 
     @Test
+    @Thorough
     void aFullDiskOfTheSecondNewNodeRollsBackBothAndDeletesNothing() throws IOException {
         start(true);
         cluster.sql(
@@ -131,6 +132,7 @@ class TopologyFailureTest {
     }
 
     @Test
+    @Thorough
     void aNodeJoinsWithASingleUseTokenAndTheExpansionCanBeReversed() throws IOException {
         start(false);
         Path repository = Files.createDirectory(nodes.place.resolve("repository"));
@@ -211,6 +213,7 @@ class TopologyFailureTest {
     }
 
     @Test
+    @Thorough
     void everyChangeIsResumedAfterTheLeadersMachineWasKilled() throws IOException {
         start(true);
         cluster.sql("INSERT INTO writes VALUES ('before', 1)");
@@ -223,6 +226,7 @@ class TopologyFailureTest {
     }
 
     @Test
+    @Thorough
     void readReplicasTakeOverOnlyOnRequest() throws IOException {
         start(true);
         cluster.tamada("expand replicas 2 --yes");
