@@ -43,10 +43,11 @@ public record DeleteOperation(BackupServices services) implements StepAction, Op
         } else if (BackupSettings.of(cluster.config()).repository() == null) {
             return new PlanResult.NotPossible(LocalRepository.NOT_CONFIGURED);
         }
+        var step =
+                OperationStep.of(ACTION, label, "Delete the backup " + label, Duration.ofHours(6));
+        // The WAL is removed first, so a cancellation would leave a backup that cannot be restored.
         return new PlanResult.Planned(
-                List.of(
-                        OperationStep.of(
-                                ACTION, label, "Delete the backup " + label, Duration.ofHours(6))),
+                List.of(step.withIrreversible(true)),
                 Set.of(BackupServices.BACKUP_LOCK),
                 List.of());
     }
@@ -94,22 +95,27 @@ public record DeleteOperation(BackupServices services) implements StepAction, Op
     @Override
     public StepCheck check(DurableOperation operation, OperationStep step)
             throws InterruptedException {
-        Catalog catalog;
-        NeededBackups needed;
         try {
-            catalog = services.catalogs().require(Duration.ZERO);
-            needed = NeededBackups.of(catalog, services.cluster().lastView());
+            return Removal.endOnFailure(step, inspect(step));
         } catch (BackupException failure) {
-            return StepCheck.fail(failure.reason());
+            return Removal.endOnFailure(step, StepCheck.fail(failure.reason()));
         }
+    }
+
+    private StepCheck inspect(OperationStep step) throws BackupException, InterruptedException {
+        Catalog catalog = services.catalogs().require(Duration.ZERO);
         String label = step.target();
         Retention retention = Retention.deleting(catalog, label);
-        if (retention.expired().isEmpty()) {
-            return step.executed()
+        if (retention.expired().isEmpty() && !step.executed()) {
+            return StepCheck.fail("The repository has no backup %s.".formatted(label));
+        } else if (retention.expired().isEmpty()) {
+            // pgBackRest drops a backup from its list before it removes the files.
+            return Removal.find(services.pgBackRest(), retention).isEmpty()
                     ? StepCheck.done("The backup %s was deleted.".formatted(label))
-                    : StepCheck.fail("The repository has no backup %s.".formatted(label));
+                    : StepCheck.execute("Deleting the remaining files.");
         }
-        String conflict = needed.conflict(retention);
+        String conflict =
+                NeededBackups.of(catalog, services.cluster().lastView()).conflict(retention);
         String refusal =
                 conflict == null
                         ? refusal(catalog, services.currentTimeline(catalog), label)

@@ -79,10 +79,9 @@ public record ExpireOperation(BackupServices services) implements StepAction, Op
                         .formatted(
                                 request.dryRun() ? "Find" : "Remove",
                                 RetentionSetting.inWords(period));
+        var step = OperationStep.of(ACTION, period.toString(), description, Duration.ofHours(6));
         return new PlanResult.Planned(
-                List.of(
-                        OperationStep.of(
-                                ACTION, period.toString(), description, Duration.ofHours(6))),
+                List.of(step.withIrreversible(!request.dryRun())),
                 Set.of(request.dryRun() ? KIND : BackupServices.BACKUP_LOCK),
                 List.of());
     }
@@ -121,14 +120,14 @@ public record ExpireOperation(BackupServices services) implements StepAction, Op
             expiry = expiry(step, asOf);
             removal = Removal.find(services.pgBackRest(), expiry.retention());
         } catch (BackupException failure) {
-            return StepCheck.fail(failure.reason());
+            return Removal.endOnFailure(step, StepCheck.fail(failure.reason()));
         }
         StepCheck check = conclude(operation, step, asOf, expiry.retention(), removal);
         Map<String, String> notes = new HashMap<>(check.notes());
         if (expiry.exemption() != null) {
             notes.put(EXEMPTION, expiry.exemption());
         }
-        return check.noting(notes);
+        return Removal.endOnFailure(step, check.noting(notes));
     }
 
     private static StepCheck conclude(
@@ -161,12 +160,10 @@ public record ExpireOperation(BackupServices services) implements StepAction, Op
     @Override
     public void execute(DurableOperation operation, OperationStep step)
             throws BackupException, InterruptedException {
-        Removal removal =
-                Removal.find(services.pgBackRest(), expiry(step, asOf(operation)).retention());
-        removal.run();
+        Removal.find(services.pgBackRest(), expiry(step, asOf(operation)).retention()).run();
         services.event(
                 EventKind.BACKUP_DELETED,
-                "An expiry has removed %s.".formatted(removal.description()),
+                "An expiry has removed %s.".formatted(operation.notes().get(REMOVAL)),
                 operation.actor());
     }
 

@@ -9,6 +9,8 @@ import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.PgBackRest;
 import io.tamada.features.backup.repository.StanzaInfo;
 import io.tamada.features.backup.repository.StanzaInfo.ListedBackup;
+import io.tamada.features.operations.model.OperationStep;
+import io.tamada.features.operations.model.StepCheck;
 import io.tamada.rest.api.ApiJson;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,6 +27,7 @@ import java.util.regex.Pattern;
 final class Removal {
 
     private static final Duration TIMEOUT = Duration.ofHours(6);
+    private static final int MAX_ATTEMPTS = 3;
     private static final Pattern FULL = Pattern.compile("(?i)no space left|quota|StorageFull");
     private static final String AFTER_ALL_SEGMENTS = "G";
 
@@ -49,6 +52,19 @@ final class Removal {
     private Removal(PgBackRest pgBackRest, List<String> expired) {
         this.pgBackRest = pgBackRest;
         this.expired = expired;
+    }
+
+    /// Ends an operation whose removal has begun and fails. Past its point of no return, it would
+    /// otherwise keep trying, and its lock would prevent all backups.
+    static StepCheck endOnFailure(OperationStep step, StepCheck check) {
+        boolean hasFailed = check.finding() == StepCheck.StepFinding.FAIL;
+        boolean isExhausted =
+                check.finding() == StepCheck.StepFinding.EXECUTE && step.failures() >= MAX_ATTEMPTS;
+        return step.executed() && (hasFailed || isExhausted)
+                ? StepCheck.abandon(
+                        "The removal may be incomplete. Repeat the command. "
+                                + (hasFailed ? check.message() : step.error()))
+                : check;
     }
 
     /// Lists the repository, and changes nothing.

@@ -11,14 +11,12 @@ import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
-import io.tamada.postgres.sql.SqlFailure;
-import io.tamada.postgres.sql.SqlSession;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Takes a backup on the primary. The backup is annotated with the ID of the operation, so a member
 /// that takes over can tell whether it was completed. pgBackRest resumes an interrupted backup.
@@ -46,39 +44,42 @@ public record TakeBackupStep(
     public StepCheck check(DurableOperation operation, OperationStep step)
             throws InterruptedException {
         if (step.executed()) {
-            Catalog catalog;
             try {
-                catalog = catalogWith(operation);
+                // The execution has usually just read a catalog that lists the backup.
+                BackupEntry backup = backupOf(operation, services.catalogs().latest().catalog());
+                if (backup == null) {
+                    backup = backupOf(operation, services.catalogs().require(Duration.ZERO));
+                }
+                if (backup != null) {
+                    return StepCheck.done(describe(backup)).noting(Map.of(LABEL, backup.label()));
+                }
             } catch (BackupException failure) {
                 // The execution reports the cause, and is attempted only a few times.
                 return StepCheck.execute(failure.reason());
-            }
-            for (BackupEntry backup : catalog.backups()) {
-                if (isOf(operation, backup)) {
-                    return StepCheck.done(describe(backup)).noting(Map.of(LABEL, backup.label()));
-                }
             }
         }
         return StepCheck.execute("%s is taking the backup.".formatted(services.name()));
     }
 
-    /// The execution has usually just read a catalog that lists the backup.
-    private Catalog catalogWith(DurableOperation operation)
-            throws BackupException, InterruptedException {
-        Catalog latest = services.catalogs().latest().catalog();
-        return latest != null && latest.backups().stream().anyMatch(it -> isOf(operation, it))
-                ? latest
-                : services.catalogs().require(Duration.ZERO);
-    }
-
-    private static boolean isOf(DurableOperation operation, BackupEntry backup) {
-        return operation.id().equals(backup.annotations().get(BackupEntry.OPERATION));
+    private static @Nullable BackupEntry backupOf(
+            DurableOperation operation, @Nullable Catalog catalog) {
+        for (BackupEntry backup : catalog == null ? List.<BackupEntry>of() : catalog.backups()) {
+            if (operation.id().equals(backup.annotations().get(BackupEntry.OPERATION))) {
+                return backup;
+            }
+        }
+        return null;
     }
 
     @Override
     public void execute(DurableOperation operation, OperationStep step)
             throws BackupException, InterruptedException {
         try {
+            // An unreachable repository is noticed here, within a timeout of its own.
+            if (backupOf(operation, services.catalogs().require(Duration.ofSeconds(5))) != null) {
+                // The check has asked for an execution only because it could not read the catalog.
+                return;
+            }
             backUp(operation);
         } catch (BackupException failure) {
             if (step.failures() == 0) {
@@ -98,14 +99,12 @@ public record TakeBackupStep(
 
     private void backUp(DurableOperation operation) throws BackupException, InterruptedException {
         BackupRequest wanted = request.apply(operation);
-        // An unreachable repository is noticed here, within a timeout of its own.
-        var _ = services.catalogs().require(Duration.ofSeconds(5));
         List<String> arguments = new ArrayList<>();
         arguments.add("backup");
         arguments.add("--type=" + (wanted.full() || wanted.keep() ? "full" : "diff"));
         arguments.add("--process-max=" + services.settings().processes());
         arguments.add(annotation(BackupEntry.OPERATION, operation.id()));
-        arguments.add(annotation(BackupEntry.SEGMENT_SIZE, segmentSize()));
+        arguments.add(annotation(BackupEntry.SEGMENT_SIZE, services.segmentSize()));
         if (wanted.keep()) {
             arguments.add(annotation(BackupEntry.KEEP, "true"));
         }
@@ -117,16 +116,6 @@ public record TakeBackupStep(
                         services.pgBackRest().withLowPriority(),
                         PgBackRest.LONG_TIMEOUT,
                         arguments);
-    }
-
-    private String segmentSize() throws BackupException {
-        try (SqlSession connection = services.connect(Duration.ofSeconds(5))) {
-            return Objects.requireNonNull(
-                    connection.value(
-                            "SELECT setting FROM pg_catalog.pg_settings WHERE name = 'wal_segment_size'"));
-        } catch (SqlFailure failure) {
-            throw new BackupException("PostgreSQL cannot be queried: " + failure.getMessage());
-        }
     }
 
     private static String annotation(String key, String value) {

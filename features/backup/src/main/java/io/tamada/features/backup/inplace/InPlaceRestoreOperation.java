@@ -39,10 +39,11 @@ public final class InPlaceRestoreOperation implements OperationKind {
     private final Map<String, StepAction> actions;
 
     public InPlaceRestoreOperation(BackupServices services) {
-        actions =
-                new HashMap<>(
-                        new InPlaceSteps(services.cluster(), new AgentRestoreSite(services))
-                                .actions());
+        this(services, new AgentRestoreSite(services));
+    }
+
+    InPlaceRestoreOperation(BackupServices services, RestoreSite site) {
+        actions = new HashMap<>(new InPlaceSteps(services.cluster(), site).actions());
         actions.put(TakeBackupStep.ACTION, optionalBackup(services));
     }
 

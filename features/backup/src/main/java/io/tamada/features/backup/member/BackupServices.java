@@ -6,35 +6,45 @@ import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.Member;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.postgres.Upstream;
+import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.features.api.ClusterAccess;
 import io.tamada.features.api.EtcdRecord;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.api.LocalInstance;
+import io.tamada.features.backup.catalog.Ancestry;
 import io.tamada.features.backup.catalog.Catalog;
+import io.tamada.features.backup.owner.OwnerRules;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.PgBackRest;
+import io.tamada.features.backup.repository.PgBackRestProgram;
 import io.tamada.features.backup.settings.BackupSettings;
 import io.tamada.features.backup.shared.UpgradeBackups;
 import io.tamada.features.operations.OperationsFeature;
+import io.tamada.platform.files.DurableFiles;
 import io.tamada.postgres.server.SessionSettings;
 import io.tamada.postgres.server.Sessions;
 import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.postgres.sql.SqlFailure;
+import io.tamada.postgres.sql.SqlRow;
 import io.tamada.postgres.sql.SqlSession;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.ProblemException;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What the parts of the backup feature share within one agent. Any thread may use it.
-public final class BackupServices {
+/// What the parts of the backup feature share within one agent. Any thread may use it. Tests
+/// override the methods that find pgBackRest and that query the server.
+public class BackupServices {
 
     /// The lock of every operation that adds backups to the repository or removes them.
     public static final String BACKUP_LOCK = UpgradeBackups.LOCK;
@@ -53,15 +63,23 @@ public final class BackupServices {
                     "gssencmode", "PGGSSENCMODE",
                     "channel_binding", "PGCHANNELBINDING");
 
+    private static final String POSITION =
+            """
+            SELECT system_identifier, pg_catalog.pg_current_wal_insert_lsn()::text,
+                   pg_catalog.pg_walfile_name(pg_catalog.pg_current_wal_insert_lsn())
+            FROM pg_catalog.pg_control_system()
+            """;
+
     private final FeatureContext context;
     private final LocalRepository localRepository;
     private final CatalogCache catalogs;
     private final RepositoryOwnership ownership;
 
+    @SuppressWarnings("this-escape") // The parts only keep the reference.
     public BackupServices(FeatureContext context) {
         this.context = context;
         this.ownership = new RepositoryOwnership(this, context.stateDirectory());
-        this.localRepository = new LocalRepository(context, ownership::require);
+        this.localRepository = new LocalRepository(this, context);
         this.catalogs = new CatalogCache(this::pgBackRest, context.threads());
     }
 
@@ -153,6 +171,40 @@ public final class BackupServices {
         LocalInstance server = context.server();
         return SqlSession.local(
                 server.sessions(), server.settings().roles().superuser(), responseTimeout);
+    }
+
+    protected PgBackRestProgram findProgram() throws BackupException {
+        return PgBackRestProgram.find();
+    }
+
+    /// Returns the size of a WAL segment of the local server, in bytes.
+    public String segmentSize() throws BackupException {
+        try (SqlSession connection = connect(Duration.ofSeconds(5))) {
+            return Objects.requireNonNull(
+                    connection.value(
+                            "SELECT setting FROM pg_catalog.pg_settings WHERE name = 'wal_segment_size'"));
+        } catch (SqlFailure failure) {
+            throw new BackupException("PostgreSQL cannot be queried: " + failure.getMessage());
+        }
+    }
+
+    /// Describes the local server, which must be a primary.
+    protected OwnerRules.Applicant applicant(boolean hasWritten) throws BackupException {
+        Path wal = context.server().settings().dataDirectory().resolve("pg_wal");
+        try (SqlSession connection = connect(Duration.ofSeconds(5))) {
+            SqlRow row = connection.row(POSITION);
+            int timeline = Integer.parseUnsignedInt(row.text(3), 0, 8, 16);
+            String history = DurableFiles.readOrNull(wal.resolve(Ancestry.fileName(timeline)));
+            return new OwnerRules.Applicant(
+                    row.text(1),
+                    Objects.requireNonNullElse(
+                            Ancestry.parse(timeline, Objects.requireNonNullElse(history, "")),
+                            new Ancestry(timeline, List.of())),
+                    Lsn.parse(row.text(2)),
+                    hasWritten);
+        } catch (SqlFailure | IOException failure) {
+            throw new BackupException("PostgreSQL cannot be queried: " + failure.getMessage());
+        }
     }
 
     public <T> EtcdRecord<T> record(String name, Class<T> type) {

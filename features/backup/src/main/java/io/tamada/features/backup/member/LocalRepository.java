@@ -34,13 +34,13 @@ public final class LocalRepository {
     private record FailedAttempt(Repository repository, String reason, Monotonic retryAt) {}
 
     private final FeatureContext context;
-    private final PgBackRest.WriteGuard guard;
+    private final BackupServices services;
 
     private volatile @Nullable PgBackRest configured;
     private @Nullable FailedAttempt failed;
 
-    LocalRepository(FeatureContext context, PgBackRest.WriteGuard guard) {
-        this.guard = guard;
+    LocalRepository(BackupServices services, FeatureContext context) {
+        this.services = services;
         this.context = context;
     }
 
@@ -77,7 +77,8 @@ public final class LocalRepository {
                         : RETRY_INTERVAL;
         String reason;
         try {
-            PgBackRest fresh = prepare(repository, directory()).guardedBy(guard);
+            PgBackRest fresh =
+                    prepare(repository, directory()).guardedBy(services.ownership()::require);
             RestoreScript.write(context.stateDirectory(), fresh);
             ArchiveScript.write(script, fresh);
             configured = fresh;
@@ -116,7 +117,7 @@ public final class LocalRepository {
 
     /// Finds pgBackRest, and checks that it supports the version of the data directory.
     public PgBackRestProgram program() throws BackupException {
-        PgBackRestProgram program = PgBackRestProgram.find();
+        PgBackRestProgram program = services.findProgram();
         program.requireSupportFor(postgresMajor());
         return program;
     }

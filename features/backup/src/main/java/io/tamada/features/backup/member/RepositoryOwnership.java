@@ -1,8 +1,6 @@
 package io.tamada.features.backup.member;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tamada.core.wal.Lsn;
-import io.tamada.features.backup.catalog.Ancestry;
 import io.tamada.features.backup.catalog.Catalog;
 import io.tamada.features.backup.owner.OwnerRecord;
 import io.tamada.features.backup.owner.OwnerRules;
@@ -11,17 +9,9 @@ import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.CatalogReader;
 import io.tamada.features.backup.repository.PgBackRest;
 import io.tamada.features.backup.repository.StanzaFiles;
-import io.tamada.platform.files.DurableFiles;
-import io.tamada.postgres.sql.SqlFailure;
-import io.tamada.postgres.sql.SqlRow;
-import io.tamada.postgres.sql.SqlSession;
-import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Reads and writes the [OwnerRecord] of a repository, and collects the facts for [OwnerRules].
@@ -29,13 +19,6 @@ public final class RepositoryOwnership {
 
     /// The record in etcd that every setup of backups leaves.
     public static final String SETUP_RECORD = "before-setup";
-
-    private static final String POSITION =
-            """
-            SELECT system_identifier, pg_catalog.pg_current_wal_insert_lsn()::text,
-                   pg_catalog.pg_walfile_name(pg_catalog.pg_current_wal_insert_lsn())
-            FROM pg_catalog.pg_control_system()
-            """;
 
     private final BackupServices services;
     private final TokenStore tokens;
@@ -85,14 +68,14 @@ public final class RepositoryOwnership {
             return null;
         }
         Catalog catalog = new CatalogReader(pgBackRest).read();
-        return OwnerRules.refusal(catalog, applicant(hasWritten), location);
+        return OwnerRules.refusal(catalog, services.applicant(hasWritten), location);
     }
 
     /// Returns why this cluster cannot replace the owner of the repository, or null if it can.
     public @Nullable String takeoverRefusal(PgBackRest pgBackRest)
             throws BackupException, InterruptedException {
         Catalog catalog = new CatalogReader(pgBackRest).read();
-        return OwnerRules.takeoverRefusal(catalog, applicant(false), location(pgBackRest));
+        return OwnerRules.takeoverRefusal(catalog, services.applicant(false), location(pgBackRest));
     }
 
     /// Whether the repository names this cluster as its owner.
@@ -138,24 +121,6 @@ public final class RepositoryOwnership {
 
     /// Returns the system identifier of the local server, which must be a primary.
     public String systemId() throws BackupException {
-        return applicant(false).systemId();
-    }
-
-    private OwnerRules.Applicant applicant(boolean hasWritten) throws BackupException {
-        Path wal = services.context().server().settings().dataDirectory().resolve("pg_wal");
-        try (SqlSession connection = services.connect(Duration.ofSeconds(5))) {
-            SqlRow row = connection.row(POSITION);
-            int timeline = Integer.parseUnsignedInt(row.text(3), 0, 8, 16);
-            String history = DurableFiles.readOrNull(wal.resolve(Ancestry.fileName(timeline)));
-            return new OwnerRules.Applicant(
-                    row.text(1),
-                    Objects.requireNonNullElse(
-                            Ancestry.parse(timeline, Objects.requireNonNullElse(history, "")),
-                            new Ancestry(timeline, List.of())),
-                    Lsn.parse(row.text(2)),
-                    hasWritten);
-        } catch (SqlFailure | IOException failure) {
-            throw new BackupException("PostgreSQL cannot be queried: " + failure.getMessage());
-        }
+        return services.applicant(false).systemId();
     }
 }

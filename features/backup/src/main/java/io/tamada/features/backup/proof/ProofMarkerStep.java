@@ -3,12 +3,10 @@ package io.tamada.features.backup.proof;
 import io.tamada.features.backup.catalog.WalMarker;
 import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.repository.BackupException;
-import io.tamada.features.backup.scratch.ArchivedMarker;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.postgres.sql.SqlFailure;
-import io.tamada.postgres.sql.SqlSession;
 import java.time.Duration;
 import java.util.Map;
 
@@ -17,14 +15,13 @@ final class ProofMarkerStep extends ProofWorkStep {
 
     static final String ACTION = "write-marker";
 
-    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
 
     /// A primary that is being restarted or demoted refuses the marker for a short time.
     private static final int MAX_SQL_ATTEMPTS = 15;
 
-    ProofMarkerStep(BackupServices services) {
-        super(services);
+    ProofMarkerStep(BackupServices services, ProofSite site) {
+        super(services, site);
     }
 
     @Override
@@ -45,9 +42,9 @@ final class ProofMarkerStep extends ProofWorkStep {
         Duration timeout =
                 ProofOperation.archiveTimeout(ProofSettings.of(services.clusterConfig()));
         for (int attempt = 1; ; attempt++) {
-            try (SqlSession primary = services.connect(RESPONSE_TIMEOUT)) {
+            try {
                 WalMarker marker =
-                        ArchivedMarker.write(primary, "tamada proof " + operation.id(), timeout);
+                        site.archiveMarker(services, "tamada proof " + operation.id(), timeout);
                 notes.put(MARKER, marker.position().toString());
                 notes.put(TIMELINE, Integer.toString(marker.segment().timeline()));
                 return "The marker at %s is in the WAL segment %s."

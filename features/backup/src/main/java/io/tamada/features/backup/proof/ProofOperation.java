@@ -45,12 +45,16 @@ public final class ProofOperation implements OperationKind {
     private final Map<String, StepAction> actions;
 
     public ProofOperation(BackupServices services) {
+        this(services, new ProofSite());
+    }
+
+    ProofOperation(BackupServices services, ProofSite site) {
         actions =
                 Map.of(
                         ProofMarkerStep.ACTION,
-                        new ProofMarkerStep(services),
+                        new ProofMarkerStep(services, site),
                         ProofRestoreStep.ACTION,
-                        new ProofRestoreStep(services),
+                        new ProofRestoreStep(services, site),
                         RecordProofStep.ACTION,
                         new RecordProofStep(services));
     }

@@ -28,8 +28,8 @@ final class ProofRestoreStep extends ProofWorkStep {
 
     private volatile @Nullable UnclaimedStep unclaimed;
 
-    ProofRestoreStep(BackupServices services) {
-        super(services);
+    ProofRestoreStep(BackupServices services, ProofSite site) {
+        super(services, site);
     }
 
     @Override
@@ -78,6 +78,7 @@ final class ProofRestoreStep extends ProofWorkStep {
                                         .choices(),
                                 notes)
                         .run(
+                                site,
                                 Lsn.parse(Objects.requireNonNull(operation.notes().get(MARKER))),
                                 Integer.parseInt(
                                         Objects.requireNonNull(operation.notes().get(TIMELINE))));

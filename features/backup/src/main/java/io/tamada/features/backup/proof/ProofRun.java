@@ -17,7 +17,6 @@ import io.tamada.features.backup.recovery.RecoveryPurpose;
 import io.tamada.features.backup.recovery.RecoveryResult;
 import io.tamada.features.backup.recovery.RecoverySite;
 import io.tamada.features.backup.repository.BackupException;
-import io.tamada.features.backup.scratch.DiskSpaceWatch;
 import io.tamada.features.backup.scratch.ScratchDirectory;
 import io.tamada.platform.files.DurableFiles;
 import java.io.IOException;
@@ -45,7 +44,7 @@ final class ProofRun {
 
     private final BackupServices services;
     private final Map<String, String> notes;
-    private final ScratchDirectory directory;
+    final ScratchDirectory directory;
     private final RecoveryChoices choices;
 
     /// @param notes receives the label of the backup, the time and the size.
@@ -90,7 +89,8 @@ final class ProofRun {
     }
 
     /// Returns what was checked.
-    String run(Lsn marker, int timeline) throws BackupException, InterruptedException {
+    String run(ProofSite site, Lsn marker, int timeline)
+            throws BackupException, InterruptedException {
         Catalog catalog = services.catalogs().require(Duration.ZERO);
         RestorePlan plan =
                 switch (RestorePlanner.startingFrom(
@@ -108,8 +108,7 @@ final class ProofRun {
             boolean _ = details.toFile().delete();
             directory.remove();
             directory.claim(false);
-            return DiskSpaceWatch.run(
-                    directory.root(), plan.backup().databaseBytes(), () -> restoreAndCheck(plan));
+            return site.restoreAndCheck(this, plan);
         } catch (BackupException failure) {
             throw saveDetails(details)
                     ? new BackupException(
@@ -151,7 +150,7 @@ final class ProofRun {
                         .formatted(backups.getLast().label(), marker, segment));
     }
 
-    private String restoreAndCheck(RestorePlan plan) throws BackupException, InterruptedException {
+    String restoreAndCheck(RestorePlan plan) throws BackupException, InterruptedException {
         var site =
                 RecoverySite.nextTo(
                         services.context().server().settings(),

@@ -8,7 +8,6 @@ import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
 import java.util.HashMap;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /// A step of a proof whose work leaves nothing that a check could inspect. The agent holds the
 /// result until the next check stores it in the notes of the operation. If the agent dies before
@@ -28,13 +27,14 @@ abstract class ProofWorkStep implements StepAction {
     /// Work that makes agents crash must not be repeated indefinitely.
     private static final int MAX_ATTEMPTS = 5;
 
-    private record Outcome(String operation, StepCheck check) {}
+    record Outcome(String operation, StepCheck check) {}
 
     protected final BackupServices services;
-    private volatile @Nullable Outcome outcome;
+    protected final ProofSite site;
 
-    ProofWorkStep(BackupServices services) {
+    ProofWorkStep(BackupServices services, ProofSite site) {
         this.services = services;
+        this.site = site;
     }
 
     /// Returns the sentence that is shown during the work.
@@ -46,16 +46,11 @@ abstract class ProofWorkStep implements StepAction {
     abstract String work(DurableOperation operation, Map<String, String> notes)
             throws BackupException, InterruptedException;
 
-    final @Nullable StepCheck outcome(DurableOperation operation) {
-        Outcome known = outcome;
-        return known != null && known.operation().equals(operation.id()) ? known.check() : null;
-    }
-
     @Override
     public final StepCheck check(DurableOperation operation, OperationStep step) {
-        StepCheck known = outcome(operation);
-        if (known != null) {
-            return known;
+        Outcome known = site.outcomes.get(step.action());
+        if (known != null && known.operation().equals(operation.id())) {
+            return known.check();
         }
         String counter = step.action() + "-attempts";
         int attempts = Integer.parseInt(operation.notes().getOrDefault(counter, "0"));
@@ -84,6 +79,6 @@ abstract class ProofWorkStep implements StepAction {
             }
             result = StepCheck.fail(failure.reason());
         }
-        outcome = new Outcome(operation.id(), result.noting(notes));
+        site.outcomes.put(step.action(), new Outcome(operation.id(), result.noting(notes)));
     }
 }

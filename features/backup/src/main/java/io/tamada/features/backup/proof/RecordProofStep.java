@@ -45,48 +45,49 @@ record RecordProofStep(BackupServices services) implements StepAction {
         boolean succeeded = operation.state() == OperationState.RUNNING;
         Instant now = Instant.now();
         int timeline = (int) number(operation, ProofWorkStep.TIMELINE);
+        Map<String, String> notes = operation.notes();
+        String member = notes.getOrDefault(ProofWorkStep.MEMBER, services.name());
+        String message =
+                succeeded
+                        ? notes.getOrDefault(ProofWorkStep.MESSAGE, "")
+                        : operation.result().replaceFirst("^Step .*?\\) failed\\. ", "");
         if (!operation.isCancellationAccepted()) {
-            ProofResult previous = services.record(ProofResult.RECORD, ProofResult.class).find();
-            Map<String, String> notes = operation.notes();
-            ProofResult result =
+            var results = services.record(ProofResult.RECORD, ProofResult.class);
+            ProofResult previous = results.find();
+            results.write(
                     new ProofResult(
                             succeeded,
                             now,
-                            notes.getOrDefault(ProofWorkStep.MEMBER, services.name()),
+                            member,
                             notes.getOrDefault(ProofWorkStep.BACKUP, ""),
                             timeline,
                             number(operation, ProofWorkStep.SECONDS),
                             number(operation, ProofWorkStep.BYTES),
-                            succeeded
-                                    ? notes.getOrDefault(ProofWorkStep.MESSAGE, "")
-                                    : operation
-                                            .result()
-                                            .replaceFirst("^Step .*?\\) failed\\. ", ""),
-                            succeeded ? now : previous == null ? null : previous.lastSuccessAt());
-            services.record(ProofResult.RECORD, ProofResult.class).write(result);
+                            message,
+                            succeeded ? now : previous == null ? null : previous.lastSuccessAt()));
+        }
+        var attempts = services.record(ProofAttempt.RECORD, ProofAttempt.class);
+        ProofAttempt last = attempts.find();
+        Repository repository = services.settings().repository();
+        var request = OperationParameters.of(operation, ProofOperation.ProofRequest.class);
+        attempts.write(
+                new ProofAttempt(
+                        operation.id(),
+                        now,
+                        succeeded,
+                        repository == null ? "" : repository.location(),
+                        timeline == 0 ? leaderTimeline(services) : timeline,
+                        request.afterFailover()
+                                ? now
+                                : last == null ? null : last.lastFailoverProofAt()));
+        // The event comes last, because the step is repeated until the attempt is recorded.
+        if (!operation.isCancellationAccepted()) {
             services.event(
                     succeeded ? EventKind.PROOF_SUCCEEDED : EventKind.PROOF_FAILED,
                     "The test restore on %s has %s. %s"
-                            .formatted(
-                                    result.member(),
-                                    succeeded ? "succeeded" : "failed",
-                                    result.message()),
+                            .formatted(member, succeeded ? "succeeded" : "failed", message),
                     operation.actor());
         }
-        ProofAttempt last = services.record(ProofAttempt.RECORD, ProofAttempt.class).find();
-        Repository repository = services.settings().repository();
-        services.record(ProofAttempt.RECORD, ProofAttempt.class)
-                .write(
-                        new ProofAttempt(
-                                operation.id(),
-                                now,
-                                succeeded,
-                                repository == null ? "" : repository.location(),
-                                timeline == 0 ? leaderTimeline(services) : timeline,
-                                OperationParameters.of(operation, ProofOperation.ProofRequest.class)
-                                                .afterFailover()
-                                        ? now
-                                        : last == null ? null : last.lastFailoverProofAt()));
     }
 
     private static long number(DurableOperation operation, String note) {

@@ -48,6 +48,12 @@ public final class PgBackRest {
         void check(PgBackRest pgBackRest) throws BackupException, InterruptedException;
     }
 
+    /// Runs a command with both of its streams redirected to a file, and returns its exit code.
+    public interface CommandLauncher {
+        int launch(PgBackRest runner, List<String> arguments, Path output, Duration timeout)
+                throws BackupException, IOException, InterruptedException;
+    }
+
     private final PgBackRestProgram program;
     private final PgBackRestConfig config;
     private final Path workDirectory;
@@ -166,20 +172,7 @@ public final class PgBackRest {
         String name = "pgbackrest " + arguments.getFirst();
         Path output = workDirectory.resolve("output-" + UUID.randomUUID());
         try {
-            Tool tool = Tool.start(commandLine(arguments), environment(), workDirectory, output);
-            try {
-                if (!tool.await(timeout)) {
-                    throw new BackupException(
-                            "%s has not finished within %d s. The repository %s may be unreachable."
-                                    .formatted(
-                                            name,
-                                            timeout.toSeconds(),
-                                            config.repository().location()));
-                }
-            } finally {
-                tool.kill();
-            }
-            int code = tool.result().exitCode();
+            int code = program.launcher().launch(this, arguments, output, timeout);
             if (code != 0) {
                 throw new BackupException(
                         "%s has failed with exit code %d: %s".formatted(name, code, error(output)));
@@ -191,6 +184,24 @@ public final class PgBackRest {
         } finally {
             boolean _ = output.toFile().delete();
         }
+    }
+
+    int launch(List<String> arguments, Path output, Duration timeout)
+            throws BackupException, IOException, InterruptedException {
+        Tool tool = Tool.start(commandLine(arguments), environment(), workDirectory, output);
+        try {
+            if (!tool.await(timeout)) {
+                throw new BackupException(
+                        "pgbackrest %s has not finished within %d s. The repository %s may be unreachable."
+                                .formatted(
+                                        arguments.getFirst(),
+                                        timeout.toSeconds(),
+                                        config.repository().location()));
+            }
+        } finally {
+            tool.kill();
+        }
+        return tool.result().exitCode();
     }
 
     private List<String> commandLine(List<String> arguments) {

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 /// The installed pgBackRest.
 ///
 /// @param minor the second number of its version, such as 45 for 2.45.
-public record PgBackRestProgram(Path path, int minor) {
+public record PgBackRestProgram(Path path, int minor, PgBackRest.CommandLauncher launcher) {
 
     private static final int OLDEST_MINOR = 45;
 
@@ -25,6 +25,10 @@ public record PgBackRestProgram(Path path, int minor) {
             new TreeMap<>(Map.of(0, OLDEST_MINOR, 16, 46, 17, 52, 18, 55, 19, 59));
 
     private static final Pattern VERSION = Pattern.compile("pgBackRest 2\\.(\\d{1,4})");
+
+    public PgBackRestProgram(Path path, int minor) {
+        this(path, minor, PgBackRest::launch);
+    }
 
     /// Finds pgBackRest in `PATH` or in the usual directories, and reads its version.
     public static PgBackRestProgram find() throws BackupException {

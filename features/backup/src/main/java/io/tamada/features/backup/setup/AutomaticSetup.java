@@ -2,7 +2,6 @@ package io.tamada.features.backup.setup;
 
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.loop.Snapshot;
-import io.tamada.core.member.Member;
 import io.tamada.core.time.Monotonic;
 import io.tamada.dcs.secret.SecretStore;
 import io.tamada.dcs.secret.SecretStoreException;
@@ -18,7 +17,6 @@ import io.tamada.features.operations.model.OperationState;
 import io.tamada.rest.api.ProblemException;
 import io.tamada.rest.api.UnavailableException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.UUID;
@@ -135,13 +133,7 @@ public final class AutomaticSetup {
 
     private @Nullable String obstacle(InitialBackupSettings initial) {
         try {
-            List<MemberReadiness> members = new ArrayList<>();
-            for (Member member : services.cluster().lastView().members()) {
-                members.add(
-                        services.cluster()
-                                .members()
-                                .get(member, MemberReadiness.PATH, MemberReadiness.class));
-            }
+            List<MemberReadiness> members = BackupSetupOperation.readiness(services);
             String active = operations().lockHolder(BackupServices.BACKUP_LOCK);
             return active == null
                     ? initial.obstacle(members)

@@ -101,8 +101,7 @@ public final class BackupSetupOperation implements OperationKind {
                 .formatted(CandidateRepository.of(operation).location());
     }
 
-    private static List<MemberReadiness> readiness(BackupServices services)
-            throws UnavailableException {
+    static List<MemberReadiness> readiness(BackupServices services) throws UnavailableException {
         List<MemberReadiness> members = new ArrayList<>();
         for (Member member : services.cluster().lastView().members()) {
             members.add(

@@ -2,7 +2,6 @@ package io.tamada.features.backup.inplace;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.EventKind;
@@ -19,52 +18,43 @@ import io.tamada.dcs.codec.ClusterConfigCodec;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.features.api.ClusterAccess;
 import io.tamada.features.api.FakeCluster;
+import io.tamada.features.backup.BackupClusterModel;
 import io.tamada.features.backup.catalog.CatalogSketch;
-import io.tamada.features.backup.create.TakeBackupStep;
+import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.repository.BackupException;
-import io.tamada.features.operations.OperationModel;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationKind;
-import io.tamada.features.operations.model.PlanResult;
-import io.tamada.features.operations.model.StepAction;
-import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.UnavailableException;
+import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A cluster of `db1` and `db2` in memory, with simplified HA loops. It fails the test if data is
-/// replaced while the server runs, or before every commit is archived.
-final class RestoreModel implements OperationModel {
+/// Adds simplified HA loops and the data of the members to the cluster. It fails the test if data
+/// is replaced while the server runs, or before every commit is archived.
+final class RestoreModel extends BackupClusterModel {
 
     static final ClusterConfig CONFIG = config("");
 
     final ModelNode db1 = new ModelNode("db1");
     final ModelNode db2 = new ModelNode("db2");
-    final List<EventKind> events = new ArrayList<>();
+
     ClusterConfig config = CONFIG;
     boolean isBackupDamaged;
     boolean isArchiveFailing;
-
-    private final FakeCluster cluster = new FakeCluster();
-    private Runnable crashPoint = () -> {};
 
     private int clusterTimeline = 1;
     private int commits;
     private int archivedCommits;
 
-    RestoreModel() {
-        cluster.view = this::view;
-        cluster.etcd.aroundWrite = () -> crashPoint.run();
-        put("initialize", "7450000000000000001");
+    RestoreModel(Path directory) {
+        super(directory);
         put("sync", "{\"leader\":\"db1\",\"sync_standby\":\"db2\"}");
-        put("leader", "db1");
         db1.isPrimary = true;
         runLoops();
+        addHistory();
     }
 
     static ClusterConfig config(String fields) {
@@ -100,6 +90,9 @@ final class RestoreModel implements OperationModel {
             leader = view().leader();
             node.isPrimary = leader != null && leader.name().value().equals(node.name);
             if (node.isPrimary) {
+                if (node.timeline != clusterTimeline) {
+                    beginTimeline(node.timeline);
+                }
                 clusterTimeline = node.timeline;
                 commits++;
             } else if (leader != null) {
@@ -122,27 +115,15 @@ final class RestoreModel implements OperationModel {
     }
 
     @Override
-    public Map<String, OperationKind> agents() {
-        Map<String, OperationKind> agents = new LinkedHashMap<>();
-        running()
-                .reversed()
-                .forEach(
-                        node ->
-                                agents.put(
-                                        node.name,
-                                        new RestoreWithoutBackup(cluster.access(node.name), node)));
-        return agents;
+    protected OperationKind kind(BackupServices services) {
+        return new InPlaceRestoreOperation(services, services.name().equals("db1") ? db1 : db2);
     }
 
     @Override
     public void afterMove(DurableOperation operation) {
+        super.afterMove(operation);
         runLoops();
         assertThat(!db1.hasRestoredData || operation.isPastPointOfNoReturn()).isTrue();
-    }
-
-    @Override
-    public void onCrashPoint(Runnable action) {
-        crashPoint = action;
     }
 
     @Override
@@ -151,46 +132,10 @@ final class RestoreModel implements OperationModel {
         for (int id = 1; id < clusterTimeline; id++) {
             history.add(new TimelineHistory.Entry(new Timeline(id), Lsn.ZERO, "", null, null));
         }
-        return cluster.stored()
+        return super.view()
                 .withConfig(config)
                 .withHistory(new TimelineHistory(history))
                 .withMembers(running().stream().map(ModelNode::member).toList());
-    }
-
-    void put(String name, String value) {
-        cluster.etcd.put(FakeCluster.key(name), value);
-    }
-
-    /// The operation without its last step, which takes a backup with pgBackRest.
-    private record RestoreWithoutBackup(ClusterAccess access, RestoreSite site)
-            implements OperationKind {
-
-        @Override
-        public String name() {
-            return InPlaceRestoreOperation.KIND;
-        }
-
-        @Override
-        public PlanResult plan(JsonNode parameters, ClusterView cluster) {
-            var request = ApiJson.MAPPER.convertValue(parameters, InPlaceRestoreRequest.class);
-            var plan = (PlanResult.Planned) InPlaceRestoreOperation.plan(request, cluster);
-            return new PlanResult.Planned(
-                    plan.steps().stream()
-                            .filter(step -> !step.action().equals(TakeBackupStep.ACTION))
-                            .toList(),
-                    plan.locks(),
-                    plan.warnings());
-        }
-
-        @Override
-        public Map<String, StepAction> actions() {
-            return new InPlaceSteps(access, site).actions();
-        }
-
-        @Override
-        public String summary(DurableOperation operation) {
-            return InPlaceSteps.summary(operation);
-        }
     }
 
     /// One member, and its access to the cluster.
@@ -236,7 +181,7 @@ final class RestoreModel implements OperationModel {
             ClusterAccess.require(cluster.access(name).barrier().claimTimeline(view(), claimed));
             hasFiles = true;
             mustArchive = hasPrimary;
-            crashPoint.run();
+            passCrashPoint();
             if (isBackupDamaged) {
                 throw new BackupException("The backup is damaged.");
             }
@@ -304,6 +249,7 @@ final class RestoreModel implements OperationModel {
         @Override
         public void event(EventKind kind, String text, String actor) {
             events.add(kind);
+            passCrashPoint();
         }
     }
 }

@@ -8,29 +8,65 @@ import io.tamada.core.cluster.EventKind;
 import io.tamada.core.cluster.RestoreBarrier;
 import io.tamada.core.member.Member;
 import io.tamada.core.wal.Timeline;
+import io.tamada.features.backup.FakeRepository;
+import io.tamada.features.backup.MemoryDirectory;
 import io.tamada.features.backup.catalog.Catalog;
 import io.tamada.features.backup.catalog.CatalogSketch;
 import io.tamada.features.operations.ModelRun;
 import io.tamada.features.operations.ModelScenario;
+import io.tamada.features.operations.OperationContract;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationState;
 import io.tamada.features.operations.model.PlanResult;
 import io.tamada.rest.api.ApiJson;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Runs the steps against [RestoreModel], and interrupts them after every check and execution.
-class InPlaceStepsTest {
+class InPlaceRestoreOperationModelTest extends OperationContract<RestoreModel> {
 
     private static final InPlaceRestoreRequest REQUEST =
             new InPlaceRestoreRequest("2027-01-31T14:30:00Z", null, null, null);
 
-    private static final ModelScenario<RestoreModel> SCENARIO =
-            new ModelScenario<>(() -> start(new RestoreModel(), "first"));
+    private final ModelScenario<RestoreModel> scenario = new ModelScenario<>(this::start);
 
-    private final RestoreModel cluster = new RestoreModel();
+    @TempDir(factory = MemoryDirectory.class)
+    Path directory;
+
+    @Override
+    protected ModelRun<RestoreModel> start() {
+        return start(new RestoreModel(directory), "first");
+    }
+
+    @Override
+    protected void assertApplied(ModelRun<RestoreModel> run) {
+        assertSettled(run, true);
+        FakeRepository repository = run.model().repository;
+        FakeRepository.StoredBackup taken = repository.backups.getLast();
+        assertThat(repository.backupsOf(run.operation())).containsExactly(taken);
+        assertThat(taken.segment().timeline())
+                .isEqualTo(run.model().view().restore().minimumTimeline().id());
+        assertThat(repository.directories())
+                .isEqualTo(repository.labels())
+                .allSatisfy(repository::assertRestorable);
+        assertThat(run.model().db1.hasFiles("first")).isFalse();
+        assertThat(run.model().events)
+                .doesNotHaveDuplicates()
+                .doesNotContain(EventKind.RESTORE_FAILED, EventKind.BACKUP_FAILED);
+    }
+
+    @Override
+    protected void assertUndone(ModelRun<RestoreModel> run) {
+        assertSettled(run, false);
+        assertThat(run.model().repository.directories()).hasSize(5);
+        assertThat(run.model().db1.hasFiles("first")).isFalse();
+        assertThat(run.model().events)
+                .doesNotHaveDuplicates()
+                .isSubsetOf(EventKind.RESTORE_STARTED, EventKind.RESTORE_FAILED);
+    }
 
     private static ModelRun<RestoreModel> start(RestoreModel model, String id) {
         return ModelRun.start(model, id, ApiJson.MAPPER.valueToTree(REQUEST));
@@ -54,12 +90,14 @@ class InPlaceStepsTest {
 
     @Test
     void completesAndSaysHowToReturn() throws InterruptedException {
-        SCENARIO.undisturbed(
+        scenario.undisturbed(
                 run -> {
                     assertSettled(run, true);
                     assertThat(run.model().events)
                             .containsExactly(
-                                    EventKind.RESTORE_STARTED, EventKind.RESTORE_COMPLETED);
+                                    EventKind.RESTORE_STARTED,
+                                    EventKind.RESTORE_COMPLETED,
+                                    EventKind.BACKUP_COMPLETED);
                     assertThat(run.operation().result())
                             .contains("on timeline 2")
                             .endsWith("--timeline 1");
@@ -67,22 +105,19 @@ class InPlaceStepsTest {
     }
 
     @Test
-    void completesAfterTheRunnerIsKilled() throws InterruptedException {
-        SCENARIO.killRunnerEverywhere(run -> assertSettled(run, true));
-    }
+    void succeedsWithoutTheBackupIfThatFails() throws InterruptedException {
+        ModelRun<RestoreModel> run = start();
+        run.model().repository.failing = "backup"::equals;
 
-    @Test
-    void isUndoneByACancellationUntilThePointOfNoReturn() throws InterruptedException {
-        SCENARIO.cancelEverywhere(
-                run -> {
-                    assertSettled(run, !run.operation().isCancellationAccepted());
-                    assertThat(run.model().db1.hasFiles("first")).isFalse();
-                });
+        assertThat(run.finish().steps().getLast().message())
+                .contains("No backup was taken", "Connection refused");
+        assertSettled(run, true);
+        assertThat(run.model().events).endsWith(EventKind.BACKUP_FAILED);
     }
 
     @Test
     void completesOrIsUndoneIfTheLeaderComesBack() throws InterruptedException {
-        SCENARIO.afterEveryCrash(
+        scenario.afterEveryCrash(
                 run -> {
                     run.model().killLeader(false);
                     assertSettled(run, run.finish().isPastPointOfNoReturn());
@@ -91,7 +126,7 @@ class InPlaceStepsTest {
 
     @Test
     void neverReturnsToTheFormerDataAfterThePointOfNoReturn() throws InterruptedException {
-        SCENARIO.afterEveryCrash(
+        scenario.afterEveryCrash(
                 run -> {
                     RestoreModel model = run.model();
                     boolean isTooLate = run.operation().isPastPointOfNoReturn();
@@ -108,6 +143,7 @@ class InPlaceStepsTest {
 
     @Test
     void canBeRepeatedOnAStandbyIfTheRestoredLeaderIsLost() throws InterruptedException {
+        var cluster = new RestoreModel(directory);
         ModelRun<RestoreModel> first = start(cluster, "first");
         first.runUntil(DurableOperation::isPastPointOfNoReturn);
         cluster.killLeader(true);
@@ -127,6 +163,7 @@ class InPlaceStepsTest {
         "promotion, has been promoted"
     })
     void isUndoneAfterAFailure(String fault, String reason) throws InterruptedException {
+        var cluster = new RestoreModel(directory);
         cluster.isBackupDamaged = fault.equals("backup");
         cluster.isArchiveFailing = fault.equals("archive");
         ModelRun<RestoreModel> run = start(cluster, "first");
@@ -146,6 +183,7 @@ class InPlaceStepsTest {
 
     @Test
     void refusesWhatItCannotDoSafely() {
+        var cluster = new RestoreModel(directory);
         ClusterView view = cluster.view();
         Member patroni = view.members().getLast().withIdentity(null);
         assertThat(
@@ -175,6 +213,7 @@ class InPlaceStepsTest {
 
     @Test
     void choosesATimelineThatNeitherEtcdNorTheArchiveKnows() {
+        var cluster = new RestoreModel(directory);
         Catalog catalog = new CatalogSketch().wal(1, 1, 2).failover(1, 4, 2).build();
         assertThat(InPlaceRules.unusedTimeline(cluster.view(), catalog).id()).isEqualTo(5);
         cluster.put("timeline", "7");
@@ -183,6 +222,7 @@ class InPlaceStepsTest {
 
     @Test
     void ignoresTheBarrierOfAnotherCluster() {
+        var cluster = new RestoreModel(directory);
         cluster.put(
                 "tamada/restore", "{\"system\":\"7450000000000000002\",\"minimum_timeline\":9}");
         assertThat(cluster.view().restore().excludes(Timeline.FIRST)).isFalse();
