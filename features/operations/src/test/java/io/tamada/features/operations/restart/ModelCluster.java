@@ -14,6 +14,7 @@ import io.tamada.core.member.MemberTags;
 import io.tamada.features.api.ClusterScene;
 import io.tamada.features.api.FakeCluster;
 import io.tamada.features.operations.OperationModel;
+import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationKind;
 import io.tamada.platform.http.WebRequests;
 import io.tamada.rest.control.JsonBody;
@@ -56,6 +57,8 @@ final class ModelCluster implements OperationModel {
 
     /// The reason with which the leader refuses to stop; empty if it does not.
     String refusal = "";
+
+    private int commandsBeforeMove;
 
     ModelCluster(String... names) {
         List<String> kept = List.of(names);
@@ -125,6 +128,20 @@ final class ModelCluster implements OperationModel {
                                         JsonBody.parse(
                                                 Objects.requireNonNullElse(request.body(), "{}"))));
         return Map.of(leader(), new RollingRestart(cluster.access(leader())));
+    }
+
+    @Override
+    public void afterMove(DurableOperation operation) {
+        if (operation.isCancellationAccepted()) {
+            assertThat(commands.subList(commandsBeforeMove, commands.size()))
+                    .as("commands after the cancellation")
+                    .isSubsetOf("withdraw");
+        }
+        commandsBeforeMove = commands.size();
+        assertThat(servers.values())
+                .filteredOn(server -> server.recovery > 0)
+                .as("servers that are down or lag")
+                .hasSizeLessThan(2);
     }
 
     private WebRequests.WebResult answer(Member member, String request, JsonNode body) {

@@ -15,7 +15,6 @@ import io.tamada.dcs.codec.ClusterConfigCodec;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.features.api.FakeCluster;
 import io.tamada.features.operations.ModelRun;
-import io.tamada.features.operations.ModelScenario;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationState;
 import io.tamada.features.operations.model.OperationTransitions;
@@ -35,10 +34,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class RollingRestartScenariosTest {
-
-    private static final ModelScenario<ModelCluster> SCENARIO =
-            new ModelScenario<>(
-                    () -> ModelRun.start(new ModelCluster("a", "b", "c"), "1", JsonBody.empty()));
 
     private ModelCluster cluster = new ModelCluster("a", "b", "c");
 
@@ -82,32 +77,6 @@ class RollingRestartScenariosTest {
     private void pendingMaxConnections(String name, String from, String to) {
         var changes = new TreeMap<>(Map.of("max_connections", new PendingRestart.Change(from, to)));
         cluster.scene.change(name, member -> member.withRestart(PendingRestart.of(changes)));
-    }
-
-    @Test
-    void theSwitchoverRestartsTheFormerLeader() throws Exception {
-        assertSucceeds(start("{}"), "restart b", "restart c", "switchover a b");
-    }
-
-    @Test
-    void everyServerIsRestartedOnceWhereverTheRunnerDies() throws Exception {
-        SCENARIO.killRunnerEverywhere(
-                run -> {
-                    assertThat(run.operation().state()).isEqualTo(OperationState.SUCCEEDED);
-                    assertThat(run.model().commands)
-                            .containsExactly("restart b", "restart c", "switchover a b");
-                });
-    }
-
-    @Test
-    void aCancellationAtAnyPointRestartsNoFurtherServer() throws Exception {
-        SCENARIO.afterEveryCrash(
-                run -> {
-                    List<String> before = List.copyOf(run.model().commands);
-                    run.cancel();
-                    assertThat(run.finish().state()).isEqualTo(OperationState.CANCELLED);
-                    assertThat(run.model().commands).isEqualTo(before);
-                });
     }
 
     @Test
