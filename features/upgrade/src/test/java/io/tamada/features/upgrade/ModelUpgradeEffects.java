@@ -86,6 +86,7 @@ record ModelUpgradeEffects(UpgradeModel model, ModelNode self) implements Upgrad
 
     @Override
     public Map<String, StepCheck> results() {
+        model.crashPoint.run();
         return self.results;
     }
 

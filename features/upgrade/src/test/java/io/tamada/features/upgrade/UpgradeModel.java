@@ -18,6 +18,7 @@ import io.tamada.features.operations.ModelRun;
 import io.tamada.features.operations.OperationModel;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationKind;
+import io.tamada.features.operations.model.OperationState;
 import io.tamada.features.operations.model.StepCheck;
 import io.tamada.rest.api.ApiJson;
 import java.util.HashMap;
@@ -59,6 +60,7 @@ final class UpgradeModel implements OperationModel {
         @Nullable String owner;
         @Nullable UpgradeAssessment assessment;
         boolean isLinked;
+        boolean isDeleting;
         boolean hasGivenUp;
 
         boolean lags;
@@ -97,6 +99,7 @@ final class UpgradeModel implements OperationModel {
 
     boolean wasStopped;
 
+    private int eventsBeforeMove;
     private Function<UpgradeEffects, OperationKind> kind = InPlaceUpgradeOperation::new;
 
     UpgradeModel(int count) {
@@ -105,6 +108,37 @@ final class UpgradeModel implements OperationModel {
         cluster.view = this::view;
         cluster.etcd.put(FakeCluster.key("initialize"), system(OLD).value());
         cluster.etcd.aroundWrite = this::followEtcd;
+    }
+
+    /// Returns a cluster whose upgrade has succeeded, and has not been confirmed.
+    static UpgradeModel upgraded(int count) {
+        var model = new UpgradeModel(count);
+        try {
+            assertThat(model.startUpgrade().finish().state()).isEqualTo(OperationState.SUCCEEDED);
+        } catch (InterruptedException unexpected) {
+            throw new AssertionError(unexpected);
+        }
+        model.rehearsed.clear();
+        model.cluster.events.clear();
+        model.wasStopped = false;
+        return model;
+    }
+
+    /// Asserts that the result of the operation names the version that runs, with all its commits.
+    static void assertEnded(ModelRun<UpgradeModel> run, int before, int after) {
+        UpgradeModel model = run.model();
+        DurableOperation operation = run.operation();
+        assertThat(operation.state().isFinished()).as("%s", operation).isTrue();
+        if (operation.state() == OperationState.SUCCEEDED) {
+            assertThat(model.standbys().size() + 1L)
+                    .isEqualTo(
+                            model.nodes.stream().filter(it -> it.isUp && !it.hasGivenUp).count());
+        }
+        assertThat(model.stoppedBy).isNull();
+        model.settle();
+        assertThat(model.major()).isEqualTo(operation.isPastPointOfNoReturn() ? after : before);
+        assertThat(model.primary()).isNotNull().matches(it -> model.hasWhole(it, model.major()));
+        assertThat(model.nodes).allMatch(node -> !node.isUp || node.owner == null);
     }
 
     private void followEtcd() {
@@ -134,9 +168,20 @@ final class UpgradeModel implements OperationModel {
         return ModelRun.start(this, "upgrade", ApiJson.MAPPER.valueToTree(new UpgradeRequest(NEW)));
     }
 
+    ModelRun<UpgradeModel> startCheck() {
+        kind = UpgradeCheckOperation::new;
+        return ModelRun.start(this, "check", ApiJson.MAPPER.valueToTree(new UpgradeRequest(NEW)));
+    }
+
+    ModelRun<UpgradeModel> startConfirmation() {
+        kind = UpgradeConfirmOperation::new;
+        return ModelRun.start(this, "confirm", ApiJson.MAPPER.createObjectNode());
+    }
+
     ModelRun<UpgradeModel> startRollback() {
         kind = UpgradeRollbackOperation::new;
         rehearsed.clear();
+        cluster.events.clear();
         wasStopped = false;
         return ModelRun.start(this, "rollback", ApiJson.MAPPER.createObjectNode());
     }
@@ -201,17 +246,32 @@ final class UpgradeModel implements OperationModel {
         return agents;
     }
 
+    /// At a crash point of the model, the agent dies too, and loses what it has in memory.
     @Override
     public void onCrashPoint(Runnable action) {
-        crashPoint = action;
+        crashPoint =
+                () -> {
+                    try {
+                        action.run();
+                    } catch (Error death) {
+                        nodes.forEach(node -> node.results.clear());
+                        throw death;
+                    }
+                };
     }
 
     @Override
     public void afterMove(DurableOperation operation) {
-        assertThat(cluster.events.isEmpty() || primary() != null)
+        assertThat(cluster.events.size() <= eventsBeforeMove || primary() != null)
                 .as("an event without a primary")
                 .isTrue();
-        cluster.events.clear();
+        assertThat(cluster.events).doesNotHaveDuplicates();
+        eventsBeforeMove = cluster.events.size();
+        if (operation.state().isFinished()) {
+            assertThat(nodes)
+                    .as("the operation has removed its files")
+                    .allMatch(node -> !node.isUp || node.owner == null);
+        }
         passTime(!operation.state().isFinished());
     }
 
@@ -274,6 +334,10 @@ final class UpgradeModel implements OperationModel {
                 node.kept = node.name.equals(change.keeper()) ? data : null;
                 node.data = null;
             }
+        } else if (change != null && node.kept != null && !node.name.equals(change.keeper())) {
+            // Deleting a data directory takes longer than one move.
+            node.kept = node.isDeleting ? null : node.kept;
+            node.isDeleting = !node.isDeleting;
         } else if (node.movedOut == null && !node.isRunning) {
             start(node);
         } else if (node.isRunning && leader == null && !node.lags) {
@@ -333,7 +397,7 @@ final class UpgradeModel implements OperationModel {
                 .as("a member has all commits of the present version")
                 .anyMatch(node -> hasWhole(node, major()));
         VersionChange latest = change;
-        if (latest != null && !latest.isRollback()) {
+        if (latest != null && !latest.isRollback() && latest.keeper() != null) {
             assertThat(nodes)
                     .as("the keeper has all commits of the old version")
                     .anyMatch(node -> node.name.equals(latest.keeper()) && hasWhole(node, OLD));

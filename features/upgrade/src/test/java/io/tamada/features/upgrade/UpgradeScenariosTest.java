@@ -2,6 +2,7 @@ package io.tamada.features.upgrade;
 
 import static io.tamada.features.upgrade.UpgradeModel.NEW;
 import static io.tamada.features.upgrade.UpgradeModel.OLD;
+import static io.tamada.features.upgrade.UpgradeModel.assertEnded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.features.operations.ModelRun;
@@ -11,8 +12,6 @@ import io.tamada.features.operations.model.OperationState;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs the real steps of an upgrade in place and of its rollback against an [UpgradeModel].
 class UpgradeScenariosTest {
@@ -30,81 +29,16 @@ class UpgradeScenariosTest {
     private static ModelScenario<UpgradeModel> rollback(int nodes, Consumer<UpgradeModel> faults) {
         return new ModelScenario<>(
                 () -> {
-                    var model = new UpgradeModel(nodes);
-                    try {
-                        assertThat(model.startUpgrade().finish().state())
-                                .isEqualTo(OperationState.SUCCEEDED);
-                    } catch (InterruptedException unexpected) {
-                        throw new AssertionError(unexpected);
-                    }
+                    UpgradeModel model = UpgradeModel.upgraded(nodes);
                     faults.accept(model);
                     return model.startRollback();
                 });
-    }
-
-    /// Asserts that the result of the operation names the version that runs, with all its commits.
-    private static void assertEnded(ModelRun<UpgradeModel> run, int before, int after) {
-        UpgradeModel model = run.model();
-        DurableOperation operation = run.operation();
-        assertThat(operation.state().isFinished()).as("%s", operation).isTrue();
-        if (operation.state() == OperationState.SUCCEEDED) {
-            assertThat(model.standbys().size() + 1L)
-                    .isEqualTo(
-                            model.nodes.stream().filter(it -> it.isUp && !it.hasGivenUp).count());
-        }
-        assertThat(model.stoppedBy).isNull();
-        model.settle();
-        assertThat(model.major()).isEqualTo(operation.isPastPointOfNoReturn() ? after : before);
-        assertThat(model.primary()).isNotNull().matches(it -> model.hasWhole(it, model.major()));
-        assertThat(model.nodes).allMatch(node -> !node.isUp || node.owner == null);
     }
 
     private static void assertFailed(ModelRun<UpgradeModel> run, int major, String reason) {
         assertThat(run.operation().state()).isEqualTo(OperationState.FAILED);
         assertThat(run.operation().result()).contains(reason);
         assertEnded(run, major, major);
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3})
-    void anUpgradeSurvivesTheDeathOfItsRunnerOrIsUndone(int nodes) throws InterruptedException {
-        upgrade(nodes, _ -> {})
-                .afterEveryCrash(
-                        run -> {
-                            run.model().nodes.forEach(node -> node.results.clear());
-                            DurableOperation operation = run.finish();
-                            assertEnded(run, OLD, NEW);
-                            if (operation.state() == OperationState.SUCCEEDED) {
-                                assertThat(run.model().rehearsed).hasSize(nodes);
-                            } else {
-                                assertFailed(run, OLD, "pg_upgrade was interrupted");
-                            }
-                        });
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {1, 3})
-    void anUpgradeIsCancelledUntilItsPointOfNoReturn(int nodes) throws InterruptedException {
-        upgrade(nodes, _ -> {}).cancelEverywhere(run -> assertEnded(run, OLD, NEW));
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3})
-    void aRollbackSurvivesTheDeathOfItsRunner(int nodes) throws InterruptedException {
-        rollback(nodes, _ -> {})
-                .killRunnerEverywhere(
-                        run -> {
-                            assertThat(run.operation().state()).isEqualTo(OperationState.SUCCEEDED);
-                            assertThat(run.model().rehearsed).hasSize(1);
-                            assertThat(run.model().isLastWalArchived).isTrue();
-                            assertEnded(run, NEW, OLD);
-                        });
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {1, 3})
-    void aRollbackIsCancelledUntilItsPointOfNoReturn(int nodes) throws InterruptedException {
-        rollback(nodes, _ -> {}).cancelEverywhere(run -> assertEnded(run, NEW, OLD));
     }
 
     @Test
