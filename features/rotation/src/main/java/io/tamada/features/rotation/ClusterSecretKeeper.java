@@ -3,6 +3,7 @@ package io.tamada.features.rotation;
 import io.tamada.command.DcsOptions;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.RotatedSecret;
+import io.tamada.config.Secret;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.net.HostPort;
 import io.tamada.dcs.secret.SecretStoreException;
@@ -27,10 +28,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Makes this node follow a rotation of the cluster secret, and reports how far it has come.
-final class ClusterSecretKeeper {
+class ClusterSecretKeeper {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterSecretKeeper.class);
     private static final String SECRET_NAME = "cluster-secret";
+
+    /// @param nodes the nodes of the managed etcd, including those that are down.
+    record LocalSecret(Secret current, @Nullable RotatedSecret rotated, List<String> nodes) {}
 
     /// The result of the latest pass.
     private record KeeperProgress(
@@ -42,6 +46,17 @@ final class ClusterSecretKeeper {
 
     ClusterSecretKeeper(FeatureContext context) {
         this.context = context;
+    }
+
+    /// Returns null if this member has no cluster secret.
+    @Nullable LocalSecret local() {
+        NodeSecret secret = context.clusterSecret();
+        if (secret == null) {
+            return null;
+        }
+        EtcdTrust etcd = secret.etcd();
+        return new LocalSecret(
+                secret.current(), secret.rotated(), etcd == null ? List.of() : etcd.nodeNames());
     }
 
     @Nullable SecretEntry read() throws SecretStoreException {

@@ -9,7 +9,6 @@ import io.tamada.config.Secret;
 import io.tamada.core.time.Monotonic;
 import io.tamada.dcs.secret.SecretStoreException;
 import io.tamada.features.api.FeatureContext;
-import io.tamada.features.api.PrimaryTerm;
 import io.tamada.features.api.SecretStores;
 import io.tamada.node.NodeSecret;
 import io.tamada.postgres.settings.InstanceSettings;
@@ -17,7 +16,6 @@ import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlSession;
 import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -25,13 +23,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Keeps this member's passwords, and on the primary those of the roles, equal to the entries in
 /// the secret store.
-final class PasswordKeeper {
+class PasswordKeeper {
 
     private static final Logger LOG = LoggerFactory.getLogger(PasswordKeeper.class);
 
@@ -43,7 +42,7 @@ final class PasswordKeeper {
     private record StoredPasswords(Map<RotatedAccount, ClusterPassword> accounts) {}
 
     private final FeatureContext context;
-    private final PrimaryTerm term;
+    private final BooleanSupplier isPrimary;
 
     /// The passwords that this member has given to the roles in its present term.
     private final Map<RotatedAccount, Secret> assigned = new ConcurrentHashMap<>();
@@ -51,9 +50,9 @@ final class PasswordKeeper {
     private volatile Map<RotatedAccount, ClusterPassword> lastRead = Map.of();
     private volatile @Nullable String problem;
 
-    PasswordKeeper(FeatureContext context, PrimaryTerm term) {
+    PasswordKeeper(FeatureContext context, BooleanSupplier isPrimary) {
         this.context = context;
-        this.term = term;
+        this.isPrimary = isPrimary;
     }
 
     void termChanged() {
@@ -89,7 +88,7 @@ final class PasswordKeeper {
     }
 
     synchronized Map<RotatedAccount, ClusterPassword> read() throws SecretStoreException {
-        String text = SecretStores.ofAgent(context).get(SECRET_NAME);
+        String text = readSecret();
         lastRead =
                 text == null
                         ? Map.of()
@@ -104,7 +103,7 @@ final class PasswordKeeper {
             throws SecretStoreException {
         Map<RotatedAccount, ClusterPassword> all = new TreeMap<>(read());
         all.put(account, password);
-        SecretStores.ofAgent(context).put(SECRET_NAME, ApiJson.text(new StoredPasswords(all)));
+        writeSecret(ApiJson.text(new StoredPasswords(all)));
         lastRead = all;
     }
 
@@ -112,14 +111,13 @@ final class PasswordKeeper {
     synchronized boolean synchronize() throws InterruptedException {
         String found = null;
         try {
-            Path data = context.settings().postgresql().dataDirectory();
             var _ = read();
-            if (term.isActive()) {
-                publish(RotatedPasswords.read(data));
+            if (isPrimary.getAsBoolean()) {
+                publish(readCopies());
                 pinDerivedPasswords();
             }
-            copy(data);
-            if (term.isActive()) {
+            copy();
+            if (isPrimary.getAsBoolean()) {
                 assignRoles();
             }
         } catch (SecretStoreException | IOException failure) {
@@ -170,8 +168,8 @@ final class PasswordKeeper {
         }
     }
 
-    private void copy(Path data) throws IOException, InterruptedException {
-        RotatedPasswords before = RotatedPasswords.read(data);
+    private void copy() throws IOException, InterruptedException {
+        RotatedPasswords before = readCopies();
         Map<RotatedAccount, RotatedPassword> copies = new HashMap<>(before.byAccount());
         lastRead.forEach(
                 (account, stored) -> {
@@ -194,7 +192,7 @@ final class PasswordKeeper {
         }
         var local = new RotatedPasswords(copies);
         if (!local.equals(before)) {
-            local.write(data);
+            writeCopies(local);
         }
         if (!isLoaded(local)) {
             reload(local);
@@ -208,7 +206,7 @@ final class PasswordKeeper {
                 .allMatch(it -> it.getValue().equals(settings.rotated().of(it.getKey())));
     }
 
-    private void reload(RotatedPasswords local) throws IOException, InterruptedException {
+    void reload(RotatedPasswords local) throws IOException, InterruptedException {
         NodeSecret.reloadAgent();
         Monotonic deadline = context.clock().now().plus(RELOAD_TIMEOUT);
         while (!isLoaded(local)) {
@@ -233,14 +231,34 @@ final class PasswordKeeper {
                     && stored.changedAt() != null
                     && stored.password().equals(role.password())
                     && !isAssigned(account, stored)) {
-                try (SqlSession primary =
-                        SqlSession.local(
-                                context.server().sessions(), roles.superuser(), SQL_TIMEOUT)) {
-                    // The commit does not wait for a standby, which may need this password first.
-                    primary.provideRole(role, "");
-                }
+                alterRole(roles.superuser(), role);
                 assigned.put(account, new Secret(stored.password()));
             }
         }
+    }
+
+    void alterRole(InstanceSettings.DatabaseRole login, InstanceSettings.DatabaseRole role)
+            throws SqlFailure {
+        try (SqlSession primary =
+                SqlSession.local(context.server().sessions(), login, SQL_TIMEOUT)) {
+            // The commit does not wait for a standby, which may need this password first.
+            primary.provideRole(role, "");
+        }
+    }
+
+    @Nullable String readSecret() throws SecretStoreException {
+        return SecretStores.ofAgent(context).get(SECRET_NAME);
+    }
+
+    void writeSecret(String text) throws SecretStoreException {
+        SecretStores.ofAgent(context).put(SECRET_NAME, text);
+    }
+
+    RotatedPasswords readCopies() {
+        return RotatedPasswords.read(context.settings().postgresql().dataDirectory());
+    }
+
+    void writeCopies(RotatedPasswords copies) throws IOException {
+        copies.write(context.settings().postgresql().dataDirectory());
     }
 }

@@ -62,7 +62,7 @@ final class RotationFeature implements Feature, OperationKindSource {
 
     RotationFeature(FeatureContext context) {
         this.context = context;
-        this.keeper = new PasswordKeeper(context, term);
+        this.keeper = new PasswordKeeper(context, term::isActive);
         this.clusterSecret = new ClusterSecretKeeper(context);
         this.worker = new OnDemandWorker(context.threads(), "passwords", this::pass);
         this.secretStore = new SecretStoreKeeper(context, term::isActive);
@@ -71,7 +71,7 @@ final class RotationFeature implements Feature, OperationKindSource {
     @Override
     public List<OperationKind> kinds() {
         return List.of(
-                new RotationOperation(context, keeper, term),
+                new RotationOperation(context, keeper, term::isActive),
                 new SecretRotation(context, clusterSecret));
     }
 

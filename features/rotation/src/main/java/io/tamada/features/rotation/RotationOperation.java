@@ -14,7 +14,6 @@ import io.tamada.features.api.ClusterAccess;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.api.MemberClient;
 import io.tamada.features.api.MemberResponse;
-import io.tamada.features.api.PrimaryTerm;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationKind;
 import io.tamada.features.operations.model.OperationStep;
@@ -34,6 +33,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -50,12 +50,12 @@ final class RotationOperation implements OperationKind {
 
     private final FeatureContext context;
     private final PasswordKeeper keeper;
-    private final PrimaryTerm term;
+    private final BooleanSupplier isPrimary;
 
-    RotationOperation(FeatureContext context, PasswordKeeper keeper, PrimaryTerm term) {
+    RotationOperation(FeatureContext context, PasswordKeeper keeper, BooleanSupplier isPrimary) {
         this.context = context;
         this.keeper = keeper;
-        this.term = term;
+        this.isPrimary = isPrimary;
     }
 
     static JsonNode parameters(RotatedAccount account) {
@@ -202,7 +202,7 @@ final class RotationOperation implements OperationKind {
 
         @Override
         public boolean canRunHere(DurableOperation operation, OperationStep step) {
-            return term.isActive();
+            return isPrimary.getAsBoolean();
         }
 
         @Override

@@ -1,7 +1,6 @@
 package io.tamada.features.rotation;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tamada.config.RotatedSecret;
 import io.tamada.config.RotatedSecret.SecretPhase;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.EventKind;
@@ -12,16 +11,12 @@ import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationKind;
 import io.tamada.features.operations.model.PlanResult;
 import io.tamada.features.operations.model.StepAction;
-import io.tamada.features.operations.model.StepCheck;
 import io.tamada.features.operations.model.StepDefinition;
 import io.tamada.features.operations.model.StepMove;
-import io.tamada.node.EtcdTrust;
-import io.tamada.node.NodeSecret;
 import io.tamada.platform.dependency.ClusterResource;
 import io.tamada.platform.dependency.Dependencies;
 import java.time.Instant;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
@@ -104,7 +99,7 @@ final class SecretRotation implements OperationKind {
                 "Generating a secret.",
                 SecretEntry.announced(
                         before,
-                        Objects.requireNonNull(context.clusterSecret()).current(),
+                        Objects.requireNonNull(keeper.local()).current(),
                         HexFormat.of().formatHex(SecretCipher.randomBytes(SECRET_BYTES)),
                         Instant.now()));
     }
@@ -116,7 +111,7 @@ final class SecretRotation implements OperationKind {
                 ? store(
                         "Withdrawing the new secret.",
                         entry.inPhase(SecretPhase.WITHDRAWN, Instant.now()))
-                : StepMove.of(StepCheck.done("The cluster secret is unchanged."));
+                : StepMove.done("The cluster secret is unchanged.");
     }
 
     private StepMove confirm(RotationState state) {
@@ -142,7 +137,7 @@ final class SecretRotation implements OperationKind {
         String lag = state.members().lagBehind(entry);
         return lag == null
                 ? store("Updating the secret store.", entry.inPhase(phase, Instant.now()))
-                : StepMove.of(StepCheck.waiting(lag));
+                : StepMove.waiting(lag);
     }
 
     private StepMove withdraw(RotationState state) {
@@ -170,10 +165,10 @@ final class SecretRotation implements OperationKind {
     private StepMove complete(RotationState state) {
         SecretEntry entry = state.entry();
         if (entry == null) {
-            return StepMove.of(StepCheck.done("The secret store has a new key."));
+            return StepMove.done("The secret store has a new key.");
         }
-        return new StepMove(
-                StepCheck.execute("Replacing the key of the secret store."),
+        return StepMove.execute(
+                "Replacing the key of the secret store.",
                 () -> {
                     keeper.complete();
                     if (entry.phase() == SecretPhase.RETIRED) {
@@ -192,12 +187,11 @@ final class SecretRotation implements OperationKind {
             return store("Restoring the entry in the secret store.", entry);
         }
         String lag = state.members().lagBehind(entry);
-        return StepMove.of(
-                lag == null ? StepCheck.done("All nodes are up to date.") : StepCheck.waiting(lag));
+        return lag == null ? StepMove.done("All nodes are up to date.") : StepMove.waiting(lag);
     }
 
     private StepMove store(String message, SecretEntry entry) {
-        return new StepMove(StepCheck.execute(message), () -> keeper.store(entry));
+        return StepMove.execute(message, () -> keeper.store(entry));
     }
 
     private StepDefinition step(Function<RotationState, StepMove> rule) {
@@ -206,7 +200,8 @@ final class SecretRotation implements OperationKind {
 
     private StepMove decide(DurableOperation operation, Function<RotationState, StepMove> rule)
             throws SecretStoreException {
-        NodeSecret secret = context.clusterSecret();
+        // The copy is read before the entry. It could otherwise seem more recent.
+        ClusterSecretKeeper.LocalSecret secret = keeper.local();
         ClusterView view = context.cluster().lastView();
         if (secret == null) {
             return StepMove.fail(
@@ -215,16 +210,10 @@ final class SecretRotation implements OperationKind {
         } else if (view.members().isEmpty()) {
             return StepMove.waiting("etcd is not responding.");
         }
-        // The copy is read first. It could otherwise seem more recent than the entry.
-        RotatedSecret local = secret.rotated();
         SecretEntry stored = keeper.read();
-        SecretEntry entry = SecretEntry.latest(stored, local);
-        EtcdTrust etcd = secret.etcd();
+        SecretEntry entry = SecretEntry.latest(stored, secret.rotated());
         MemberSecrets members =
-                MemberSecrets.ask(
-                        context.cluster().members(),
-                        view,
-                        etcd == null ? List.of() : etcd.nodeNames());
+                MemberSecrets.ask(context.cluster().members(), view, secret.nodes());
         return rule.apply(
                 new RotationState(
                         entry, Objects.equals(entry, stored), members, operation.actor()));
