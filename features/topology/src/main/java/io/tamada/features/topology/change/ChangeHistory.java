@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public record ChangeHistory(@Nullable DurableOperation latest) {
 
     public static ChangeHistory read(TopologySite site) {
-        List<DurableOperation> changes = site.operations().listOfKind(TopologyOperation.KIND);
+        List<DurableOperation> changes = site.operationsOfKind(TopologyOperation.KIND);
         return new ChangeHistory(changes.isEmpty() ? null : changes.getLast());
     }
 

@@ -35,7 +35,7 @@ record CheckpointStep(TopologySite site) implements StepAction {
             // Only a step that has been executed is undone.
             return step.executed() ? StepCheck.done(recorded) : StepCheck.execute(recorded);
         }
-        List<DurableOperation> backups = site.operations().listOfKind(BACKUP_KIND);
+        List<DurableOperation> backups = site.operationsOfKind(BACKUP_KIND);
         for (DurableOperation backup : backups) {
             if (backup.parameters().path("note").asText().equals(noteOf(operation))) {
                 return resultOf(backup);
@@ -65,14 +65,10 @@ record CheckpointStep(TopologySite site) implements StepAction {
     @Override
     public void execute(DurableOperation operation, OperationStep step) {
         if (ChangeSummary.of(operation).backsUp()) {
-            var _ =
-                    site.operations()
-                            .submit(
-                                    BACKUP_KIND,
-                                    ApiJson.MAPPER
-                                            .createObjectNode()
-                                            .put("note", noteOf(operation)),
-                                    operation.actor());
+            site.submit(
+                    BACKUP_KIND,
+                    ApiJson.MAPPER.createObjectNode().put("note", noteOf(operation)),
+                    operation.actor());
         }
     }
 

@@ -8,17 +8,14 @@ import io.tamada.core.slot.SlotName;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.dcs.secret.SecretCipher;
 import io.tamada.features.api.EtcdRecord;
-import io.tamada.node.NodeSecret;
 import io.tamada.rest.api.UnavailableException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Objects;
-import java.util.ServiceLoader;
 import org.jspecify.annotations.Nullable;
 
 /// Issues and redeems the tokens with which new nodes join.
@@ -43,7 +40,7 @@ public record JoinTokens(TopologySite site) {
     /// Returns the unused token for this node, or a new one. Returns null if the nodes of this
     /// cluster are not created by `tamada setup`.
     public @Nullable JoinInvitation invite(String node) throws UnavailableException {
-        JoinCommandSource.JoinDetails details = details();
+        JoinCommandSource.JoinDetails details = site.joinDetails();
         if (details == null) {
             return null;
         }
@@ -75,7 +72,7 @@ public record JoinTokens(TopologySite site) {
     /// Returns null if the token is unknown, wrong, used or expired.
     public JoinToken.@Nullable JoinResponse redeem(JoinToken.JoinRequest request)
             throws UnavailableException {
-        JoinCommandSource.JoinDetails details = details();
+        JoinCommandSource.JoinDetails details = site.joinDetails();
         if (details == null) {
             return null;
         }
@@ -93,20 +90,6 @@ public record JoinTokens(TopologySite site) {
         if (stored.revision() != 0) {
             boolean _ = seedOf(node).remove(stored);
         }
-    }
-
-    private JoinCommandSource.@Nullable JoinDetails details() {
-        NodeSecret secret = site.context().clusterSecret();
-        Path file = secret == null ? null : secret.configFile();
-        return file == null
-                ? null
-                : ServiceLoader.load(JoinCommandSource.class)
-                        .findFirst()
-                        .map(
-                                source ->
-                                        source.describe(
-                                                site.context().settings(), file.toAbsolutePath()))
-                        .orElse(null);
     }
 
     private JoinToken token(String node, TokenSeed seed) {

@@ -11,13 +11,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the user's command that creates, stops and deletes nodes, one call at a time.
 ///
 /// Only this agent knows the state of a call. Another runner calls the command again, so the
 /// command must be idempotent.
-public final class Provisioner {
+public class Provisioner {
 
     static final String ADD = "add";
     static final String STOP = "stop";
@@ -30,7 +31,9 @@ public final class Provisioner {
         FAILED
     }
 
-    private record ProvisionerCall(String step, Tool tool, Path log) {}
+    /// @param exitCode supplies null while the command is running.
+    record ProvisionerCall(
+            String step, Supplier<@Nullable Integer> exitCode, Runnable kill, Path log) {}
 
     private final FeatureContext context;
     private @Nullable ProvisionerCall call;
@@ -54,6 +57,11 @@ public final class Provisioner {
     synchronized void start(String step, String verb, String node, String joinCommand)
             throws IOException {
         killUnless("");
+        call = launch(step, verb, node, joinCommand);
+    }
+
+    ProvisionerCall launch(String step, String verb, String node, String joinCommand)
+            throws IOException {
         // The output of tamada setup contains the cluster secret.
         Path directory = Files.createDirectories(context.stateDirectory().resolve("topology"));
         Path log = directory.resolve("provisioner-%s-%s.log".formatted(verb, node));
@@ -66,14 +74,15 @@ public final class Provisioner {
         environment.put("TAMADA_JOIN_COMMAND", joinCommand);
         List<String> line =
                 List.of("sh", "-c", command(context) + " \"$@\"", "provisioner", verb, node);
-        call = new ProvisionerCall(step, Tool.ofUser(line, environment, log), log);
+        Tool tool = Tool.ofUser(line, environment, log);
+        return new ProvisionerCall(step, tool::exitCode, tool::kill, log);
     }
 
     synchronized CallState state(String step) {
         if (call == null || !call.step().equals(step)) {
             return CallState.NONE;
         }
-        Integer code = call.tool().exitCode();
+        Integer code = call.exitCode().get();
         if (code == null) {
             return CallState.RUNNING;
         }
@@ -91,7 +100,7 @@ public final class Provisioner {
             throw new IOException(
                     "The provisioner has exited with code %d. Its output is in %s on %s."
                             .formatted(
-                                    failed.tool().exitCode(),
+                                    failed.exitCode().get(),
                                     failed.log(),
                                     context.settings().name()));
         }
@@ -100,7 +109,7 @@ public final class Provisioner {
     /// Ends the running call, unless it belongs to this step.
     synchronized void killUnless(String step) {
         if (call != null && !call.step().equals(step)) {
-            call.tool().kill();
+            call.kill().run();
             call = null;
         }
     }

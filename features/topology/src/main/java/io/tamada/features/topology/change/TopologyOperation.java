@@ -54,8 +54,11 @@ public final class TopologyOperation implements OperationKind {
     private final Map<String, StepAction> actions;
 
     public TopologyOperation(TopologySite site) {
+        this(site, new Provisioner(site.context()));
+    }
+
+    TopologyOperation(TopologySite site, Provisioner provisioner) {
         this.site = site;
-        var provisioner = new Provisioner(site.context());
         var leave = new LeaveStep(site);
         var stop = new MachineStep(site, provisioner, Provisioner.STOP);
         var settings = new SettingsStep(site, /* restores= */ false);

@@ -1,6 +1,8 @@
 package io.tamada.features.topology.change;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.command.EtcdMembershipReader;
+import io.tamada.command.JoinCommandSource;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.EventKind;
 import io.tamada.core.membership.EtcdMembership;
@@ -13,19 +15,22 @@ import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.topology.plan.ClusterShape;
 import io.tamada.features.topology.plan.NodeReport;
 import io.tamada.features.topology.plan.SettingsEdit;
+import io.tamada.node.NodeSecret;
 import io.tamada.node.NodeServices;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.ProblemException;
 import io.tamada.rest.api.UnavailableException;
+import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.ServiceLoader;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Surveys the nodes of the cluster, and makes the changes that a topology consists of. A change
 /// throws a [ProblemException] if it is refused.
-public final class TopologySite {
+public class TopologySite {
     private final FeatureContext context;
     private final PrimaryQueries primary;
 
@@ -54,6 +59,14 @@ public final class TopologySite {
         return context.features().get(OperationsFeature.class);
     }
 
+    List<DurableOperation> operationsOfKind(String kind) {
+        return operations().listOfKind(kind);
+    }
+
+    void submit(String kind, JsonNode parameters, String actor) {
+        var _ = operations().submit(kind, parameters, actor);
+    }
+
     public boolean isLeader(ClusterView view) {
         return view.leader() != null && view.leader().name().value().equals(cluster().name());
     }
@@ -61,9 +74,7 @@ public final class TopologySite {
     /// @param probesEtcd whether to find out which members of etcd respond.
     public ClusterShape shape(boolean probesEtcd) throws UnavailableException {
         ClusterView view = cluster().view();
-        EtcdMembership etcd =
-                EtcdMembershipReader.read(
-                        context.requireEtcd(), context.settings().namespace(), scope(), probesEtcd);
+        EtcdMembership etcd = etcdMembership(probesEtcd);
         if (etcd == null && context.node() != null) {
             throw new UnavailableException("etcd is not responding.");
         }
@@ -74,6 +85,22 @@ public final class TopologySite {
                 view,
                 etcd == null ? new EtcdMembership(List.of(), Set.of(), List.of()) : etcd,
                 reports);
+    }
+
+    @Nullable EtcdMembership etcdMembership(boolean probes) throws UnavailableException {
+        return EtcdMembershipReader.read(
+                context.requireEtcd(), context.settings().namespace(), scope(), probes);
+    }
+
+    JoinCommandSource.@Nullable JoinDetails joinDetails() {
+        NodeSecret secret = context.clusterSecret();
+        Path file = secret == null ? null : secret.configFile();
+        return file == null
+                ? null
+                : ServiceLoader.load(JoinCommandSource.class)
+                        .findFirst()
+                        .map(source -> source.describe(context.settings(), file.toAbsolutePath()))
+                        .orElse(null);
     }
 
     /// Returns null if no member of etcd reports its version.
