@@ -160,7 +160,7 @@ final class ClusterUpkeep {
             return;
         }
         ClusterInfo source = inspector.find(inventory, Objects.requireNonNull(follower.followed()));
-        NodeAccess node = NodeAccess.of(config);
+        NodeAccess node = host.nodeAt(config);
         JsonNode section = node.get("/config").path("standby_cluster");
         if (source != null && source.leader() != null && section.has("host")) {
             String before = section.path("host").asText();
@@ -231,7 +231,7 @@ final class ClusterUpkeep {
             return;
         }
         // The request fails on a former primary that has missed the upgrade.
-        int major = NodeAccess.of(config).get("/primary").path("server_version").asInt() / 10_000;
+        int major = host.nodeAt(config).get("/primary").path("server_version").asInt() / 10_000;
         if (major > 0) {
             var _ =
                     host.updateInventory(
@@ -243,7 +243,7 @@ final class ClusterUpkeep {
     /// changed.
     private void storeSecret(DedicatedCluster cluster, Path config)
             throws IOException, SecretStoreException {
-        Secret secret = NodeSecret.inEffect(NodeAccess.of(config).agent(), Map.of());
+        Secret secret = NodeSecret.inEffect(host.nodeAt(config).agent(), Map.of());
         SecretStore store = SecretStores.ofAgent(host.context());
         String name = DedicatedCluster.secretName(cluster.id());
         if (secret != null && !secret.reveal().equals(store.get(name))) {
@@ -257,8 +257,7 @@ final class ClusterUpkeep {
         if (cluster.departed().isEmpty()) {
             return;
         }
-        for (JsonNode node :
-                NodeAccess.of(config).get("/cluster").path("membership").path("nodes")) {
+        for (JsonNode node : host.nodeAt(config).get("/cluster").path("membership").path("nodes")) {
             String name = node.path("name").asText();
             if (cluster.departed().contains(name)) {
                 host.run(config, List.of("leave", "--", name), Map.of());

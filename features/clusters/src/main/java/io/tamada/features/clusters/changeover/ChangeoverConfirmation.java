@@ -44,14 +44,61 @@ public final class ChangeoverConfirmation implements OperationKind {
     private static final String MOVE_DECLARATIONS = "move-declarations";
     private static final String BACK_UP = "back-up";
 
+    /// The note with the hash code of the list of declared databases that was copied.
+    private static final String COPIED_DECLARATIONS = "copied_declarations";
+
     private static final Duration STEP_TIMEOUT = Duration.ofMinutes(30);
+
+    /// The statements that a confirmation runs on the primary of a cluster.
+    static class ConfirmationSql {
+
+        boolean hasOwnArchive(ChangeoverCluster cluster) throws IOException, SqlFailure {
+            try (SqlSession primary = cluster.connect()) {
+                return SettingsLeftBehind.hasOwnArchive(primary);
+            }
+        }
+
+        List<String> databases(ChangeoverCluster cluster) throws IOException, SqlFailure {
+            try (SqlSession primary = cluster.connect()) {
+                return ChangeoverCluster.databases(primary);
+            }
+        }
+
+        void drop(ChangeoverCluster cluster, String database) throws IOException, SqlFailure {
+            String name = SqlSession.identifier(database);
+            try (SqlSession primary =
+                    cluster.connect(ChangeoverCluster.MAIN_DATABASE, STEP_TIMEOUT)) {
+                primary.execute("ALTER DATABASE %s IS_TEMPLATE false".formatted(name));
+                primary.execute("DROP DATABASE %s WITH (FORCE)".formatted(name));
+            }
+        }
+
+        boolean isLocked(ChangeoverCluster cluster) throws IOException, SqlFailure {
+            try (SqlSession primary = cluster.connect()) {
+                return LoginLock.find(primary) != null;
+            }
+        }
+
+        void openForSuperusers(ChangeoverCluster cluster) throws IOException, SqlFailure {
+            try (SqlSession primary =
+                    cluster.connect(ChangeoverCluster.MAIN_DATABASE, STEP_TIMEOUT)) {
+                LoginLock.openForSuperusers(primary);
+            }
+        }
+    }
 
     private final HostMachine host;
     private final LocalClusters local;
+    private final ConfirmationSql sql;
 
     public ChangeoverConfirmation(HostMachine host, LocalClusters local) {
+        this(host, local, new ConfirmationSql());
+    }
+
+    ChangeoverConfirmation(HostMachine host, LocalClusters local, ConfirmationSql sql) {
         this.host = host;
         this.local = local;
+        this.sql = sql;
     }
 
     @Override
@@ -131,7 +178,10 @@ public final class ChangeoverConfirmation implements OperationKind {
                                                                 request(operation).replaced(),
                                                                 /* noBackup= */ false))));
         actions.put(CHECK, ClusterSteps.rule(hasBoth, this::check));
-        actions.put(MOVE_DECLARATIONS, ClusterSteps.rule(hasBoth, this::moveDeclarations));
+        actions.put(
+                MOVE_DECLARATIONS,
+                ClusterSteps.rule(hasBoth, this::moveDeclarations)
+                        .undoneBy(ClusterSteps.rule(hasReplacement, this::removeDeclarations)));
         actions.put(BACK_UP, ClusterSteps.rule(hasBoth, this::backUp));
         actions.put(EMPTY, ClusterSteps.rule(hasBoth, this::emptyHost));
         actions.put(RELEASE, ClusterSteps.rule(hasReplacement, this::release));
@@ -183,12 +233,6 @@ public final class ChangeoverConfirmation implements OperationKind {
                 : StepMove.fail(objection + " To continue anyway, use --skip-checks.");
     }
 
-    private static boolean hasOwnArchive(ChangeoverCluster cluster) throws IOException, SqlFailure {
-        try (SqlSession primary = cluster.connect()) {
-            return SettingsLeftBehind.hasOwnArchive(primary);
-        }
-    }
-
     private @Nullable String objection(ChangeoverCluster replaced, ChangeoverCluster replacement)
             throws IOException, SqlFailure {
         if (replacement.node().members().stream().noneMatch(it -> it.role().equals("leader"))) {
@@ -199,20 +243,15 @@ public final class ChangeoverConfirmation implements OperationKind {
                     .formatted(replacement.name());
         }
         if (replaced.node().members().stream().anyMatch(it -> it.role().equals("leader"))
-                && hasOwnArchive(replaced)
-                && !hasOwnArchive(replacement)
+                && sql.hasOwnArchive(replaced)
+                && !sql.hasOwnArchive(replacement)
                 && host.backups().repositoryOf(replacement.node().config()) == null) {
             return "The cluster %s archives its WAL with a command of yours, but %s discards its WAL. Give it an archive of its own, and take a base backup."
                     .formatted(replaced.name(), replacement.name());
         }
         for (ClusterMember member : replaced.node().members()) {
             for (String pooler : List.of("/pooler", "/pooler/read-only")) {
-                JsonNode status =
-                        ApiJson.parse(
-                                replaced.node()
-                                        .api()
-                                        .get(NodeAccess.addressOf(member), pooler)
-                                        .text());
+                JsonNode status = replaced.node().status(NodeAccess.addressOf(member), pooler);
                 for (Map.Entry<String, JsonNode> database : status.path("databases").properties()) {
                     if (database.getValue().path("pools_client_active").asLong() > 0) {
                         return "Clients still reach the database %s through a pooler of %s on %s. Restart them with the variables of tamada db env."
@@ -239,8 +278,25 @@ public final class ChangeoverConfirmation implements OperationKind {
         patch.putObject("tamada").set("databases", declared);
         return declared.isEmpty()
                 ? StepMove.of(StepCheck.skip("No database is declared."))
-                : StepMove.execute(
-                        "Copying tamada.databases.", () -> replacement.node().patchConfig(patch));
+                : new StepMove(
+                        StepCheck.execute("Copying tamada.databases.")
+                                .noting(Map.of(COPIED_DECLARATIONS, hashOf(declared))),
+                        () -> replacement.node().patchConfig(patch));
+    }
+
+    private static String hashOf(JsonNode declared) {
+        return Integer.toHexString(declared.hashCode());
+    }
+
+    /// Removes the copied list, unless somebody has changed it. This drops no database.
+    private StepMove removeDeclarations(DurableOperation operation) throws IOException {
+        var replacement = ChangeoverCluster.of(host, request(operation).replacement());
+        ObjectNode patch = ApiJson.MAPPER.createObjectNode();
+        patch.putObject("tamada").putNull("databases");
+        return hashOf(declarations(replacement)).equals(operation.notes().get(COPIED_DECLARATIONS))
+                ? StepMove.execute(
+                        "Removing tamada.databases.", () -> replacement.node().patchConfig(patch))
+                : StepMove.done("The cluster %s has no copied list.".formatted(replacement.name()));
     }
 
     /// Unlike `tamada cluster destroy`, this needs no repository, because the data lives on.
@@ -255,37 +311,28 @@ public final class ChangeoverConfirmation implements OperationKind {
         return new StepMove(backup.check(operation, step), () -> backup.execute(operation, step));
     }
 
-    /// The settings are removed last, because they keep `tamada db` from creating databases here.
-    private StepMove emptyHost(DurableOperation operation) throws IOException {
+    /// The settings are removed after the databases, because they keep `tamada db` from creating
+    /// databases here. The lock is removed last, because [ChangeoverUpkeep] would restore it.
+    private StepMove emptyHost(DurableOperation operation) throws IOException, SqlFailure {
         Changeover.ChangeoverEnding request = request(operation);
         var replaced = ChangeoverCluster.of(host, request.replaced());
         if (replaced.settings().target() == null) {
-            return StepMove.done("The databases are gone.");
+            // The tables in postgres remain, and no application may use them by mistake.
+            return sql.isLocked(replaced)
+                    ? StepMove.execute(
+                            "Letting the superusers log in.", () -> sql.openForSuperusers(replaced))
+                    : StepMove.done("The databases are gone.");
         }
         return StepMove.execute(
                 "Dropping the databases.",
                 () -> {
-                    try (SqlSession session =
-                            replaced.connect(
-                                    replaced.node().leader(),
-                                    ChangeoverCluster.MAIN_DATABASE,
-                                    STEP_TIMEOUT)) {
-                        for (String database : ChangeoverCluster.databases(session)) {
-                            if (!database.equals(ChangeoverCluster.MAIN_DATABASE)) {
-                                session.execute(
-                                        "ALTER DATABASE %s IS_TEMPLATE false"
-                                                .formatted(SqlSession.identifier(database)));
-                                session.execute(
-                                        "DROP DATABASE %s WITH (FORCE)"
-                                                .formatted(SqlSession.identifier(database)));
-                            }
+                    for (String database : sql.databases(replaced)) {
+                        if (!database.equals(ChangeoverCluster.MAIN_DATABASE)) {
+                            sql.drop(replaced, database);
                         }
-                        replaced.transferCatalog(
-                                host, replaced.name(), request.replacement(), /* forget= */ true);
-                        // The tables in postgres remain, and no application may use them by
-                        // mistake.
-                        LoginLock.openForSuperusers(session);
                     }
+                    replaced.transferCatalog(
+                            host, replaced.name(), request.replacement(), /* forget= */ true);
                     ObjectNode patch = ChangeoverParameters.release(replaced.node().config());
                     patch.withObjectProperty("tamada").putNull("databases");
                     replaced.node().patchConfig(patch);

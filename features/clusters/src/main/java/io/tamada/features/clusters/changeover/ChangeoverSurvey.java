@@ -1,10 +1,8 @@
 package io.tamada.features.clusters.changeover;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tamada.command.MemberApi;
 import io.tamada.command.ShellWord;
 import io.tamada.config.NewCluster;
-import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.member.Member;
 import io.tamada.features.api.Diagnosis;
 import io.tamada.features.clusters.host.ClusterInspector;
@@ -24,12 +22,10 @@ import io.tamada.features.logical.CopyObstacle;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlRow;
 import io.tamada.postgres.sql.SqlSession;
-import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
@@ -87,7 +83,7 @@ public record ChangeoverSurvey(HostMachine host, Changeover.ChangeoverRequest re
                         request.to(),
                         Objects.requireNonNullElse(request.plan(), plan),
                         Objects.requireNonNullElse(request.nodes(), old.node().members().size()),
-                        presetOf(old.node().config()).name().toLowerCase(Locale.ROOT),
+                        NewCluster.SyncPreset.of(old.node().config().synchronous()).label(),
                         /* source= */ null,
                         /* at= */ null,
                         old.name());
@@ -135,17 +131,6 @@ public record ChangeoverSurvey(HostMachine host, Changeover.ChangeoverRequest re
             return "The cluster is paused. Run tamada cluster resume first.";
         }
         return SourceIdentity.obstacle(node.agent());
-    }
-
-    private static NewCluster.SyncPreset presetOf(ClusterConfig config) {
-        return switch (config.synchronous().mode()) {
-            case OFF -> NewCluster.SyncPreset.OFF;
-            case QUORUM -> NewCluster.SyncPreset.QUORUM;
-            case ON ->
-                    config.synchronous().strict()
-                            ? NewCluster.SyncPreset.STRICT
-                            : NewCluster.SyncPreset.ON;
-        };
     }
 
     private static ChangeoverFindings.OldClusterFacts readFacts(
@@ -205,12 +190,11 @@ public record ChangeoverSurvey(HostMachine host, Changeover.ChangeoverRequest re
     private SortedMap<String, ChangeoverFindings.MachineFacts> machines(
             SortedMap<String, HostReport> reports) throws IOException {
         SortedMap<String, ChangeoverFindings.MachineFacts> machines = new TreeMap<>();
-        MemberApi api = NodeAccess.of(host.file()).api();
+        NodeAccess node = host.nodeAt(host.file());
         for (Member member : host.view().members()) {
             HostReport report = reports.get(member.name().value());
             if (report != null) {
-                JsonNode upgrade =
-                        ApiJson.parse(api.get(member, "/v1/upgrade?to=" + request.to()).text());
+                JsonNode upgrade = node.status(member, "/v1/upgrade?to=" + request.to());
                 machines.put(
                         member.name().value(),
                         new ChangeoverFindings.MachineFacts(

@@ -2,7 +2,6 @@ package io.tamada.features.clusters.host;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import io.tamada.command.ApiClient;
 import io.tamada.command.ApiResult;
 import io.tamada.command.DedicatedFiles;
 import io.tamada.config.AgentSettings;
@@ -17,6 +16,7 @@ import io.tamada.features.clusters.inventory.ClusterInventory;
 import io.tamada.features.clusters.inventory.DedicatedCluster;
 import io.tamada.features.clusters.shared.ChangeoverSettings;
 import io.tamada.features.clusters.shared.FollowerSlots;
+import io.tamada.features.clusters.shared.HostedClusters;
 import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -90,7 +90,7 @@ public final class ClusterInspector {
     }
 
     public ClusterInfo describeHost(boolean withDetails) throws IOException {
-        return read(NodeAccess.of(host.file()), null, withDetails);
+        return read(host.nodeAt(host.file()), null, withDetails);
     }
 
     /// @param asksOthers whether to ask other machines if this one has no working node.
@@ -100,7 +100,7 @@ public final class ClusterInspector {
         Path config = host.files(cluster.name()).config();
         try {
             if (config != null) {
-                return read(NodeAccess.of(config), cluster, withDetails);
+                return read(host.nodeAt(config), cluster, withDetails);
             }
         } catch (IOException failure) {
             problem = String.valueOf(failure.getMessage());
@@ -108,12 +108,13 @@ public final class ClusterInspector {
         String path =
                 "%s/%s?local=true&details=%s"
                         .formatted(ClusterInfo.PATH, cluster.name(), withDetails);
+        var request = HostedClusters.RelayedRequest.get(path);
         for (Member member : asksOthers ? host.view().members() : List.<Member>of()) {
             String name = member.name().value();
             if (cluster.nodes().contains(name)
                     && !name.equals(host.name())
-                    && new ApiClient(NodeAccess.of(host.file()).api())
-                                    .get(member, path, ClusterInfo.class)
+                    && host.nodeAt(host.file())
+                                    .call(member, request, NodeAccess.TIMEOUT, ClusterInfo.class)
                             instanceof ApiResult.Succeeded(ClusterInfo info)
                     && info.mode() != null) {
                 return info;
@@ -204,8 +205,7 @@ public final class ClusterInspector {
                         Member.at(
                                 new MemberName(member.path("name").asText()),
                                 member.path("api_url").asText());
-                JsonNode wal =
-                        ApiJson.parse(node.api().get(leader, "/patroni").text()).path("xlog");
+                JsonNode wal = node.status(leader, "/patroni").path("xlog");
                 JsonNode position =
                         wal.has("location") ? wal.path("location") : wal.path("replayed_location");
                 return position.isNumber() ? position.asLong() : null;

@@ -1,7 +1,6 @@
 package io.tamada.features.clusters.host;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tamada.command.ApiClient;
 import io.tamada.command.ApiResult;
 import io.tamada.command.MemberApi;
 import io.tamada.core.member.Member;
@@ -86,18 +85,12 @@ public final class ClusterRelay implements HostedClusters {
     }
 
     /// @param member null for the node that the file configures.
-    private static ApiResult<JsonNode> exchange(
+    private ApiResult<JsonNode> exchange(
             Path config, @Nullable Member member, Duration timeout, RelayedRequest request) {
         try {
-            NodeAccess node = NodeAccess.of(config);
-            MemberApi api = node.api().withTimeout(timeout);
-            return new ApiClient(request.actor().isEmpty() ? api : api.onBehalfOf(request.actor()))
-                    .send(
-                            member == null ? MemberApi.of(node.agent()) : member,
-                            request.method(),
-                            request.path(),
-                            request.body(),
-                            JsonNode.class);
+            NodeAccess node = host.nodeAt(config);
+            Member target = member == null ? MemberApi.of(node.agent()) : member;
+            return node.call(target, request, timeout, JsonNode.class);
         } catch (IOException failure) {
             return new ApiResult.Unanswered<>(String.valueOf(failure.getMessage()), false);
         }

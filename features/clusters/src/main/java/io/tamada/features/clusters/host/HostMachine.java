@@ -4,6 +4,8 @@ import io.tamada.command.DcsOptions;
 import io.tamada.command.DedicatedFiles;
 import io.tamada.command.LauncherScript;
 import io.tamada.command.ServiceRequest;
+import io.tamada.config.RotatedAccount;
+import io.tamada.config.Secret;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.EventKind;
@@ -15,8 +17,10 @@ import io.tamada.features.clusters.inventory.ClusterInventory;
 import io.tamada.features.clusters.inventory.DedicatedCluster;
 import io.tamada.node.EtcdTrust;
 import io.tamada.node.NodeSecret;
+import io.tamada.platform.process.CleanEnvironment;
 import io.tamada.platform.process.ShortCommand;
 import io.tamada.platform.process.Tool;
+import io.tamada.postgres.offline.OfflineServer;
 import io.tamada.postgres.settings.InstanceSettings;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
@@ -31,11 +35,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// This machine as a member of the host cluster.
-public final class HostMachine {
+/// This machine as a member of the host cluster. The operations reach other nodes and other
+/// programs through the methods of this class, which the model tests override.
+public class HostMachine {
 
     /// A command may take a backup, whose duration depends on the size of the database.
     public static final Duration COMMAND_TIMEOUT = Duration.ofDays(7);
@@ -43,6 +52,7 @@ public final class HostMachine {
     public static final String NOT_A_HOST =
             "Only a cluster that tamada setup or tamada demo --clusters has created can have dedicated clusters, and a dedicated cluster cannot have any.";
 
+    private static final Duration KILL_TIMEOUT = Duration.ofSeconds(10);
     private static final Path SOCKET = Path.of("/run/tamada-clusters.sock");
 
     private final FeatureContext context;
@@ -121,7 +131,11 @@ public final class HostMachine {
     }
 
     public NodeAccess node(String cluster) throws IOException {
-        return NodeAccess.of(requireConfig(cluster));
+        return nodeAt(requireConfig(cluster));
+    }
+
+    public NodeAccess nodeAt(Path config) throws IOException {
+        return NodeAccess.of(config);
     }
 
     public ClusterView view() throws IOException {
@@ -209,7 +223,7 @@ public final class HostMachine {
         environment.keySet().removeIf(name -> name.matches("PATRONI_.*|TAMADA_BACKUP_.*|DCS_URL"));
         environment.putAll(variables);
         // If the agent is killed, the file is removed together with the node.
-        Path data = NodeAccess.of(config).agent().postgresql().dataDirectory();
+        Path data = nodeAt(config).agent().postgresql().dataDirectory();
         Path output =
                 Files.createTempFile(InstanceSettings.stateDirectoryOf(data), "command", ".log");
         Tool tool = Tool.start(command, environment, context.stateDirectory(), output);
@@ -223,6 +237,65 @@ public final class HostMachine {
             tool.kill();
             Files.deleteIfExists(output);
         }
+    }
+
+    /// @param command a command line of `pg_basebackup`.
+    public void runBaseBackup(List<String> command, Path work)
+            throws IOException, InterruptedException {
+        Path log = work.resolve("pg_basebackup.log");
+        Tool tool = Tool.start(command, CleanEnvironment.forTool(), work, log);
+        try {
+            if (!tool.await(HostMachine.COMMAND_TIMEOUT) || !tool.result().succeeded()) {
+                throw new IOException("pg_basebackup has failed: " + Tool.lastLines(log, 0));
+            }
+        } finally {
+            tool.kill();
+        }
+    }
+
+    /// Recovers a copied data directory, runs the statements in it, and gives the roles of the
+    /// agents the passwords that are derived from the secret.
+    public void recoverCopy(OfflineServer server, List<String> statements, Secret secret)
+            throws IOException, InterruptedException {
+        server.recoverBaseBackup(server.workDirectory().resolve("recovery.log"));
+        List<String> all = new ArrayList<>(statements);
+        String superuser = RotatedAccount.SUPERUSER.derivedFrom(secret).reveal();
+        String replication = RotatedAccount.REPLICATION.derivedFrom(secret).reveal();
+        all.addAll(OfflineServer.provideRole(SourceIdentity.SUPERUSER, "SUPERUSER", superuser));
+        all.addAll(
+                OfflineServer.provideRole(SourceIdentity.REPLICATOR, "REPLICATION", replication));
+        server.execute(all);
+    }
+
+    /// An agent that has crashed, or whose cluster is paused, leaves its server and its poolers.
+    /// The host's agent may leave a program that was copying the data.
+    public void killProcessesOf(Path data, Path state) throws IOException, InterruptedException {
+        List<ProcessHandle> left =
+                ProcessHandle.allProcesses()
+                        .filter(process -> isServerOf(process.info(), data, state))
+                        .toList();
+        for (ProcessHandle process : left) {
+            process.descendants().forEach(ProcessHandle::destroyForcibly);
+            process.destroyForcibly();
+            try {
+                var _ = process.onExit().get(KILL_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            } catch (ExecutionException | TimeoutException _) {
+                throw new IOException("the process %d does not exit".formatted(process.pid()));
+            }
+        }
+    }
+
+    private static boolean isServerOf(ProcessHandle.Info process, Path data, Path state) {
+        return process.command()
+                        .orElse("")
+                        .matches(
+                                ".*/(postgres|etcd|pgbouncer|tamada-guard|pg_basebackup|pgbackrest)( \\(deleted\\))?")
+                && Stream.of(process.arguments().orElse(new String[0]))
+                        .anyMatch(
+                                word ->
+                                        word.equals(data.toString())
+                                                || word.endsWith("=" + data)
+                                                || word.contains(state + "/"));
     }
 
     public SharedRepository backups() throws IOException {

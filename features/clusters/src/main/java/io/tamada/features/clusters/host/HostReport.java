@@ -1,8 +1,8 @@
 package io.tamada.features.clusters.host;
 
-import io.tamada.command.ApiClient;
 import io.tamada.command.ApiResult;
 import io.tamada.core.member.Member;
+import io.tamada.features.clusters.shared.HostedClusters;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -43,10 +43,11 @@ public record HostReport(
     /// @param query the parameters of the request, beginning with `?`; empty for none.
     public static SortedMap<String, HostReport> collect(HostMachine host, String query)
             throws IOException {
-        NodeAccess access = NodeAccess.of(host.file());
+        NodeAccess access = host.nodeAt(host.file());
+        var request = HostedClusters.RelayedRequest.get(PATH + query);
         SortedMap<String, HostReport> reports = new TreeMap<>();
         for (Member member : host.view().members()) {
-            if (new ApiClient(access.api()).get(member, PATH + query, HostReport.class)
+            if (access.call(member, request, NodeAccess.TIMEOUT, HostReport.class)
                     instanceof ApiResult.Succeeded(HostReport report)) {
                 reports.put(member.name().value(), report);
             }

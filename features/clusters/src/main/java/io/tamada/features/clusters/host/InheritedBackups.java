@@ -37,7 +37,7 @@ public final class InheritedBackups {
     public void setUp(DedicatedCluster cluster, Path config)
             throws IOException, InterruptedException {
         String location = locationOf(cluster.name(), cluster.id());
-        if (location == null || !host.backups().isUnconfigured(NodeAccess.of(config).config())) {
+        if (location == null || !host.backups().isUnconfigured(host.nodeAt(config).config())) {
             return;
         }
         host.updateCluster(cluster.id(), it -> it.withBackupLocation(location));

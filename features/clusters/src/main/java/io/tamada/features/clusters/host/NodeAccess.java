@@ -2,6 +2,8 @@ package io.tamada.features.clusters.host;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tamada.command.ApiClient;
+import io.tamada.command.ApiResult;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.DedicatedFiles;
 import io.tamada.command.MemberApi;
@@ -17,6 +19,7 @@ import io.tamada.core.member.MemberName;
 import io.tamada.core.postgres.Upstream;
 import io.tamada.dcs.codec.ClusterConfigCodec;
 import io.tamada.dcs.kv.Bytes;
+import io.tamada.features.clusters.shared.HostedClusters;
 import io.tamada.features.operations.command.OperationDocument;
 import io.tamada.postgres.server.Sessions;
 import io.tamada.postgres.settings.InstanceSettings;
@@ -35,9 +38,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Sends requests to the members of one cluster, with the credentials of its node on this machine.
-public record NodeAccess(AgentSettings agent, MemberApi api) {
+public abstract class NodeAccess {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     /// A change may have to derive a key first.
     private static final Duration CHANGE_TIMEOUT = Duration.ofMinutes(2);
@@ -50,8 +53,12 @@ public record NodeAccess(AgentSettings agent, MemberApi api) {
     /// The most recently used entry is the last.
     private static final SequencedMap<Path, CachedAccess> CACHE = new LinkedHashMap<>();
 
+    public abstract AgentSettings agent();
+
+    public abstract MemberApi api();
+
     /// Reads the node's files again only if one of them has changed.
-    public static NodeAccess of(Path configFile) throws IOException {
+    static NodeAccess of(Path configFile) throws IOException {
         synchronized (CACHE) {
             CachedAccess cached = CACHE.remove(configFile);
             // The times are taken before the files are read, so that no change is missed.
@@ -70,7 +77,7 @@ public record NodeAccess(AgentSettings agent, MemberApi api) {
 
     /// Passwords and certificates are replaced by renaming, which changes their directories.
     private List<Long> changedAt(Path configFile) {
-        Path data = agent.postgresql().dataDirectory();
+        Path data = agent().postgresql().dataDirectory();
         NodeDirectory node = NodeDirectory.of(data);
         return Stream.of(
                         configFile,
@@ -90,7 +97,18 @@ public record NodeAccess(AgentSettings agent, MemberApi api) {
                 && DcsSettings.read(configFile, null, environment)
                         instanceof DcsSettings.DcsSettingsResult.Loaded(var settings)) {
             try {
-                return new NodeAccess(agent, new MemberApi(settings, TIMEOUT));
+                var api = new MemberApi(settings, TIMEOUT);
+                return new NodeAccess() {
+                    @Override
+                    public AgentSettings agent() {
+                        return agent;
+                    }
+
+                    @Override
+                    public MemberApi api() {
+                        return api;
+                    }
+                };
             } catch (CommandException _) {
                 throw new IOException(
                         "The node of %s on %s has not started yet."
@@ -100,23 +118,36 @@ public record NodeAccess(AgentSettings agent, MemberApi api) {
         throw new IOException(configFile + " is not valid. Run tamada config validate for it.");
     }
 
+    MemberApi.MemberApiResponse exchange(
+            Member member, String method, String path, String body, Duration timeout) {
+        return api().withTimeout(timeout).send(member, method, path, body);
+    }
+
+    /// Sends a request to an endpoint under `/v1`.
+    <T> ApiResult<T> call(
+            Member member, HostedClusters.RelayedRequest request, Duration timeout, Class<T> type) {
+        MemberApi api = api().withTimeout(timeout);
+        return new ApiClient(request.actor().isEmpty() ? api : api.onBehalfOf(request.actor()))
+                .send(member, request.method(), request.path(), request.body(), type);
+    }
+
+    /// Returns a member's response, whatever its HTTP status is. It has no fields if the member
+    /// does not respond.
+    public JsonNode status(Member member, String path) {
+        return ApiJson.parse(exchange(member, "GET", path, "", TIMEOUT).text());
+    }
+
     /// Returns a document of the local node.
     public ObjectNode get(String path) throws IOException {
-        return document(api.get(MemberApi.of(agent), path));
+        return document(exchange(MemberApi.of(agent()), "GET", path, "", TIMEOUT));
     }
 
     /// Sends a change to the local node.
     ///
     /// @param body a record or a JSON tree; null for none.
     public void send(String method, String path, @Nullable Object body) throws IOException {
-        var _ =
-                document(
-                        api.withTimeout(CHANGE_TIMEOUT)
-                                .send(
-                                        MemberApi.of(agent),
-                                        method,
-                                        path,
-                                        body == null ? "" : ApiJson.text(body)));
+        String text = body == null ? "" : ApiJson.text(body);
+        var _ = document(exchange(MemberApi.of(agent()), method, path, text, CHANGE_TIMEOUT));
     }
 
     /// Merges a patch into the dynamic configuration. A null value removes a setting.
@@ -132,8 +163,8 @@ public record NodeAccess(AgentSettings agent, MemberApi api) {
         throw new IOException(
                 "The node of %s on %s is not ready: %s"
                         .formatted(
-                                agent.scope(),
-                                agent.name(),
+                                agent().scope(),
+                                agent().name(),
                                 response.status() == 0
                                         ? response.text()
                                         : json != null && json.has("detail")
@@ -146,7 +177,7 @@ public record NodeAccess(AgentSettings agent, MemberApi api) {
                 ClusterConfigCodec.decode(Bytes.utf8(get("/config").toString()), _ -> {});
         if (config == null) {
             throw new IOException(
-                    "The cluster %s has no dynamic configuration yet.".formatted(agent.scope()));
+                    "The cluster %s has no dynamic configuration yet.".formatted(agent().scope()));
         }
         return config;
     }
@@ -174,16 +205,17 @@ public record NodeAccess(AgentSettings agent, MemberApi api) {
                 .orElseThrow(
                         () ->
                                 new IOException(
-                                        "The cluster %s has no leader.".formatted(agent.scope())));
+                                        "The cluster %s has no leader."
+                                                .formatted(agent().scope())));
     }
 
     /// Returns the settings of the local server.
     public InstanceSettings instance() throws IOException {
-        Path binaries = SettingsMapping.binDirectory(agent);
+        Path binaries = SettingsMapping.binDirectory(agent());
         if (binaries == null) {
-            throw new IOException("PostgreSQL is not installed for %s.".formatted(agent.scope()));
+            throw new IOException("PostgreSQL is not installed for %s.".formatted(agent().scope()));
         }
-        return SettingsMapping.postgres(() -> agent, binaries);
+        return SettingsMapping.postgres(this::agent, binaries);
     }
 
     public static Member addressOf(ClusterMember member) {
@@ -217,7 +249,7 @@ public record NodeAccess(AgentSettings agent, MemberApi api) {
         } catch (SqlFailure failure) {
             throw new IOException(
                     "PostgreSQL of %s on %s cannot be queried: %s"
-                            .formatted(agent.scope(), member.name(), failure.getMessage()),
+                            .formatted(agent().scope(), member.name(), failure.getMessage()),
                     failure);
         }
     }

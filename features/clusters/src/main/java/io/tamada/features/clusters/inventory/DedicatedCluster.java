@@ -1,5 +1,6 @@
 package io.tamada.features.clusters.inventory;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.tamada.command.PortBlock;
 import io.tamada.config.NewCluster;
 import io.tamada.features.clusters.shared.FollowerSlots;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// @param departed former machines that have left the host cluster.
 /// @param backupLocation the repository that the host has assigned; empty if it has assigned none.
 /// @param origin null if the cluster has taken nothing from another one.
+@RecordBuilder
 public record DedicatedCluster(
         String name,
         String id,
@@ -34,7 +36,8 @@ public record DedicatedCluster(
         List<String> nodes,
         List<String> departed,
         String backupLocation,
-        @Nullable ClusterOrigin origin) {
+        @Nullable ClusterOrigin origin)
+        implements DedicatedClusterBuilder.With {
 
     /// Returns the name of the entry in the host's secret store that holds the cluster's secret.
     public static String secretName(String id) {
@@ -46,69 +49,11 @@ public record DedicatedCluster(
     }
 
     public DedicatedCluster asCreated() {
-        return new DedicatedCluster(
-                name,
-                id,
-                true,
-                version,
-                plan,
-                port,
-                synchronous,
-                nodeCount,
-                nodes,
-                departed,
-                backupLocation,
-                origin);
-    }
-
-    public DedicatedCluster withVersion(int major) {
-        return new DedicatedCluster(
-                name,
-                id,
-                created,
-                major,
-                plan,
-                port,
-                synchronous,
-                nodeCount,
-                nodes,
-                departed,
-                backupLocation,
-                origin);
-    }
-
-    public DedicatedCluster withBackupLocation(String location) {
-        return new DedicatedCluster(
-                name,
-                id,
-                created,
-                version,
-                plan,
-                port,
-                synchronous,
-                nodeCount,
-                nodes,
-                departed,
-                location,
-                origin);
+        return withCreated(true);
     }
 
     public DedicatedCluster withOrigin(UnaryOperator<ClusterOrigin> change) {
-        return origin == null
-                ? this
-                : new DedicatedCluster(
-                        name,
-                        id,
-                        created,
-                        version,
-                        plan,
-                        port,
-                        synchronous,
-                        nodeCount,
-                        nodes,
-                        departed,
-                        backupLocation,
-                        change.apply(origin));
+        return origin == null ? this : withOrigin(change.apply(origin));
     }
 
     /// Returns the name of the cluster from which this one streams, or null if it is no follower.
@@ -161,18 +106,6 @@ public record DedicatedCluster(
                         .filter(machine -> !placed.contains(machine))
                         .distinct()
                         .toList();
-        return new DedicatedCluster(
-                name,
-                id,
-                created,
-                version,
-                plan,
-                port,
-                synchronous,
-                nodeCount,
-                placed,
-                gone,
-                backupLocation,
-                origin);
+        return withNodes(placed).withDeparted(gone);
     }
 }

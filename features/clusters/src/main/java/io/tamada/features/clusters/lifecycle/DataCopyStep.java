@@ -2,7 +2,6 @@ package io.tamada.features.clusters.lifecycle;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.config.AgentSettings;
-import io.tamada.config.RotatedAccount;
 import io.tamada.config.Secret;
 import io.tamada.dcs.secret.SecretStoreException;
 import io.tamada.features.api.SecretStores;
@@ -23,8 +22,6 @@ import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
 import io.tamada.node.LastKnownConfig;
 import io.tamada.platform.files.DurableFiles;
-import io.tamada.platform.process.CleanEnvironment;
-import io.tamada.platform.process.Tool;
 import io.tamada.postgres.config.ConnInfo;
 import io.tamada.postgres.config.Passfile;
 import io.tamada.postgres.offline.OfflineServer;
@@ -132,7 +129,7 @@ final class DataCopyStep implements StepAction {
         Path data = host.files(cluster.name()).data();
         LocalClusters.createDirectories(data);
         Path state = InstanceSettings.stateDirectoryOf(data);
-        LocalClusters.killProcessesOf(data, state);
+        host.killProcessesOf(data, state);
         DurableFiles.deleteTree(data);
         LocalClusters.createDirectories(data);
         Path work = Files.createDirectories(state.resolve("copy"));
@@ -153,8 +150,7 @@ final class DataCopyStep implements StepAction {
         server.resetMainConfiguration();
         ObjectNode config = CopiedConfig.of(LastKnownConfig.of(source.agent()), cluster);
         if (cluster.followed() == null) {
-            server.recoverBaseBackup(work.resolve("recovery.log"));
-            server.execute(separation(source.agent(), cluster));
+            host.recoverCopy(server, separation(source.agent()), secretOf(cluster));
         } else {
             config.set("standby_cluster", standbyCluster(source, cluster));
             var _ = DurableFiles.replace(data.resolve("standby.signal"), "");
@@ -165,8 +161,7 @@ final class DataCopyStep implements StepAction {
         host.updateCluster(cluster.id(), it -> it.withOrigin(ClusterOrigin::withData));
     }
 
-    private static void takeBaseBackup(
-            NodeAccess source, DedicatedCluster cluster, OfflineServer server)
+    private void takeBaseBackup(NodeAccess source, DedicatedCluster cluster, OfflineServer server)
             throws IOException, InterruptedException {
         InstanceSettings instance = source.instance();
         Path passfile = server.workDirectory().resolve("pgpass");
@@ -189,15 +184,7 @@ final class DataCopyStep implements StepAction {
         if (cluster.followed() != null) {
             command.add("--slot=" + cluster.slot());
         }
-        Path log = server.workDirectory().resolve("pg_basebackup.log");
-        Tool tool = Tool.start(command, CleanEnvironment.forTool(), server.workDirectory(), log);
-        try {
-            if (!tool.await(HostMachine.COMMAND_TIMEOUT) || !tool.result().succeeded()) {
-                throw new IOException("pg_basebackup has failed: " + Tool.lastLines(log, 0));
-            }
-        } finally {
-            tool.kill();
-        }
+        host.runBaseBackup(command, server.workDirectory());
     }
 
     private void restore(NodeAccess source, String target, OfflineServer server)
@@ -224,39 +211,27 @@ final class DataCopyStep implements StepAction {
     }
 
     /// Returns the statements that make a fork independent of its source.
-    private List<String> separation(AgentSettings source, DedicatedCluster fork)
-            throws IOException, SecretStoreException {
+    private static List<String> separation(AgentSettings source) {
+        String roles =
+                Stream.concat(
+                                Stream.of(PoolerRole.NAME, SourceIdentity.superuserOf(source)),
+                                Stream.ofNullable(source.postgresql().replication().username()))
+                        .map(SqlSession::literal)
+                        .collect(Collectors.joining(", "));
+        return List.of(
+                DISABLE_SUBSCRIPTIONS,
+                FORGET_KEYS,
+                "UPDATE pg_catalog.pg_authid SET rolpassword = NULL WHERE rolname IN (%s)"
+                        .formatted(roles));
+    }
+
+    private Secret secretOf(DedicatedCluster fork) throws IOException, SecretStoreException {
         String text =
                 SecretStores.ofAgent(host.context()).get(DedicatedCluster.secretName(fork.id()));
         if (text == null) {
             throw new IOException("The secret store does not have the secret of the cluster.");
         }
-        var secret = new Secret(text);
-        List<String> statements = new ArrayList<>(List.of(DISABLE_SUBSCRIPTIONS, FORGET_KEYS));
-        statements.add(
-                "UPDATE pg_catalog.pg_authid SET rolpassword = NULL WHERE rolname IN (%s)"
-                        .formatted(
-                                Stream.concat(
-                                                Stream.of(
-                                                        PoolerRole.NAME,
-                                                        SourceIdentity.superuserOf(source)),
-                                                Stream.ofNullable(
-                                                        source.postgresql()
-                                                                .replication()
-                                                                .username()))
-                                        .map(SqlSession::literal)
-                                        .collect(Collectors.joining(", "))));
-        statements.addAll(
-                OfflineServer.provideRole(
-                        SourceIdentity.SUPERUSER,
-                        "SUPERUSER",
-                        RotatedAccount.SUPERUSER.derivedFrom(secret).reveal()));
-        statements.addAll(
-                OfflineServer.provideRole(
-                        SourceIdentity.REPLICATOR,
-                        "REPLICATION",
-                        RotatedAccount.REPLICATION.derivedFrom(secret).reveal()));
-        return statements;
+        return new Secret(text);
     }
 
     private ObjectNode standbyCluster(NodeAccess source, DedicatedCluster follower)

@@ -176,13 +176,19 @@ public final class DestroyClusterOperation implements OperationKind {
                                 ? "The backups of the cluster have not been set up yet; tamada doctor shows any problem."
                                 : "The cluster has no backup repository.");
             }
-            for (JsonNode other : node.get(OperationDocument.PATH).path("operations")) {
-                if (other.at("/parameters/note").asText().equals(note(operation))
-                        && other.path("state").asText().equals(OperationState.SUCCEEDED.label())) {
+            String message = "Backing up to %s.".formatted(repository);
+            for (OperationDocument other : node.operations()) {
+                if (!other.parameters().path("note").asText().equals(note(operation))) {
+                    continue;
+                }
+                if (other.state().equals(OperationState.SUCCEEDED.label())) {
                     return StepCheck.done("The backup is in %s.".formatted(repository));
+                } else if (other.currentStep() != null) {
+                    // The backup that an earlier runner has started continues without it.
+                    return StepCheck.waiting(message);
                 }
             }
-            return StepCheck.execute("Backing up to %s.".formatted(repository));
+            return StepCheck.execute(message);
         }
 
         private static StepCheck refusal(String reason) {

@@ -41,10 +41,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,7 +50,6 @@ public final class LocalClusters {
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalClusters.class);
     private static final int CONNECT_TIMEOUT_MILLIS = 1000;
-    private static final Duration KILL_TIMEOUT = Duration.ofSeconds(10);
 
     /// A node that has just been started gets this time to open its port.
     private static final Duration START_DELAY = Duration.ofSeconds(30);
@@ -293,42 +288,11 @@ public final class LocalClusters {
             host.send(new ServiceRequest(cluster.name(), null));
         }
         Path state = InstanceSettings.stateDirectoryOf(files.data());
-        killProcessesOf(files.data(), state);
+        host.killProcessesOf(files.data(), state);
         DurableFiles.deleteTree(state);
         DurableFiles.deleteTree(files.data());
         var _ = DurableFiles.remove(files.recordCopy());
         startedAt.remove(cluster.id());
         LOG.info("Removed the dedicated cluster {} from this machine", cluster.name());
-    }
-
-    /// An agent that has crashed, or whose cluster is paused, leaves its server and its poolers.
-    /// The host's agent may leave a program that was copying the data.
-    static void killProcessesOf(Path data, Path state) throws IOException, InterruptedException {
-        List<ProcessHandle> left =
-                ProcessHandle.allProcesses()
-                        .filter(process -> isServerOf(process.info(), data, state))
-                        .toList();
-        for (ProcessHandle process : left) {
-            process.descendants().forEach(ProcessHandle::destroyForcibly);
-            process.destroyForcibly();
-            try {
-                var _ = process.onExit().get(KILL_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-            } catch (ExecutionException | TimeoutException _) {
-                throw new IOException("the process %d does not exit".formatted(process.pid()));
-            }
-        }
-    }
-
-    private static boolean isServerOf(ProcessHandle.Info process, Path data, Path state) {
-        return process.command()
-                        .orElse("")
-                        .matches(
-                                ".*/(postgres|etcd|pgbouncer|tamada-guard|pg_basebackup|pgbackrest)( \\(deleted\\))?")
-                && Stream.of(process.arguments().orElse(new String[0]))
-                        .anyMatch(
-                                word ->
-                                        word.equals(data.toString())
-                                                || word.endsWith("=" + data)
-                                                || word.contains(state + "/"));
     }
 }

@@ -1,6 +1,7 @@
 package io.tamada.features.clusters.lifecycle;
 
 import io.tamada.core.cluster.EventKind;
+import io.tamada.dcs.secret.SecretStore;
 import io.tamada.dcs.secret.SecretStoreException;
 import io.tamada.features.api.SecretStores;
 import io.tamada.features.clusters.host.HostMachine;
@@ -45,6 +46,39 @@ public final class RemovalStep implements StepAction {
         return cluster == null || (isUndo && !cluster.id().equals(operation.id())) ? null : cluster;
     }
 
+    private ClusterInventory.@Nullable DestroyedCluster lastDestroyed(
+            ClusterInventory inventory, DurableOperation operation) {
+        return inventory.destroyed().reversed().stream()
+                .filter(it -> it.name().equals(ClusterSteps.nameOf(operation)))
+                .filter(it -> !isUndo || it.id().equals(operation.id()))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /// Returns the entries of the secret store that a cluster without a record may have left. A
+    /// creation stores them before the record, and a destruction removes them after it.
+    private Set<String> secretsOf(ClusterInventory inventory, DurableOperation operation) {
+        ClusterInventory.DestroyedCluster last = lastDestroyed(inventory, operation);
+        String id = last == null ? operation.id() : last.id();
+        return Set.of(DedicatedCluster.secretName(id), SourceIdentity.entryName(id));
+    }
+
+    private boolean hasSecrets(Set<String> entries, OperationStep step) {
+        try {
+            SecretStore store = SecretStores.ofAgent(host.context());
+            for (String entry : entries) {
+                // An export does not need the data key.
+                if (store.export(entry) != null) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (SecretStoreException _) {
+            // A damaged secret store must not block the operation for longer than two attempts.
+            return step.failures() < 2;
+        }
+    }
+
     @Override
     public StepCheck check(DurableOperation operation, OperationStep step) throws IOException {
         ClusterInventory inventory = host.inventory();
@@ -60,14 +94,12 @@ public final class RemovalStep implements StepAction {
                     ? StepCheck.execute("Stopping the nodes.")
                     : StepCheck.fail(obstacle);
         }
-        List<ClusterInventory.DestroyedCluster> destroyed =
-                inventory.destroyed().stream()
-                        .filter(it -> it.name().equals(ClusterSteps.nameOf(operation)))
-                        .toList();
-        if (destroyed.isEmpty()) {
+        ClusterInventory.DestroyedCluster last = lastDestroyed(inventory, operation);
+        if (hasSecrets(secretsOf(inventory, operation), step)) {
+            return StepCheck.execute("Removing the secrets of the cluster.");
+        } else if (last == null) {
             return StepCheck.skip("There is nothing to remove.");
         }
-        ClusterInventory.DestroyedCluster last = destroyed.getLast();
         for (Map.Entry<String, HostReport> machine : HostReport.collect(host, "").entrySet()) {
             if (machine.getValue().clusterIds().contains(last.id())) {
                 return StepCheck.waiting(
@@ -103,10 +135,19 @@ public final class RemovalStep implements StepAction {
     @Override
     public void execute(DurableOperation operation, OperationStep step)
             throws IOException, SecretStoreException {
-        DedicatedCluster cluster = target(host.inventory(), operation);
-        if (cluster == null) {
-            return;
+        ClusterInventory inventory = host.inventory();
+        DedicatedCluster cluster = target(inventory, operation);
+        if (cluster != null) {
+            inventory = destroy(cluster, operation);
         }
+        if (target(inventory, operation) == null) {
+            SecretStores.ofAgent(host.context())
+                    .removeIf(secretsOf(inventory, operation)::contains);
+        }
+    }
+
+    private ClusterInventory destroy(DedicatedCluster cluster, DurableOperation operation)
+            throws IOException {
         Duration retention = DedicatedSettings.of(host.config()).backupRetention();
         ClusterInventory after =
                 host.updateInventory(
@@ -114,10 +155,7 @@ public final class RemovalStep implements StepAction {
                                 all.dependentsOf(cluster.name()).isEmpty()
                                         ? all.destroying(cluster.id(), Instant.now(), retention)
                                         : all);
-        if (!after.isDestroyed(cluster.id())) {
-            return;
-        }
-        if (!isUndo) {
+        if (!isUndo && after.isDestroyed(cluster.id())) {
             host.record(
                     EventKind.CLUSTER_DESTROYED,
                     "The cluster %s has been destroyed. %s"
@@ -125,10 +163,6 @@ public final class RemovalStep implements StepAction {
                             .strip(),
                     operation.actor());
         }
-        Set<String> entries =
-                Set.of(
-                        DedicatedCluster.secretName(cluster.id()),
-                        SourceIdentity.entryName(cluster.id()));
-        SecretStores.ofAgent(host.context()).removeIf(entries::contains);
+        return after;
     }
 }

@@ -39,7 +39,7 @@ final class ChangeoverModel
 
     private int commits;
     private int locks;
-    private boolean isBlocked;
+
     private boolean isVerified;
     private boolean isComplete;
     private Runnable crashPoint = () -> {};
@@ -54,6 +54,7 @@ final class ChangeoverModel
         private final List<String> seals = new ArrayList<>();
         boolean exists;
         boolean isReplicating;
+        boolean blocksDdl;
         int timeline = 1;
         int rows;
         String catalog = "main";
@@ -158,10 +159,10 @@ final class ChangeoverModel
         @Override
         public StepMove endPublications() {
             return once(
-                    !isReplicating && !isBlocked,
+                    !isReplicating && !blocksDdl,
                     () -> {
                         isReplicating = false;
-                        isBlocked = false;
+                        blocksDdl = false;
                     });
         }
 
@@ -301,7 +302,7 @@ final class ChangeoverModel
 
     @Override
     public StepMove blockDdl() {
-        return once(isBlocked, () -> isBlocked = true);
+        return once(old.blocksDdl, () -> old.blocksDdl = true);
     }
 
     @Override

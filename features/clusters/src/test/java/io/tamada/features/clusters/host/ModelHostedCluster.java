@@ -1,0 +1,338 @@
+package io.tamada.features.clusters.host;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tamada.features.operations.DependencyStatus;
+import io.tamada.features.operations.command.OperationDocument;
+import io.tamada.features.operations.model.DurableOperation;
+import io.tamada.features.operations.model.OperationState;
+import io.tamada.features.operations.model.OperationStep;
+import io.tamada.rest.api.ApiJson;
+import io.tamada.rest.api.ProblemException;
+import io.tamada.rest.control.ConfigPatch;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/// The nodes of one cluster of a [HostModel], with their REST API, their servers and their
+/// commands.
+public final class ModelHostedCluster {
+
+    /// The field of [#contents] that exists while a subscription is enabled.
+    static final String SUBSCRIPTION = "subscription";
+
+    static final String DISABLING = "SET subenabled = false, subslotname = NULL";
+
+    private static final String WORKERS = "max_logical_replication_workers";
+
+    /// The number of moves after which a node has started, or has applied its configuration.
+    private static final int NODE_DELAY = 3;
+
+    /// The number of moves after which an operation finishes whose command has been killed.
+    private static final int OPERATION_DELAY = 8;
+
+    /// The dynamic configuration.
+    public final ObjectNode config = ApiJson.MAPPER.createObjectNode();
+
+    /// The replication slots that exist on the primary.
+    public final Set<String> slots = new HashSet<>();
+
+    /// The secrets with which the nodes were started.
+    public final Set<String> secrets = new HashSet<>();
+
+    /// The contents that each backup has.
+    public final List<ObjectNode> backups = new ArrayList<>();
+
+    /// The accounts and the databases whose passwords were changed, in that order.
+    public final List<String> rotations = new ArrayList<>();
+
+    /// The members that were restarted, in that order.
+    public final List<String> restarts = new ArrayList<>();
+
+    public boolean isInRecovery;
+    public boolean isDown;
+
+    /// The requests, as the method and the path, that are refused with the status 409.
+    public Predicate<String> refuses = _ -> false;
+
+    /// What a base backup copies.
+    final ObjectNode contents = HostModel.json("{'databases': {}}");
+
+    final Set<String> running = new TreeSet<>();
+    private final Set<String> nodes = new TreeSet<>();
+    private final Set<String> withoutWorkers = new HashSet<>();
+    private final List<DurableOperation> operations = new ArrayList<>();
+    private final HostModel model;
+    private final String name;
+    private String leader = "";
+    private Runnable finishLatest = () -> {};
+
+    ModelHostedCluster(HostModel model, String name) {
+        this.model = model;
+        this.name = name;
+    }
+
+    static ModelHostedCluster running(HostModel model, String name, List<String> machines) {
+        var cluster = new ModelHostedCluster(model, name);
+        cluster.initialize(machines.getFirst(), HostModel.json("{'ttl': 30}"));
+        cluster.nodes.addAll(machines);
+        cluster.running.addAll(machines);
+        return cluster;
+    }
+
+    void initialize(String machine, ObjectNode initialConfig) {
+        assertThat(leader).as("the node that has initialized %s already", name).isEmpty();
+        leader = machine;
+        config.setAll(initialConfig);
+        applyConfig();
+    }
+
+    void startNode(String machine, String secret) {
+        assertThat(nodes).doesNotContain(machine);
+        nodes.add(machine);
+        secrets.add(secret);
+        model.later(NODE_DELAY, () -> running.add(machine));
+    }
+
+    void removeNode(String machine) {
+        nodes.remove(machine);
+        running.remove(machine);
+        if (nodes.isEmpty()) {
+            model.clusters.remove(name);
+        }
+    }
+
+    /// Merges a patch into the dynamic configuration, and applies it at once.
+    public ModelHostedCluster configure(String patch) {
+        boolean _ = ConfigPatch.apply(config, HostModel.json(patch));
+        applyConfig();
+        return this;
+    }
+
+    private void applyConfig() {
+        isInRecovery = config.has("standby_cluster");
+        slots.clear();
+        config.path("slots").forEachEntry((slot, _) -> slots.add(slot));
+    }
+
+    public ModelHostedCluster withRepository() {
+        return configure("{'tamada': {'backup': {'repository': '/backups/%s'}}}".formatted(name));
+    }
+
+    public void takeBackup() {
+        backups.add(contents.deepCopy());
+    }
+
+    public void subscribe() {
+        contents.put(SUBSCRIPTION, true);
+    }
+
+    public boolean hasSubscription() {
+        return contents.has(SUBSCRIPTION);
+    }
+
+    /// Whether any server would start a subscription as the primary.
+    public boolean hasWorkers() {
+        return !withoutWorkers.containsAll(nodes);
+    }
+
+    public boolean hasWorkersEverywhere() {
+        return withoutWorkers.isEmpty();
+    }
+
+    /// The documents of `/v1/databases`, by name.
+    public ObjectNode databases() {
+        return contents.withObjectProperty("databases");
+    }
+
+    /// Returns the document of a database, which is created if it does not exist.
+    public ObjectNode database(String database) {
+        return databases().withObjectProperty(database).put("name", database).put("state", "ready");
+    }
+
+    Object respond(String machine, String method, String path, JsonNode body) throws IOException {
+        if (isDown
+                || !nodes.contains(machine)
+                || !running.contains(machine)
+                || !running.contains(leader)) {
+            throw new IOException("connection refused");
+        } else if (refuses.test(method + " " + path)) {
+            throw new ProblemException(409, "refused", "The request is refused.");
+        } else if (path.startsWith("/v1/databases")) {
+            return respondAboutDatabases(
+                    method, path.replaceFirst("\\?.*", "").split("/", -1), body);
+        } else if (method.equals("PATCH") && path.equals("/config")) {
+            model.later(NODE_DELAY, this::applyConfig);
+            model.effect(
+                    () -> {
+                        boolean _ = ConfigPatch.apply(config, (ObjectNode) body);
+                    });
+            return config.deepCopy();
+        }
+        return switch (path) {
+            case "/config" -> config.deepCopy();
+            case "/cluster" -> Map.of("members", nodes.stream().map(this::member).toList());
+            case "/v1/backups" -> Map.of("backups", backups);
+            case OperationDocument.PATH ->
+                    new OperationDocument.OperationList(
+                            operations.stream()
+                                    .map(it -> OperationDocument.of(it, null, List.of()))
+                                    .toList());
+            case DependencyStatus.PATH, "/patroni", "/pooler", "/pooler/read-only" -> Map.of();
+            default -> throw new AssertionError("Unexpected request: " + method + " " + path);
+        };
+    }
+
+    private ObjectNode member(String machine) {
+        boolean isFollower = config.has("standby_cluster");
+        boolean isPrimary = machine.equals(leader) && !isFollower;
+        String standby = isFollower ? "replica" : "quorum_standby";
+        return ApiJson.MAPPER
+                .createObjectNode()
+                .put("name", machine)
+                .put(
+                        "role",
+                        isPrimary ? "leader" : machine.equals(leader) ? "standby_leader" : standby)
+                .put(
+                        "state",
+                        !running.contains(machine)
+                                ? "starting"
+                                : isPrimary ? "running" : "streaming")
+                .put("api_url", "http://" + machine)
+                .put("host", machine)
+                .put("port", 5432);
+    }
+
+    /// @param path the segments of the path, of which the fourth is the name of a database.
+    private Object respondAboutDatabases(String method, String[] path, JsonNode body) {
+        if (method.equals("GET")) {
+            return path.length == 3
+                    ? Map.of("databases", databases().valueStream().toList())
+                    : databases().required(path[3]).deepCopy();
+        }
+        assertThat(isInRecovery).as("a follower is read-only").isFalse();
+        switch (path.length == 3 ? "create" : path[4]) {
+            case "create" -> {
+                String database = body.path("name").asText();
+                model.effect(() -> database(database).set("owner", body.path("owner")));
+                model.effect(() -> database(database).set("extensions", body.path("extensions")));
+                model.effect(() -> database(database).put("dedicated", true));
+            }
+            case "attachments" -> model.effect(() -> detach(database(path[3]), path[5]));
+            case "rotate" -> model.effect(() -> rotations.add(path[3]));
+            case "removal" ->
+                    model.effect(
+                            () ->
+                                    database(path[3])
+                                            .withObjectProperty("drop")
+                                            .put(
+                                                    "removal_operation",
+                                                    body.path("operation").textValue()));
+            case "transfer" -> model.effect(() -> contents.set("transfer", body));
+            default -> throw new AssertionError("Unexpected request: " + String.join("/", path));
+        }
+        return Map.of();
+    }
+
+    private static void detach(ObjectNode database, String application) {
+        for (String field : List.of("logins", "other_attachments")) {
+            database.withArrayProperty(field)
+                    .removeIf(it -> it.path("application").asText().equals(application));
+        }
+    }
+
+    /// Returns the latest request that has moved the records of the databases to another cluster.
+    public JsonNode catalogTransfer() {
+        return contents.path("transfer");
+    }
+
+    boolean finds(String member, String query, List<String> parameters) {
+        if (query.contains(DISABLING)) {
+            assertThat(isInRecovery).as("a follower is read-only").isFalse();
+            model.effect(() -> contents.remove(SUBSCRIPTION));
+            return true;
+        } else if (query.contains("pg_subscription WHERE subenabled")) {
+            return hasSubscription();
+        } else if (query.contains("pg_replication_slots")) {
+            return slots.contains(parameters.getFirst());
+        } else if (query.contains("NOT pg_catalog.pg_is_in_recovery()")) {
+            return !isInRecovery;
+        } else if (query.contains(WORKERS)) {
+            return withoutWorkers.contains(member) == query.endsWith(" = '0'");
+        }
+        throw new AssertionError("Unexpected query: " + query);
+    }
+
+    void runCommand(List<String> arguments) throws IOException {
+        String last = arguments.getLast();
+        switch (arguments.getFirst()) {
+            case "backup" ->
+                    runOperation(
+                            "backup",
+                            Map.of("note", last.replace("--note=", "")),
+                            this::takeBackup);
+            case "rotate" -> {
+                assertThat(isInRecovery).as("a follower is read-only").isFalse();
+                runOperation("rotate-password", Map.of("account", last), () -> rotations.add(last));
+            }
+            case "restart" ->
+                    runOperation(
+                            "rolling-restart",
+                            Map.of(),
+                            () ->
+                                    arguments.stream()
+                                            .filter(nodes::contains)
+                                            .forEach(this::restart));
+            default -> throw new AssertionError("Unexpected command: " + arguments);
+        }
+    }
+
+    private void restart(String member) {
+        restarts.add(member);
+        if (config.at("/postgresql/parameters/" + WORKERS).asText().equals("0")) {
+            withoutWorkers.add(member);
+        } else {
+            withoutWorkers.remove(member);
+        }
+    }
+
+    /// Starts a durable operation in this cluster, and waits for it. The operation continues if the
+    /// command is killed, and keeps another one from starting. Only `backup create` waits for it.
+    private void runOperation(String kind, Map<String, String> parameters, Runnable result)
+            throws IOException {
+        if (kind.equals("backup")) {
+            finishLatest.run();
+        } else if (operations.stream().anyMatch(it -> !it.state().isFinished())) {
+            throw new IOException("Another operation is running.");
+        }
+        int index = operations.size();
+        var operation =
+                DurableOperation.planned(
+                        kind + index,
+                        kind,
+                        "test",
+                        ApiJson.MAPPER.valueToTree(parameters),
+                        List.of(OperationStep.of(kind, "", kind, Duration.ofMinutes(1))),
+                        Instant.EPOCH);
+        Runnable finish =
+                () -> {
+                    if (!operations.get(index).state().isFinished()) {
+                        operations.set(index, operation.withState(OperationState.SUCCEEDED));
+                        result.run();
+                    }
+                };
+        finishLatest = finish;
+        model.later(OPERATION_DELAY, finish);
+        model.effect(() -> operations.add(operation));
+        finish.run();
+    }
+}
