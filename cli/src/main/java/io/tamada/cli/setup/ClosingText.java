@@ -6,9 +6,8 @@ import io.tamada.command.ShellWord;
 import io.tamada.config.AgentSettings;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.net.HostPort;
+import io.tamada.core.text.Quoting;
 import io.tamada.platform.os.VirtualIp;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -134,14 +133,8 @@ record ClosingText(
                         .collect(Collectors.joining(","));
         return "postgresql://%s@%s/postgres?target_session_attrs=read-write&connect_timeout=3&tcp_user_timeout=2500&keepalives_idle=1&keepalives_interval=1&sslmode=verify-full&sslrootcert=%s"
                 .formatted(
-                        encoded(ClusterAccount.SUPERUSER.user(settings)),
+                        Quoting.urlPath(ClusterAccount.SUPERUSER.user(settings)),
                         hosts,
-                        encoded(ca().toString()));
-    }
-
-    private static String encoded(String text) {
-        return URLEncoder.encode(text, StandardCharsets.UTF_8)
-                .replace("+", "%20")
-                .replace("%2F", "/");
+                        Quoting.urlPath(ca().toString()));
     }
 }

@@ -1,6 +1,7 @@
 package io.tamada.postgres.server;
 
 import io.tamada.core.postgres.Upstream;
+import io.tamada.core.text.Quoting;
 import io.tamada.platform.tls.TlsFileException;
 import io.tamada.postgres.config.AgentHbaLine;
 import io.tamada.postgres.files.PostmasterPid;
@@ -8,8 +9,6 @@ import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
 import io.tamada.postgres.settings.InstanceSettings.LocalAccess;
 import java.io.IOException;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
@@ -375,7 +374,8 @@ public final class Sessions {
         String address = address(host, port);
         @Nullable Connection connection =
                 DRIVER.connect(
-                        "jdbc:postgresql://" + address + "/" + encoded(database), properties);
+                        "jdbc:postgresql://" + address + "/" + Quoting.urlComponent(database),
+                        properties);
         if (connection == null) {
             throw new SQLException("the JDBC driver does not accept the address " + address);
         }
@@ -390,10 +390,6 @@ public final class Sessions {
             addresses.add((name.contains(":") ? "[" + name + "]" : name) + ":" + port);
         }
         return addresses.toString();
-    }
-
-    private static String encoded(String database) {
-        return URLEncoder.encode(database, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
     private Properties properties(DatabaseRole role, SessionKind kind, Duration responseTimeout) {

@@ -1,7 +1,7 @@
 package io.tamada.rest.http;
 
 import io.netty.handler.codec.http.QueryStringDecoder;
-import java.net.URLEncoder;
+import io.tamada.core.text.Quoting;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -61,7 +61,7 @@ public record RequestTarget(String path, SequencedMap<String, String> query, Set
     }
 
     String encodedEndpoint() {
-        return encode(endpoint()).replace("%2F", "/");
+        return Quoting.urlComponent(endpoint()).replace("%2F", "/");
     }
 
     /// This target as a valid URI with one value for each parameter. Clients may send characters
@@ -70,12 +70,13 @@ public record RequestTarget(String path, SequencedMap<String, String> query, Set
         return names.isEmpty()
                 ? encodedEndpoint()
                 : names.stream()
-                        .map(name -> encode(name) + "=" + encode(query.getOrDefault(name, "")))
+                        .map(
+                                name ->
+                                        Quoting.urlComponent(name)
+                                                + "="
+                                                + Quoting.urlComponent(
+                                                        query.getOrDefault(name, "")))
                         .collect(Collectors.joining("&", encodedEndpoint() + "?", ""));
-    }
-
-    private static String encode(String text) {
-        return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
     private static String withoutAuthority(String uri) {

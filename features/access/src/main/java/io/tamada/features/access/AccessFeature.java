@@ -55,7 +55,7 @@ final class AccessFeature implements Feature, AccessAuthority {
 
     AccessFeature(FeatureContext context) {
         this.context = context;
-        this.keys = new ClusterKeys(context.settings().namespace(), context.settings().scope());
+        this.keys = context.cluster().keys();
         this.verifier =
                 new TokenVerifier(
                         () -> new AccessTokenStore(kv(), keys, TokenVerifier.MAX_AGE).list(),

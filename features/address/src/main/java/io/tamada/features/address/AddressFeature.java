@@ -4,7 +4,6 @@ import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.Member;
 import io.tamada.core.time.Monotonic;
-import io.tamada.dcs.ClusterKeys;
 import io.tamada.dcs.codec.ClusterConfigCodec;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.features.address.shared.SharedAddress;
@@ -63,8 +62,7 @@ final class AddressFeature implements Feature, SharedAddress {
     }
 
     private Bytes keyPrefix() {
-        return new ClusterKeys(context.settings().namespace(), context.settings().scope())
-                .virtualIp;
+        return context.cluster().keys().virtualIp;
     }
 
     @Override

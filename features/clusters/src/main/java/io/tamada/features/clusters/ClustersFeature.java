@@ -2,7 +2,6 @@ package io.tamada.features.clusters;
 
 import io.tamada.command.DedicatedFiles;
 import io.tamada.command.PortBlock;
-import io.tamada.dcs.ClusterKeys;
 import io.tamada.features.api.Diagnosis;
 import io.tamada.features.api.Feature;
 import io.tamada.features.api.FeatureContext;
@@ -70,7 +69,7 @@ final class ClustersFeature implements Feature, OperationKindSource, HostedClust
         }
         var machine = new HostMachine(context, file.toAbsolutePath());
         parts = new HostParts(machine, new LocalClusters(machine), new ClusterUpkeep(machine));
-        var keys = new ClusterKeys(context.settings().namespace(), context.settings().scope());
+        var keys = context.cluster().keys();
         context.onEtcdConnected(_ -> wake());
         context.onKeyChange(keys.activeOperations, this::wake);
     }

@@ -5,7 +5,6 @@ import io.tamada.core.cluster.EventKind;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.net.HostPort;
 import io.tamada.core.postgres.ServerStatus;
-import io.tamada.dcs.ClusterKeys;
 import io.tamada.features.api.Diagnosis;
 import io.tamada.features.api.Feature;
 import io.tamada.features.api.FeatureContext;
@@ -83,7 +82,7 @@ final class DatabasesFeature implements Feature {
     /// key that the new secret opens.
     @Override
     public void start() {
-        var keys = new ClusterKeys(context.settings().namespace(), context.settings().scope());
+        var keys = context.cluster().keys();
         context.onKeyChange(
                 keys.activeOperations,
                 () -> {

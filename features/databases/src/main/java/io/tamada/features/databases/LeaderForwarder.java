@@ -10,20 +10,12 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /// Passes a request on to the leader, with the credentials of the client.
-final class LeaderForwarder {
+record LeaderForwarder(FeatureContext context, AgentPrimarySite site) {
 
     private static final Duration TIMEOUT = AgentPrimarySite.STATEMENT_TIMEOUT.plusSeconds(30);
 
     /// A read need not wait as long for a leader whose machine has failed.
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(20);
-
-    private final FeatureContext context;
-    private final AgentPrimarySite site;
-
-    LeaderForwarder(FeatureContext context, AgentPrimarySite site) {
-        this.context = context;
-        this.site = site;
-    }
 
     <T> T forward(Caller caller, HttpRequest<?> request, @Nullable Object body, Class<T> type) {
         Member leader = site.view().leaderMember();

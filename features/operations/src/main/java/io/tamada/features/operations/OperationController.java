@@ -31,10 +31,6 @@ final class OperationController {
     /// @param parameters a JSON object whose fields the kind defines.
     record StartOperationRequest(String kind, @Nullable JsonNode parameters) {}
 
-    private interface StoreCall<T> {
-        T call(OperationsFeature feature) throws OperationStoreException;
-    }
-
     private final RunningFeatures features;
 
     OperationController(RunningFeatures features) {
@@ -44,32 +40,30 @@ final class OperationController {
     /// Lists the active operations and the most recent finished ones.
     @Get
     @RequiresAccess(AccessLevel.PUBLIC)
-    OperationList listOperations() {
-        return withStore(feature -> OperationList.of(feature.store().list()));
+    OperationList listOperations() throws OperationStoreException {
+        return OperationList.of(operations().store().list());
     }
 
     /// Shows one operation.
     @Get("/{id}")
     @RequiresAccess(AccessLevel.PUBLIC)
-    OperationDocument showOperation(String id) {
-        return withStore(feature -> OperationDocument.of(existing(feature.store().find(id))));
+    OperationDocument showOperation(String id) throws OperationStoreException {
+        return OperationDocument.of(existing(operations().store().find(id)));
     }
 
     /// Starts an operation, and responds without waiting for it.
     @Post
     @RequiresRole(AccessRole.OPERATOR)
     @Status(HttpStatus.ACCEPTED)
-    OperationDocument startOperation(Caller caller, @Body StartOperationRequest request) {
+    OperationDocument startOperation(Caller caller, @Body StartOperationRequest request)
+            throws OperationStoreException {
         JsonNode parameters =
                 request.parameters() == null || request.parameters().isNull()
                         ? ApiJson.MAPPER.createObjectNode()
                         : request.parameters();
-        features.get(OperationsFeature.class)
-                .authorize(caller.account(), request.kind(), parameters);
+        operations().authorize(caller.account(), request.kind(), parameters);
         OperationDocument started =
-                withStore(
-                        feature ->
-                                feature.startOperation(request.kind(), parameters, caller.actor()));
+                operations().startOperation(request.kind(), parameters, caller.actor());
         caller.audit().add("operation=" + started.id());
         return started;
     }
@@ -78,13 +72,10 @@ final class OperationController {
     @Post("/{id}/cancel")
     @RequiresRole(AccessRole.OPERATOR)
     @Status(HttpStatus.ACCEPTED)
-    OperationDocument cancelOperation(Caller caller, String id) {
-        DurableOperation operation =
-                withStore(feature -> existing(feature.store().find(id))).operation();
-        features.get(OperationsFeature.class)
-                .authorize(caller.account(), operation.kind(), operation.parameters());
-        StoredOperation stored =
-                withStore(feature -> existing(feature.store().cancel(id, caller.actor())));
+    OperationDocument cancelOperation(Caller caller, String id) throws OperationStoreException {
+        DurableOperation operation = existing(operations().store().find(id)).operation();
+        operations().authorize(caller.account(), operation.kind(), operation.parameters());
+        StoredOperation stored = existing(operations().store().cancel(id, caller.actor()));
         if (!stored.operation().isCancellationAccepted()) {
             throw new ProblemException(
                     409, "operation_not_cancellable", stored.operation().cancellationRefusal());
@@ -100,11 +91,7 @@ final class OperationController {
         return stored;
     }
 
-    private <T> T withStore(StoreCall<T> call) {
-        try {
-            return call.call(features.get(OperationsFeature.class));
-        } catch (OperationStoreException failure) {
-            throw ProblemException.unavailable(String.valueOf(failure.getMessage()));
-        }
+    private OperationsFeature operations() {
+        return features.get(OperationsFeature.class);
     }
 }

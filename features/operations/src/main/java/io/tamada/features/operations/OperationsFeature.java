@@ -6,7 +6,6 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.loop.Snapshot;
-import io.tamada.dcs.ClusterKeys;
 import io.tamada.dcs.grpc.EtcdConnection;
 import io.tamada.features.api.Feature;
 import io.tamada.features.api.FeatureContext;
@@ -69,7 +68,7 @@ public final class OperationsFeature implements Feature {
     }
 
     private void connect(EtcdConnection etcd) {
-        var keys = new ClusterKeys(context.settings().namespace(), context.settings().scope());
+        var keys = context.cluster().keys();
         var store = new OperationStore(etcd.kv(), keys, InstantSource.system());
         var dispatcher =
                 new OperationDispatcher(

@@ -6,7 +6,6 @@ import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.time.Monotonic;
-import io.tamada.dcs.ClusterKeys;
 import io.tamada.dcs.codec.ClusterConfigCodec;
 import io.tamada.dcs.secret.SecretStoreException;
 import io.tamada.features.api.Diagnosis;
@@ -92,7 +91,7 @@ final class RotationFeature implements Feature, OperationKindSource {
     /// A member that was cut off during a rotation learns of it from the keys of the operation.
     @Override
     public void start() {
-        var keys = new ClusterKeys(context.settings().namespace(), context.settings().scope());
+        var keys = context.cluster().keys();
         context.onEtcdConnected(_ -> worker.wake());
         context.onKeyChange(keys.activeOperations, worker::wake);
     }

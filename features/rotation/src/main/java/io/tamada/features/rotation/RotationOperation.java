@@ -40,23 +40,14 @@ import org.jspecify.annotations.Nullable;
 
 /// The operation `rotate-password`. The leader runs every step, and each step waits until all
 /// running members have taken it over.
-final class RotationOperation implements OperationKind {
+record RotationOperation(FeatureContext context, PasswordKeeper keeper, BooleanSupplier isPrimary)
+        implements OperationKind {
 
     static final String KIND = "rotate-password";
 
     private static final Duration STEP_TIMEOUT = Duration.ofMinutes(2);
 
     private static final int PASSWORD_BYTES = 24;
-
-    private final FeatureContext context;
-    private final PasswordKeeper keeper;
-    private final BooleanSupplier isPrimary;
-
-    RotationOperation(FeatureContext context, PasswordKeeper keeper, BooleanSupplier isPrimary) {
-        this.context = context;
-        this.keeper = keeper;
-        this.isPrimary = isPrimary;
-    }
 
     static JsonNode parameters(RotatedAccount account) {
         return ApiJson.MAPPER.createObjectNode().put("account", account.label());

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// The operation `rotate-secret`. A step changes the entry in the secret store, and then waits
 /// until every node has applied it. No node therefore presents a certificate that another node
 /// does not trust.
-final class SecretRotation implements OperationKind {
+record SecretRotation(FeatureContext context, ClusterSecretKeeper keeper) implements OperationKind {
 
     private static final int SECRET_BYTES = 24;
     private static final String NOT_STARTED =
@@ -40,14 +40,6 @@ final class SecretRotation implements OperationKind {
     ///     copy.
     private record RotationState(
             @Nullable SecretEntry entry, boolean isStored, MemberSecrets members, String actor) {}
-
-    private final FeatureContext context;
-    private final ClusterSecretKeeper keeper;
-
-    SecretRotation(FeatureContext context, ClusterSecretKeeper keeper) {
-        this.context = context;
-        this.keeper = keeper;
-    }
 
     @Override
     public String name() {

@@ -24,7 +24,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /// The steps that follow the switch to another major version. None of them can be undone.
-final class FollowUpSteps {
+record FollowUpSteps(UpgradeEffects site) {
 
     private static final String START = "start-primary";
     private static final String BACKUPS = "update-backups";
@@ -35,12 +35,6 @@ final class FollowUpSteps {
     /// Work on the primary, which returns the result of its step.
     private interface PrimaryWork {
         StepCheck run(VersionChange change) throws IOException, SqlFailure, InterruptedException;
-    }
-
-    private final UpgradeEffects site;
-
-    FollowUpSteps(UpgradeEffects site) {
-        this.site = site;
     }
 
     /// @param source the member that has the data of the version that takes over.

@@ -22,7 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Pauses the poolers, and makes every member stop its server: first the primary, and then the
 /// standbys. The target of the step is the primary, or is empty if the cluster has none.
-final class StopServersStep {
+///
+/// @param needsArchive whether nothing is stopped while the primary cannot archive its WAL.
+record StopServersStep(UpgradeEffects site, boolean needsArchive) {
 
     static final String ACTION = StopAllServers.ACTION;
 
@@ -31,15 +33,6 @@ final class StopServersStep {
 
     private static final String TIMELINE = "claimed_timeline";
     private static final String RUNNING = "running_members";
-
-    private final UpgradeEffects site;
-    private final boolean needsArchive;
-
-    /// @param needsArchive whether nothing is stopped while the primary cannot archive its WAL.
-    StopServersStep(UpgradeEffects site, boolean needsArchive) {
-        this.site = site;
-        this.needsArchive = needsArchive;
-    }
 
     static OperationStep planned(String primary) {
         return OperationStep.of(

@@ -19,17 +19,11 @@ import java.util.Map;
 import java.util.Set;
 
 /// The operation `upgrade-confirm`, which deletes the data that was kept from the former version.
-final class UpgradeConfirmOperation implements OperationKind {
+record UpgradeConfirmOperation(UpgradeEffects site) implements OperationKind {
 
     static final String KIND = "upgrade-confirm";
 
     private static final String DELETE = "delete-kept-data";
-
-    private final UpgradeEffects site;
-
-    UpgradeConfirmOperation(UpgradeEffects site) {
-        this.site = site;
-    }
 
     static PlanResult plan(ClusterView view) {
         VersionChange change = view.versionChange();

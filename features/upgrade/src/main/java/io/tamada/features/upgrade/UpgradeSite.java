@@ -26,17 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Gives the steps of an upgrade access to this agent's server and files, and to the other
 /// members.
-final class UpgradeSite {
-
-    private final FeatureContext context;
-
-    UpgradeSite(FeatureContext context) {
-        this.context = context;
-    }
-
-    FeatureContext context() {
-        return context;
-    }
+record UpgradeSite(FeatureContext context) {
 
     MemberName name() {
         return context.settings().name();

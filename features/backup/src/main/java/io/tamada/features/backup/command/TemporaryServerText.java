@@ -2,13 +2,12 @@ package io.tamada.features.backup.command;
 
 import io.tamada.command.ShellWord;
 import io.tamada.core.postgres.Upstream;
+import io.tamada.core.text.Quoting;
 import io.tamada.features.backup.catalog.RestoreTargets;
 import io.tamada.features.backup.recovery.RecoveryParameters;
 import io.tamada.features.backup.recovery.RecoveryServer;
 import io.tamada.features.backup.scratch.ScratchDirectory;
 import io.tamada.postgres.settings.InstanceSettings;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
@@ -24,9 +23,9 @@ record TemporaryServerText(
         String url =
                 "postgresql://%s@/%s?host=%s&port=%d"
                         .formatted(
-                                encoded(role),
-                                encoded(server.database()),
-                                encoded(server.host()).replace("%2F", "/"),
+                                Quoting.urlComponent(role),
+                                Quoting.urlComponent(server.database()),
+                                Quoting.urlComponent(server.host()).replace("%2F", "/"),
                                 RecoveryParameters.PORT);
         return """
         The temporary server is running%s. Only root and %s can connect to it.
@@ -61,9 +60,5 @@ record TemporaryServerText(
                                 : "To restore another target, from which the server can then move forward",
                         program,
                         ShellWord.of(directory.root()));
-    }
-
-    private static String encoded(String text) {
-        return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
     }
 }

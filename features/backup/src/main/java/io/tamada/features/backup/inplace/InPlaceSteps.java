@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// backup. If that member has gone, another one checks the step, and fails or undoes it.
 ///
 /// No step before `switch-timeline` changes the data of any member.
-final class InPlaceSteps {
+record InPlaceSteps(ClusterAccess cluster, RestoreSite site) {
 
     static final String BEGIN = "begin";
     static final String PREPARE = "prepare-copy";
@@ -44,14 +44,6 @@ final class InPlaceSteps {
     static final String FORMER_TIMELINE = "former_timeline";
     static final String FORMER_END = "former_end";
     private static final String CHECKPOINT = "checkpoint";
-
-    private final ClusterAccess cluster;
-    private final RestoreSite site;
-
-    InPlaceSteps(ClusterAccess cluster, RestoreSite site) {
-        this.cluster = cluster;
-        this.site = site;
-    }
 
     Map<String, StepAction> actions() {
         var reportFailure =

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// A primary that archives closes its current segment at a clean shutdown, and writes only the
 /// shutdown checkpoint to the next one. That next segment is not archived: it contains no commit,
 /// and the primary continues it if the restore is undone.
-final class PresentWal {
+record PresentWal(BackupServices services) {
 
     private static final Duration SQL_TIMEOUT = Duration.ofMinutes(5);
     private static final Duration ARCHIVE_TIMEOUT = Duration.ofMinutes(2);
@@ -44,12 +44,6 @@ final class PresentWal {
     private static final int SEGMENT_SIZE_OFFSET = 32;
 
     private static final int PREVIOUS_RECORD_OFFSET = SEGMENT_HEADER_BYTES + 8;
-
-    private final BackupServices services;
-
-    PresentWal(BackupServices services) {
-        this.services = services;
-    }
 
     /// Writes a marker, and waits until the state at that marker can be restored.
     WalMarker archiveUpToNow() throws BackupException, InterruptedException {

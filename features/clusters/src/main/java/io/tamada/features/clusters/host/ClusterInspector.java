@@ -29,13 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads the state of the clusters. Only a machine that has a node of a cluster has its
 /// credentials, so other machines ask such a machine.
-public final class ClusterInspector {
-
-    private final HostMachine host;
-
-    public ClusterInspector(HostMachine host) {
-        this.host = host;
-    }
+public record ClusterInspector(HostMachine host) {
 
     public ClusterInfo.ClusterListing list() throws IOException {
         ClusterInventory inventory = host.inventory();

@@ -20,19 +20,13 @@ import org.jspecify.annotations.Nullable;
 
 /// Passes requests on to the clusters of this host. Only a machine that has a node of a cluster has
 /// its credentials, so other machines ask such a machine.
-public final class ClusterRelay implements HostedClusters {
+public record ClusterRelay(HostMachine host) implements HostedClusters {
 
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(25);
 
     /// Some extensions take minutes to install. The first request for variables makes a follower
     /// derive two keys, which is deliberately slow.
     private static final Duration LONG_TIMEOUT = Duration.ofMinutes(5);
-
-    private final HostMachine host;
-
-    public ClusterRelay(HostMachine host) {
-        this.host = host;
-    }
 
     @Override
     public List<HostedCluster> list() {

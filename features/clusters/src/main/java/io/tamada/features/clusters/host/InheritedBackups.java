@@ -16,15 +16,9 @@ import org.slf4j.LoggerFactory;
 
 /// Gives each dedicated cluster a path in the host's repository, and removes that path some time
 /// after the cluster has been destroyed.
-public final class InheritedBackups {
+public record InheritedBackups(HostMachine host) {
 
     private static final Logger LOG = LoggerFactory.getLogger(InheritedBackups.class);
-
-    private final HostMachine host;
-
-    public InheritedBackups(HostMachine host) {
-        this.host = host;
-    }
 
     /// Returns null if the host has no repository. The ID keeps a later cluster of the same name
     /// away from these backups.

@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The operations that [CreationKind] lists. Each writes the cluster's record, from which the
 /// agents of the chosen machines start the nodes.
-public final class CreateClusterOperation implements OperationKind {
+public record CreateClusterOperation(CreationKind kind, HostMachine host, LocalClusters local)
+        implements OperationKind {
 
     public static final String KIND = "create-cluster";
 
@@ -37,16 +38,6 @@ public final class CreateClusterOperation implements OperationKind {
     private static final String COPY = "copy";
     private static final String START = "start";
     private static final String WITHOUT_LIMITS = "without_limits";
-
-    private final CreationKind kind;
-    private final HostMachine host;
-    private final LocalClusters local;
-
-    public CreateClusterOperation(CreationKind kind, HostMachine host, LocalClusters local) {
-        this.kind = kind;
-        this.host = host;
-        this.local = local;
-    }
 
     /// Plans the operation `create-cluster`.
     public static PlanResult plan(ClusterRequest request, ClusterView cluster) {

@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 /// Fills the data directory of a new follower or fork on its first machine, which also has a node
 /// of the source. The copy is complete, and has its own configuration, before any node is started.
 /// The data is removed together with the cluster's record, so this step has nothing to undo.
-final class DataCopyStep implements StepAction {
+record DataCopyStep(HostMachine host) implements StepAction {
 
     /// The note of the operation that names the first machine.
     static final String FIRST_MACHINE = "first_machine";
@@ -65,12 +65,6 @@ final class DataCopyStep implements StepAction {
                     "(?i)\\s*("
                             + CopiedConfig.OWN_PARAMETERS
                             + "|max_logical_replication_workers)\\b");
-
-    private final HostMachine host;
-
-    DataCopyStep(HostMachine host) {
-        this.host = host;
-    }
 
     /// A copy would use the same directories as its source, on the same machine.
     static boolean hasTablespaces(Path data) throws IOException {

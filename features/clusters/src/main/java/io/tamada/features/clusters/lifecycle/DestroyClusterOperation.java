@@ -29,7 +29,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The operation `destroy-cluster`.
-public final class DestroyClusterOperation implements OperationKind {
+public record DestroyClusterOperation(HostMachine host, LocalClusters local)
+        implements OperationKind {
 
     public static final String KIND = "destroy-cluster";
 
@@ -38,14 +39,6 @@ public final class DestroyClusterOperation implements OperationKind {
 
     /// @param noBackup whether the cluster is destroyed without a final backup.
     public record DestroyRequest(@Nullable String name, boolean noBackup) {}
-
-    private final HostMachine host;
-    private final LocalClusters local;
-
-    public DestroyClusterOperation(HostMachine host, LocalClusters local) {
-        this.host = host;
-        this.local = local;
-    }
 
     public static PlanResult plan(DestroyRequest request) {
         String problem = ClusterRequest.nameProblem(request.name());

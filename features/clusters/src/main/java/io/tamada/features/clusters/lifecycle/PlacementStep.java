@@ -36,22 +36,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Chooses the machines and the ports of a new cluster, and stores its secret and its record.
-final class PlacementStep implements StepAction {
+record PlacementStep(CreationKind kind, HostMachine host, LocalClusters local)
+        implements StepAction {
 
     private static final int SECRET_BYTES = 24;
 
     /// The record that would be stored, or why there is none.
     private record Proposal(@Nullable DedicatedCluster cluster, String refusal) {}
-
-    private final CreationKind kind;
-    private final HostMachine host;
-    private final LocalClusters local;
-
-    PlacementStep(CreationKind kind, HostMachine host, LocalClusters local) {
-        this.kind = kind;
-        this.host = host;
-        this.local = local;
-    }
 
     private static ClusterRequest requestOf(DurableOperation operation) {
         return OperationParameters.of(operation, ClusterRequest.class);

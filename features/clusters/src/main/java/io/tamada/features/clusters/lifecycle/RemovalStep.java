@@ -28,17 +28,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Marks a cluster as destroyed, and waits until the running machines have deleted it. A machine
 /// that is down does so when it returns.
-public final class RemovalStep implements StepAction {
-
-    private final HostMachine host;
-    private final boolean isUndo;
-
-    /// @param isUndo whether the step undoes a creation. It then removes only that operation's
-    ///     cluster.
-    RemovalStep(HostMachine host, boolean isUndo) {
-        this.host = host;
-        this.isUndo = isUndo;
-    }
+///
+/// @param isUndo whether the step undoes a creation. It then removes only that operation's
+///     cluster.
+public record RemovalStep(HostMachine host, boolean isUndo) implements StepAction {
 
     private @Nullable DedicatedCluster target(
             ClusterInventory inventory, DurableOperation operation) {

@@ -18,15 +18,7 @@ import java.io.IOException;
 
 /// Creates the slot of a new follower on its source. The slot is released together with the
 /// follower's record, so this step has nothing to undo.
-final class SlotReservationStep implements StepAction {
-
-    private final HostMachine host;
-    private final LocalClusters local;
-
-    SlotReservationStep(HostMachine host, LocalClusters local) {
-        this.host = host;
-        this.local = local;
-    }
+record SlotReservationStep(HostMachine host, LocalClusters local) implements StepAction {
 
     private static String sourceOf(DurableOperation operation) {
         return operation.parameters().path("source").asText();

@@ -34,7 +34,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The operation `unfollow-cluster`. It does not need the source, which may be lost.
-public final class UnfollowOperation implements OperationKind {
+public record UnfollowOperation(HostMachine host, LocalClusters local) implements OperationKind {
 
     public static final String KIND = "unfollow-cluster";
 
@@ -55,14 +55,6 @@ public final class UnfollowOperation implements OperationKind {
     private static final Duration STEP_TIMEOUT = Duration.ofMinutes(10);
 
     public record UnfollowRequest(@Nullable String name) {}
-
-    private final HostMachine host;
-    private final LocalClusters local;
-
-    public UnfollowOperation(HostMachine host, LocalClusters local) {
-        this.host = host;
-        this.local = local;
-    }
 
     public static PlanResult plan(UnfollowRequest request) {
         String problem = ClusterRequest.nameProblem(request.name());

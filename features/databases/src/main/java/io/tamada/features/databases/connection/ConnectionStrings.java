@@ -1,10 +1,9 @@
 package io.tamada.features.databases.connection;
 
 import io.tamada.core.net.HostPort;
+import io.tamada.core.text.Quoting;
 import io.tamada.features.databases.connection.ClientRoutes.ClientRoute;
 import io.tamada.features.databases.model.ConnectionVariable;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
@@ -132,16 +131,10 @@ public record ConnectionStrings(ClientRoutes routes, ClientTls tls) {
         return String.join("&", parameters)
                 + "&sslmode="
                 + tls.mode()
-                + (tls.caFile() == null ? "" : "&sslrootcert=" + encoded(tls.caFile()));
+                + (tls.caFile() == null ? "" : "&sslrootcert=" + Quoting.urlPath(tls.caFile()));
     }
 
     private static String hosts(ClientRoute route) {
         return route.hosts().stream().map(HostPort::toString).collect(Collectors.joining(","));
-    }
-
-    private static String encoded(String path) {
-        return URLEncoder.encode(path, StandardCharsets.UTF_8)
-                .replace("+", "%20")
-                .replace("%2F", "/");
     }
 }

@@ -1,7 +1,9 @@
 package io.tamada.features.operations.store;
 
+import io.tamada.rest.api.UnavailableException;
+
 /// Thrown when etcd has not answered or has refused a request. A write may have been applied.
-public final class OperationStoreException extends Exception {
+public final class OperationStoreException extends UnavailableException {
 
     private static final long serialVersionUID = 1;
 
