@@ -6,14 +6,16 @@ import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.ExitCodes;
 import io.tamada.command.GroupedAs;
 import io.tamada.command.NodeOnly;
-import io.tamada.command.YesOption;
 import io.tamada.node.NodeVolume;
 import io.tamada.node.OperatorRequest;
 import io.tamada.platform.os.FileFailure;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Locale;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// Recovers etcd after a majority of its voting members is permanently lost.
@@ -32,10 +34,12 @@ import picocli.CommandLine.Option;
         footer = {"  tamada node recover-etcd", "  tamada node recover-etcd --yes"})
 public final class RecoverEtcdCommand extends DcsCommand {
 
-    private static final String QUESTION =
-            "etcd will restart with this node as its only member. Are the other voting etcd members powered off or permanently lost?";
-
-    @Mixin private YesOption yes = new YesOption();
+    @Option(
+            names = {"-y", "--yes"},
+            description =
+                    "Do not prompt for confirmation. All safety checks still apply."
+                            + " Default: prompt.")
+    private boolean yes;
 
     @Option(
             names = "--skip-majority-checks",
@@ -56,10 +60,10 @@ public final class RecoverEtcdCommand extends DcsCommand {
                     "found no node with managed etcd in %s; run this command on such a node, or name its configuration file with -c FILE"
                             .formatted(volume));
         }
-        if (!force && !yes.confirms(this, QUESTION)) {
-            throw CommandException.bare(1, "Aborted!");
-        }
         try {
+            if (!yes && !force && !isSure()) {
+                throw CommandException.bare(1, "Aborted!");
+            }
             OperatorRequest request = OperatorRequest.recoverEtcd(volume);
             request.forget();
             request.submit(force || skipsChecks);
@@ -81,5 +85,16 @@ public final class RecoverEtcdCommand extends DcsCommand {
             Thread.currentThread().interrupt();
             throw CommandException.bare(1, "Aborted!");
         }
+    }
+
+    private static boolean isSure() throws IOException {
+        System.out.print(
+                "etcd will restart with this node as its only member. Are the other"
+                        + " voting etcd members powered off or permanently lost? [y/N]: ");
+        System.out.flush();
+        String line =
+                new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))
+                        .readLine();
+        return line != null && line.strip().toLowerCase(Locale.ROOT).startsWith("y");
     }
 }

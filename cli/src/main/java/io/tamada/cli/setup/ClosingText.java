@@ -6,7 +6,7 @@ import io.tamada.command.ShellWord;
 import io.tamada.config.AgentSettings;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.net.HostPort;
-import io.tamada.core.text.Quoting;
+import io.tamada.platform.http.UrlText;
 import io.tamada.platform.os.VirtualIp;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -133,8 +133,8 @@ record ClosingText(
                         .collect(Collectors.joining(","));
         return "postgresql://%s@%s/postgres?target_session_attrs=read-write&connect_timeout=3&tcp_user_timeout=2500&keepalives_idle=1&keepalives_interval=1&sslmode=verify-full&sslrootcert=%s"
                 .formatted(
-                        Quoting.urlPath(ClusterAccount.SUPERUSER.user(settings)),
+                        UrlText.path(ClusterAccount.SUPERUSER.user(settings)),
                         hosts,
-                        Quoting.urlPath(ca().toString()));
+                        UrlText.path(ca().toString()));
     }
 }

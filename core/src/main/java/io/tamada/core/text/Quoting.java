@@ -1,8 +1,5 @@
 package io.tamada.core.text;
 
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
-
 /// Quotes text for the languages that Tamada writes, so that it stays one value there.
 public final class Quoting {
 
@@ -28,16 +25,6 @@ public final class Quoting {
     public static String parameterValue(String value) {
         return standardString(
                 value.replace("\\", "\\\\").replace("\n", "\\n").replace("\r", "\\r"));
-    }
-
-    /// Returns the text as one component of a URL.
-    public static String urlComponent(String text) {
-        return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
-    }
-
-    /// Returns the text as the path of a URL.
-    public static String urlPath(String text) {
-        return urlComponent(text).replace("%2F", "/");
     }
 
     /// Quotes one word for a POSIX shell.

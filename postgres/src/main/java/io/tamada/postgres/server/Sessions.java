@@ -1,7 +1,7 @@
 package io.tamada.postgres.server;
 
 import io.tamada.core.postgres.Upstream;
-import io.tamada.core.text.Quoting;
+import io.tamada.platform.http.UrlText;
 import io.tamada.platform.tls.TlsFileException;
 import io.tamada.postgres.config.AgentHbaLine;
 import io.tamada.postgres.files.PostmasterPid;
@@ -374,7 +374,7 @@ public final class Sessions {
         String address = address(host, port);
         @Nullable Connection connection =
                 DRIVER.connect(
-                        "jdbc:postgresql://" + address + "/" + Quoting.urlComponent(database),
+                        "jdbc:postgresql://" + address + "/" + UrlText.component(database),
                         properties);
         if (connection == null) {
             throw new SQLException("the JDBC driver does not accept the address " + address);

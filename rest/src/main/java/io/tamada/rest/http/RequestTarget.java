@@ -1,7 +1,7 @@
 package io.tamada.rest.http;
 
 import io.netty.handler.codec.http.QueryStringDecoder;
-import io.tamada.core.text.Quoting;
+import io.tamada.platform.http.UrlText;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -61,7 +61,7 @@ public record RequestTarget(String path, SequencedMap<String, String> query, Set
     }
 
     String encodedEndpoint() {
-        return Quoting.urlComponent(endpoint()).replace("%2F", "/");
+        return UrlText.component(endpoint()).replace("%2F", "/");
     }
 
     /// This target as a valid URI with one value for each parameter. Clients may send characters
@@ -72,10 +72,9 @@ public record RequestTarget(String path, SequencedMap<String, String> query, Set
                 : names.stream()
                         .map(
                                 name ->
-                                        Quoting.urlComponent(name)
+                                        UrlText.component(name)
                                                 + "="
-                                                + Quoting.urlComponent(
-                                                        query.getOrDefault(name, "")))
+                                                + UrlText.component(query.getOrDefault(name, "")))
                         .collect(Collectors.joining("&", encodedEndpoint() + "?", ""));
     }
 

@@ -117,6 +117,10 @@ public final class MemberClient {
             @Nullable Object body,
             Class<T> type,
             Duration timeout) {
+        if (!member.isTamada()) {
+            // The client's token is not sent to another program.
+            throw MemberResponse.unsupported(member);
+        }
         String query = request.getUri().getRawQuery();
         var relayed =
                 new PeerRequest(

@@ -34,14 +34,24 @@ public record MemberResponse(Member member, int status, String body) {
         }
         return status >= 400 && json.has("detail") && !code.equals("not_found")
                 ? new ProblemException(status, code, json.path("detail").asText())
-                : new ProblemException(
-                        501,
-                        ApiClient.UNSUPPORTED,
-                        "%s runs Patroni, or a release of Tamada that does not serve this request. Upgrade it."
-                                .formatted(member.name()));
+                : unsupported(member);
     }
 
-    /// Patroni and early releases of Tamada answer a read of an unknown path with their status.
+    static ProblemException unsupported(Member member) {
+        return new ProblemException(
+                501,
+                ApiClient.UNSUPPORTED,
+                "%s runs Patroni, or a release of Tamada that does not serve this request. Upgrade it."
+                        .formatted(member.name()));
+    }
+
+    /// Omits the body, which may contain credentials.
+    @Override
+    public String toString() {
+        return member.name() + " " + status;
+    }
+
+    /// Patroni answers a read of an unknown path with its status.
     private boolean isStatusDocument() {
         return ApiJson.parse(body).path("patroni").has("scope");
     }

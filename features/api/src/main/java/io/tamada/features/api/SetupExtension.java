@@ -43,7 +43,13 @@ public interface SetupExtension {
             Map<String, String> environment,
             @Nullable Prompter dialogue,
             ProgressList progress,
-            Obstacles obstacles) {}
+            Obstacles obstacles) {
+        /// Omits the environment, which may contain secrets.
+        @Override
+        public String toString() {
+            return file.toString();
+        }
+    }
 
     /// @param config the dynamic configuration that belongs to the data; null if there is none.
     /// @param configFile the file in which the operator can find that configuration.

@@ -1,12 +1,39 @@
 package io.tamada.features.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.micronaut.http.HttpRequest;
+import io.tamada.core.member.Member;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class MemberResponseTest {
+    @Test
+    void aClientsRequestIsNotRelayedToPatroni() {
+        var client =
+                new MemberClient(
+                        (_, _, _) -> {
+                            throw new AssertionError("The request was sent.");
+                        },
+                        null);
+        Member patroni = ClusterScene.standby("b").withIdentity(null);
+
+        assertThatThrownBy(
+                        () ->
+                                client.relay(
+                                        patroni,
+                                        null,
+                                        HttpRequest.GET("/v1/queries"),
+                                        null,
+                                        JsonNode.class,
+                                        Duration.ZERO))
+                .hasMessageContaining("b runs Patroni");
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',

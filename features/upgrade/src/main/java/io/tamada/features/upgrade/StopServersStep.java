@@ -31,7 +31,7 @@ record StopServersStep(UpgradeEffects site, boolean needsArchive) {
     /// The keys of the operation's notes.
     static final String END = "former_end";
 
-    private static final String TIMELINE = "claimed_timeline";
+    private static final String TIMELINE = StopAllServers.TIMELINE;
     private static final String RUNNING = "running_members";
 
     static OperationStep planned(String primary) {

@@ -2,11 +2,11 @@ package io.tamada.features.backup.command;
 
 import io.tamada.command.ShellWord;
 import io.tamada.core.postgres.Upstream;
-import io.tamada.core.text.Quoting;
 import io.tamada.features.backup.catalog.RestoreTargets;
 import io.tamada.features.backup.recovery.RecoveryParameters;
 import io.tamada.features.backup.recovery.RecoveryServer;
 import io.tamada.features.backup.scratch.ScratchDirectory;
+import io.tamada.platform.http.UrlText;
 import io.tamada.postgres.settings.InstanceSettings;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -23,9 +23,9 @@ record TemporaryServerText(
         String url =
                 "postgresql://%s@/%s?host=%s&port=%d"
                         .formatted(
-                                Quoting.urlComponent(role),
-                                Quoting.urlComponent(server.database()),
-                                Quoting.urlComponent(server.host()).replace("%2F", "/"),
+                                UrlText.component(role),
+                                UrlText.component(server.database()),
+                                UrlText.component(server.host()).replace("%2F", "/"),
                                 RecoveryParameters.PORT);
         return """
         The temporary server is running%s. Only root and %s can connect to it.

@@ -1,9 +1,9 @@
 package io.tamada.features.databases.connection;
 
 import io.tamada.core.net.HostPort;
-import io.tamada.core.text.Quoting;
 import io.tamada.features.databases.connection.ClientRoutes.ClientRoute;
 import io.tamada.features.databases.model.ConnectionVariable;
+import io.tamada.platform.http.UrlText;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
@@ -131,7 +131,7 @@ public record ConnectionStrings(ClientRoutes routes, ClientTls tls) {
         return String.join("&", parameters)
                 + "&sslmode="
                 + tls.mode()
-                + (tls.caFile() == null ? "" : "&sslrootcert=" + Quoting.urlPath(tls.caFile()));
+                + (tls.caFile() == null ? "" : "&sslrootcert=" + UrlText.path(tls.caFile()));
     }
 
     private static String hosts(ClientRoute route) {

@@ -1,6 +1,9 @@
 package io.tamada.features.operations.model;
 
+import io.tamada.dcs.secret.SecretStoreException;
 import io.tamada.features.api.ClusterAccess;
+import io.tamada.postgres.sql.SqlFailure;
+import java.io.IOException;
 import java.util.Objects;
 import java.util.function.BiPredicate;
 
@@ -39,7 +42,13 @@ public record StepDefinition(
         return of(
                 (operation, _) -> rule.decide(operation).check(),
                 operation -> {
-                    StepMove move = rule.decide(operation);
+                    StepMove move;
+                    try {
+                        move = rule.decide(operation);
+                    } catch (IOException | SqlFailure | SecretStoreException _) {
+                        // Nothing was attempted, and the next check reports the cause.
+                        return;
+                    }
                     if (move.check().finding() == StepCheck.StepFinding.EXECUTE) {
                         move.change().apply();
                     }

@@ -3,13 +3,14 @@ package io.tamada.features.operations.model;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.features.api.ClusterAccess;
 import io.tamada.rest.api.UnavailableException;
+import java.util.Objects;
 
 /// The step that makes every member stop its server: first the primary, and then the standbys. The
 /// key `tamada/restore` in etcd keeps them stopped until a later step, or the undo action, releases
 /// it.
 ///
-/// @param before asks for the execution if the servers may be stopped now. Its notes are facts that
-///     must not change until they are.
+/// @param before asks for the execution if the servers may be stopped now. If it notes [#TIMELINE],
+///     that must not change until they are.
 /// @param preparation runs while the servers are still up. It leaves a claimed timeline.
 /// @param stopped completes the step when the servers have stopped.
 public record StopAllServers(
@@ -19,6 +20,7 @@ public record StopAllServers(
         BarrierCheck stopped)
         implements StepAction {
     public static final String ACTION = "stop-servers";
+    public static final String TIMELINE = "claimed_timeline";
     public static final String BARRIER_LOST =
             "The key tamada/restore in etcd was changed by somebody else.";
     public static final StepCheck STOP =
@@ -64,7 +66,7 @@ public record StopAllServers(
         ClusterView view = cluster.view();
         StepCheck now = before.of(operation, view);
         if (now.finding() == StepCheck.StepFinding.EXECUTE
-                && operation.notes().entrySet().containsAll(now.notes().entrySet())) {
+                && Objects.equals(now.notes().get(TIMELINE), operation.notes().get(TIMELINE))) {
             ClusterAccess.require(cluster.barrier().stopServers(view, operation.id()));
         }
     }

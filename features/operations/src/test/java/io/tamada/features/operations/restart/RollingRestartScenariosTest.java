@@ -19,6 +19,8 @@ import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationState;
 import io.tamada.features.operations.model.OperationTransitions;
 import io.tamada.features.operations.model.PlanResult;
+import io.tamada.features.operations.model.StepAction;
+import io.tamada.features.operations.model.StepCalls;
 import io.tamada.features.operations.model.StepCheck;
 import io.tamada.rest.control.JsonBody;
 import java.time.Duration;
@@ -77,6 +79,20 @@ class RollingRestartScenariosTest {
     private void pendingMaxConnections(String name, String from, String to) {
         var changes = new TreeMap<>(Map.of("max_connections", new PendingRestart.Change(from, to)));
         cluster.scene.change(name, member -> member.withRestart(PendingRestart.of(changes)));
+    }
+
+    @Test
+    void aFailedReadOfEtcdBeforeARequestUsesUpNoAttempt() throws Exception {
+        DurableOperation operation = runUntil(start("{}"), it -> it.currentIndex() == 1);
+        var unreachable = new FakeCluster();
+        unreachable.etcd.isDown = true;
+        StepAction restart =
+                Objects.requireNonNull(
+                        new RollingRestart(unreachable.access("a"))
+                                .actions()
+                                .get(RollingRestartPlanner.RESTART));
+
+        assertThat(StepCalls.execute(restart, operation).operation()).isEqualTo(operation);
     }
 
     @Test
