@@ -58,9 +58,10 @@ final class VersionCommand extends DcsCommand {
     @Override
     public void run(DcsOptions store) throws DcsOptions.CommandException {
         Map<String, String> members = new LinkedHashMap<>();
-        printForPeople("tamada " + Version.text() + " (Java " + Runtime.version() + ")\n");
+        output.progress(this)
+                .accept("tamada " + Version.text() + " (Java " + Runtime.version() + ")\n");
         if (!arguments.isEmpty() || all || memberOption.isGiven()) {
-            printForPeople("\n");
+            output.progress(this).accept("\n");
             query(store, members);
         }
         print(
@@ -69,25 +70,18 @@ final class VersionCommand extends DcsCommand {
                         ""));
     }
 
-    private void printForPeople(String text) {
-        if (output.isForPeople()) {
-            print(text);
-        }
-    }
-
     private void query(DcsOptions store, Map<String, String> members)
             throws DcsOptions.CommandException {
         DcsSettings settings = store.settings();
         MemberApi api = new MemberApi(settings);
-        String scope =
-                DcsOptions.scope(arguments.isEmpty() ? null : arguments.getFirst(), settings);
-        var view = DcsOptions.read(settings, scope).view();
+        var view =
+                DcsOptions.read(settings, arguments.isEmpty() ? null : arguments.getFirst()).view();
         List<String> wanted = memberOption.selected(arguments, view);
         for (Member member : RoleChoice.ANY.among(view)) {
             if (wanted.isEmpty() || wanted.contains(member.name().value())) {
                 String versions = reportedVersion(api.get(member, "/patroni"));
                 members.put(member.name().value(), versions);
-                printForPeople(member.name() + ": " + versions + "\n");
+                output.progress(this).accept(member.name() + ": " + versions + "\n");
             }
         }
     }

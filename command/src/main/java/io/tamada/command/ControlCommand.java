@@ -1,20 +1,15 @@
 package io.tamada.command;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tamada.config.DcsSettings;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /// The base class of the commands that change something through the REST API of the members.
 public abstract class ControlCommand extends DcsCommand {
-
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     @Option(
             names = {"-y", "--yes"},
@@ -43,7 +38,7 @@ public abstract class ControlCommand extends DcsCommand {
 
         /// Reads the current state of the cluster.
         public ClusterView refresh() throws DcsOptions.CommandException {
-            return ControlCommand.readCluster(settings, scope);
+            return DcsOptions.read(settings, scope).view();
         }
 
         public boolean isPaused() {
@@ -73,7 +68,7 @@ public abstract class ControlCommand extends DcsCommand {
             throws DcsOptions.CommandException {
         DcsSettings settings = store.settings();
         String scope = DcsOptions.scope(named, settings);
-        ClusterView view = readCluster(settings, scope);
+        ClusterView view = DcsOptions.read(settings, scope).view();
         if (view.members().isEmpty()) {
             throw new DcsOptions.CommandException(
                     1, scope + " cluster doesn't have any members" + memberHint(settings, scope));
@@ -107,11 +102,6 @@ public abstract class ControlCommand extends DcsCommand {
         print(
                 new MemberRows(DcsOptions.read(place.settings(), place.scope()))
                         .write(OutputFormat.PRETTY, false));
-    }
-
-    private static ClusterView readCluster(DcsSettings settings, String scope)
-            throws DcsOptions.CommandException {
-        return DcsOptions.read(settings, scope).view();
     }
 
     /// Prints the table of all members, then returns those that have the role and, if `names` is
@@ -155,14 +145,6 @@ public abstract class ControlCommand extends DcsCommand {
     protected void confirm(String question, String no) throws DcsOptions.CommandException {
         if (prompts() && !dialogue().confirm(question)) {
             throw new DcsOptions.CommandException(1, no);
-        }
-    }
-
-    protected static String json(Map<String, ?> fields) {
-        try {
-            return JSON.writeValueAsString(fields);
-        } catch (JsonProcessingException impossible) {
-            throw new IllegalStateException("a map of scalars always has a JSON form", impossible);
         }
     }
 

@@ -309,7 +309,7 @@ public final class DcsOptions {
     }
 
     /// Reads each of the clusters with a linearizable read.
-    public static List<Cluster> read(DcsSettings settings, List<String> scopes)
+    public static List<Cluster> readAll(DcsSettings settings, List<String> scopes)
             throws CommandException {
         try (StoreConnection etcd = StoreConnection.open(settings)) {
             List<Cluster> clusters = new ArrayList<>();
@@ -332,8 +332,11 @@ public final class DcsOptions {
     }
 
     /// Reads one cluster with a linearizable read.
-    public static Cluster read(DcsSettings settings, String scope) throws CommandException {
-        return read(settings, List.of(scope)).getFirst();
+    ///
+    /// @param named null for the cluster in the configuration file.
+    public static Cluster read(DcsSettings settings, @Nullable String named)
+            throws CommandException {
+        return readAll(settings, List.of(scope(named, settings))).getFirst();
     }
 
     /// Refuses a name other than the configured one if etcd has no trace of that cluster.

@@ -2,6 +2,7 @@ package io.tamada.command;
 
 import io.tamada.config.YamlText;
 import io.tamada.rest.api.ApiJson;
+import java.util.function.Consumer;
 import picocli.CommandLine.Option;
 
 /// The `--format` option of a command that prints either text or one document.
@@ -28,6 +29,11 @@ public final class DocumentFormatOption {
 
     public boolean isForPeople() {
         return format == DocumentFormat.PRETTY;
+    }
+
+    /// Returns the receiver of a command's progress, which must not disturb output for a program.
+    public Consumer<String> progress(OperatorCommand command) {
+        return isForPeople() ? command::print : _ -> {};
     }
 
     /// @param document a record of the REST API, or a list of such records.

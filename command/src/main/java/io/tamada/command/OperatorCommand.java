@@ -147,8 +147,7 @@ public abstract class OperatorCommand implements Callable<Integer> {
                     ? new String(System.in.readAllBytes(), StandardCharsets.UTF_8)
                     : TextFile.read(Path.of(name));
         } catch (IOException unreadable) {
-            throw new DcsOptions.CommandException(
-                    ExitCodes.BAD_CONFIGURATION,
+            throw DcsOptions.CommandException.usage(
                     name + ": found no readable file, expected " + kind);
         }
     }

@@ -95,8 +95,7 @@ public final class StandardOptions {
         }
         String scope = store.settings().scope();
         if (!name.equals(scope)) {
-            throw new CommandException(
-                    ExitCodes.BAD_CONFIGURATION,
+            throw CommandException.usage(
                     "--cluster: found '%.80s', expected %s, or a dedicated cluster of this machine. For another cluster, name its configuration file with -c FILE."
                             .formatted(
                                     name,
@@ -107,8 +106,7 @@ public final class StandardOptions {
     private static void prepend(String name, PositionalParamSpec argument) throws CommandException {
         // An optional argument is a cluster, or the members that follow one.
         if (argument.originalStringValues().size() > argument.arity().min()) {
-            throw new CommandException(
-                    ExitCodes.BAD_CONFIGURATION,
+            throw CommandException.usage(
                     "--cluster: found the argument CLUSTER too, expected only one of them. To select a member, use --member.");
         }
         List<String> values = new ArrayList<>(List.of(name));

@@ -11,6 +11,7 @@ import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberRole;
 import io.tamada.core.member.MemberState;
+import io.tamada.rest.api.ApiJson;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
@@ -134,7 +135,7 @@ public abstract class ClusterRoleCommand extends ControlCommand {
         Map<String, @Nullable Object> patch = new HashMap<>();
         patch.put("standby_cluster", standby);
         MemberApi.MemberApiResponse answer =
-                place.api().send(leader, "PATCH", "/config", json(patch));
+                place.api().send(leader, "PATCH", "/config", ApiJson.text(patch));
         if (answer.status() != 200) {
             throw new DcsOptions.CommandException(
                     1,

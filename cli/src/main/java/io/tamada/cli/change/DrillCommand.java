@@ -22,6 +22,7 @@ import io.tamada.postgres.drill.DrillTable;
 import io.tamada.postgres.drill.DrillWriter;
 import io.tamada.postgres.server.InstanceProcesses;
 import io.tamada.postgres.settings.InstanceSettings;
+import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.control.TrialStartCheck;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -207,7 +208,7 @@ public final class DrillCommand extends ControlCommand {
                                 leader,
                                 "POST",
                                 "/" + drill.label(),
-                                json(
+                                ApiJson.text(
                                         drill == Drill.SWITCHOVER
                                                 ? Map.of("leader", leader.name().value())
                                                 : Map.of()));

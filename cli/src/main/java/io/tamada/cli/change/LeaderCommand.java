@@ -12,6 +12,7 @@ import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.cluster.SynchronousMode;
 import io.tamada.core.member.Member;
+import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.control.RequestOptions;
 import java.time.Duration;
 import java.time.ZoneId;
@@ -280,7 +281,7 @@ public abstract class LeaderCommand extends ControlCommand {
         MemberApi.MemberApiResponse answer =
                 place.api()
                         .waitingLonger(waitTime)
-                        .sendToAny(asked, "POST", path, json(body), this::warn);
+                        .sendToAny(asked, "POST", path, ApiJson.text(body), this::warn);
         if (!answer.isSuccess()) {
             throw new DcsOptions.CommandException(
                     1,

@@ -9,6 +9,7 @@ import io.tamada.command.MemberOption;
 import io.tamada.command.RoleChoice;
 import io.tamada.command.WatchOptions;
 import io.tamada.core.member.Member;
+import io.tamada.rest.api.ApiJson;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -109,7 +110,7 @@ public final class ReinitCommand extends ControlCommand {
     private boolean begins(ClusterContext place, Member member) throws DcsOptions.CommandException {
         boolean forced = force || cancelsTask;
         while (true) {
-            String body = json(Map.of("force", forced, "from-leader", fromLeader));
+            String body = ApiJson.text(Map.of("force", forced, "from-leader", fromLeader));
             MemberApi.MemberApiResponse answer =
                     place.api().send(member, "POST", "/reinitialize", body);
             boolean good = report("reinitialize", member, answer);

@@ -74,7 +74,7 @@ public final class ProxySurvey {
         try {
             DcsOptions store = DcsOptions.of(file, null);
             DcsSettings settings = store.settings();
-            ClusterView view = DcsOptions.read(settings, DcsOptions.scope(null, settings)).view();
+            ClusterView view = DcsOptions.read(settings, null).view();
             List<String> self = List.of(store.requireAgent().name().value());
             warn(gaps(settings, view, self, NEW_MEMBER_TIMEOUT), warnings);
         } catch (DcsOptions.CommandException failure) {

@@ -6,7 +6,7 @@ import io.tamada.command.DcsOptions;
 import io.tamada.command.GroupedAs;
 import io.tamada.command.MemberRows;
 import io.tamada.command.RoleChoice;
-import io.tamada.config.DcsSettings;
+import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;
 import io.tamada.core.net.HostPort;
 import io.tamada.rest.api.Unaudited;
@@ -52,13 +52,8 @@ public final class DsnCommand extends DcsCommand {
 
     @Override
     public void run(DcsOptions store) throws DcsOptions.CommandException {
-        DcsSettings settings = store.settings();
-        Member found =
-                RoleChoice.pick(
-                        DcsOptions.read(settings, DcsOptions.scope(clusterArgument.name, settings))
-                                .view(),
-                        role,
-                        member);
+        ClusterView view = DcsOptions.read(store.settings(), clusterArgument.name).view();
+        Member found = RoleChoice.pick(view, role, member);
         HostPort address =
                 found == null ? null : HostPort.ofUrl(found.connUrl(), MemberRows.POSTGRES_PORT);
         if (address == null) {

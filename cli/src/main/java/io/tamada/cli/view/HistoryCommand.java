@@ -5,7 +5,7 @@ import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.FormatOption;
 import io.tamada.command.GroupedAs;
-import io.tamada.config.DcsSettings;
+import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.wal.TimelineHistory;
 import io.tamada.rest.api.Unaudited;
 import java.util.ArrayList;
@@ -33,12 +33,9 @@ public final class HistoryCommand extends DcsCommand {
 
     @Override
     public void run(DcsOptions store) throws DcsOptions.CommandException {
-        DcsSettings settings = store.settings();
-        var cluster =
-                DcsOptions.read(settings, List.of(DcsOptions.scope(clusterArgument.name, settings)))
-                        .getFirst();
+        ClusterView view = DcsOptions.read(store.settings(), clusterArgument.name).view();
         List<List<Object>> rows = new ArrayList<>();
-        for (TimelineHistory.Entry entry : cluster.seen().view().history().entries()) {
+        for (TimelineHistory.Entry entry : view.history().entries()) {
             rows.add(
                     List.of(
                             entry.timeline().id(),

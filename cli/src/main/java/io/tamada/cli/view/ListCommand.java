@@ -78,7 +78,7 @@ public final class ListCommand extends DcsCommand {
                 text.append(LocalDateTime.now(java.time.ZoneId.systemDefault()).format(STAMP));
                 text.append('\n');
             }
-            for (DcsOptions.Cluster cluster : DcsOptions.read(settings, wanted)) {
+            for (DcsOptions.Cluster cluster : DcsOptions.readAll(settings, wanted)) {
                 if (isFirstRound && cluster.view().members().isEmpty()) {
                     warnAboutMemberName(settings, cluster.scope());
                 }

@@ -67,7 +67,7 @@ public final class MembershipCommand extends DcsCommand {
         List<Member> members;
         String etcdFailure = null;
         try {
-            members = DcsOptions.read(settings, DcsOptions.scope(null, settings)).view().members();
+            members = DcsOptions.read(settings, null).view().members();
         } catch (DcsOptions.CommandException failure) {
             members = MembersWithoutDcs.after(failure, store);
             etcdFailure = MajorityAdvice.appendedTo(failure, store);

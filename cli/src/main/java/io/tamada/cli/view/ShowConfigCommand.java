@@ -63,7 +63,7 @@ public final class ShowConfigCommand extends DcsCommand {
         if (format == OutputFormat.TSV) {
             throw DcsOptions.CommandException.usage("--format tsv can be used only with --history");
         }
-        StoredConfig config = DcsOptions.read(settings, List.of(name)).getFirst().seen().config();
+        StoredConfig config = DcsOptions.read(settings, name).seen().config();
         if (config == null) {
             throw new DcsOptions.CommandException(
                     1,

@@ -38,7 +38,7 @@ public final class TopologyCommand extends DcsCommand {
         List<String> wanted = scopes.isEmpty() ? List.of(DcsOptions.scope(null, settings)) : scopes;
         do {
             StringBuilder text = new StringBuilder(watch.clear());
-            for (DcsOptions.Cluster cluster : DcsOptions.read(settings, wanted)) {
+            for (DcsOptions.Cluster cluster : DcsOptions.readAll(settings, wanted)) {
                 text.append(new MemberRows(cluster).write(OutputFormat.TOPOLOGY, false));
             }
             print(text.toString());

@@ -4,7 +4,6 @@ import io.tamada.command.AnyCluster;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
-import io.tamada.command.ExitCodes;
 import io.tamada.command.GroupedAs;
 import io.tamada.command.StoreConnection;
 import io.tamada.command.TextTable;
@@ -104,9 +103,7 @@ public final class AuditCommand extends DcsCommand {
     @Override
     public void run(DcsOptions store) throws CommandException {
         if (limit != null && limit < 1) {
-            throw new CommandException(
-                    ExitCodes.BAD_CONFIGURATION,
-                    "--limit: found %d, expected at least 1".formatted(limit));
+            throw CommandException.usage("--limit: found %d, expected at least 1".formatted(limit));
         }
         int count =
                 limit != null
@@ -164,8 +161,7 @@ public final class AuditCommand extends DcsCommand {
             String time = TimeArgument.parse(since, ZoneId.systemDefault());
             return time == null ? Instant.now() : OffsetDateTime.parse(time).toInstant();
         } catch (CommandException _) {
-            throw new CommandException(
-                    ExitCodes.BAD_CONFIGURATION,
+            throw CommandException.usage(
                     "--since: found '%.40s', expected a period such as 24h or 7d, or a time such as '2027-01-31 03:00'"
                             .formatted(since));
         }

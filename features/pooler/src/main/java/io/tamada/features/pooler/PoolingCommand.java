@@ -132,7 +132,7 @@ final class PoolingCommand extends ControlCommand {
                             place.everybody(),
                             "PATCH",
                             "/config",
-                            json(Map.of("tamada", Map.of("pooling", changes))));
+                            ApiJson.text(Map.of("tamada", Map.of("pooling", changes))));
             if (!answer.isSuccess()) {
                 throw new DcsOptions.CommandException(
                         1, "the configuration was not changed: " + answer.text());

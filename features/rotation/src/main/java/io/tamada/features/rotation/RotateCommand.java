@@ -7,8 +7,8 @@ import io.tamada.command.CommandGroup;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
+import io.tamada.command.DcsSubcommand;
 import io.tamada.command.DocumentFormatOption;
-import io.tamada.command.ExitCodes;
 import io.tamada.command.HelpGroup;
 import io.tamada.command.MemberApi;
 import io.tamada.command.NodeOnly;
@@ -35,7 +35,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -76,8 +75,7 @@ final class RotateCommand extends DcsCommand {
     private static RotatedAccount account(String name) throws CommandException {
         RotatedAccount account = RotationOperation.account(name);
         if (account == null) {
-            throw new CommandException(
-                    ExitCodes.BAD_CONFIGURATION,
+            throw CommandException.usage(
                     "ACCOUNT: found %s, expected replication, superuser, api or secret"
                             .formatted(
                                     name.matches("[A-Za-z]{1,15}")
@@ -91,24 +89,19 @@ final class RotateCommand extends DcsCommand {
     public void run(DcsOptions options) throws CommandException {
         RotatedAccount account = name == null ? null : account(name);
         DcsSettings settings = options.settings();
-        String scope = DcsOptions.scope(namedCluster(), settings);
-        ClusterView view = DcsOptions.read(settings, scope).view();
+        ClusterView view = DcsOptions.read(settings, namedCluster()).view();
         if (account != null) {
             PlanResult plan = RotationOperation.plan(account, view);
             if (dryRun.shows(this, output, plan)) {
                 return;
             }
-            Consumer<String> progress = output.isForPeople() ? this::print : _ -> {};
-            try (var client = new OperationClient(settings, scope, progress)) {
-                if (plan instanceof PlanResult.Planned planned) {
-                    client.run(
-                            RotationOperation.KIND,
-                            RotationOperation.parameters(account),
-                            planned,
-                            noWait);
-                } else {
-                    var _ = client.present(plan);
-                }
+            try (var client =
+                    new OperationClient(settings, namedCluster(), output.progress(this))) {
+                client.run(
+                        RotationOperation.KIND,
+                        RotationOperation.parameters(account),
+                        plan,
+                        noWait);
             }
         }
         if (account == null || !output.isForPeople()) {
@@ -164,13 +157,7 @@ final class RotateCommand extends DcsCommand {
                     "Print the password or the cluster secret that this node uses, whether or not it has been rotated.",
             footerHeading = "%nExamples:%n",
             footer = {"  tamada rotate show superuser"})
-    static final class ShowPassword extends DcsCommand {
-
-        @Option(
-                names = {"-h", "--help"},
-                usageHelp = true,
-                description = "Show this help message and exit.")
-        boolean help;
+    static final class ShowPassword extends DcsSubcommand {
 
         @Parameters(
                 paramLabel = "ACCOUNT",

@@ -2,11 +2,10 @@ package io.tamada.features.rotation;
 
 import io.tamada.command.AnyCluster;
 import io.tamada.command.ApiClient;
-import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
+import io.tamada.command.DcsSubcommand;
 import io.tamada.command.DocumentFormatOption;
-import io.tamada.command.ExitCodes;
 import io.tamada.command.MemberApi;
 import io.tamada.command.NodeOnly;
 import io.tamada.command.TextTable;
@@ -42,7 +41,7 @@ import picocli.CommandLine.Option;
         },
         footerHeading = "%nExamples:%n",
         footer = {"  tamada rotate secret", "  tamada rotate secret --finish"})
-final class RotateSecretCommand extends DcsCommand {
+final class RotateSecretCommand extends DcsSubcommand {
 
     private static final String AFTER_START =
             """
@@ -87,12 +86,6 @@ final class RotateSecretCommand extends DcsCommand {
             """;
 
     @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Show this help message and exit.")
-    boolean help;
-
-    @Option(
             names = "--finish",
             description =
                     "Switch to the new secret, and stop trusting the previous CA. Clients that lack the new CA certificate can no longer connect. Default: start a rotation.")
@@ -116,8 +109,7 @@ final class RotateSecretCommand extends DcsCommand {
     @Override
     public void run(DcsOptions options) throws CommandException {
         if (Stream.of(finish, cancel, status).filter(given -> given).count() > 1) {
-            throw new CommandException(
-                    ExitCodes.BAD_CONFIGURATION,
+            throw CommandException.usage(
                     "--finish, --cancel and --status: found several, expected at most one");
         }
         DcsSettings settings = options.settings();
@@ -134,7 +126,7 @@ final class RotateSecretCommand extends DcsCommand {
                         this,
                         "Clients that lack the new CA certificate can no longer connect. Continue?");
             }
-            Consumer<String> progress = output.isForPeople() ? this::print : _ -> {};
+            Consumer<String> progress = output.progress(this);
             try (var client = new OperationClient(settings, scope, progress)) {
                 client.run(SecretRotationPlan.KIND, plan.parameters(), plan.planned(), noWait);
             }

@@ -7,7 +7,6 @@ import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.ExitCodes;
 import io.tamada.command.MemberApi;
 import io.tamada.config.AgentSettings;
-import io.tamada.config.DcsSettings;
 import io.tamada.features.api.Diagnosis;
 import io.tamada.features.clusters.shared.Changeover;
 import io.tamada.features.operations.command.NoWaitOption;
@@ -86,8 +85,7 @@ record ChangeoverClient(DcsOptions options) {
         progress.accept(
                 "It continues if you interrupt this command. To stop it, run: tamada operation cancel %s\n"
                         .formatted(started.id()));
-        DcsSettings host = options.host().settings();
-        try (var client = new OperationClient(host, DcsOptions.scope(null, host), progress)) {
+        try (var client = new OperationClient(options.host().settings(), null, progress)) {
             client.await(started.id());
             return client.document(started.id());
         }

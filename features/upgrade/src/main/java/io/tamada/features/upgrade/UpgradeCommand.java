@@ -7,8 +7,8 @@ import io.tamada.command.CommandGroup;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
+import io.tamada.command.DcsSubcommand;
 import io.tamada.command.DocumentFormatOption;
-import io.tamada.command.ExitCodes;
 import io.tamada.command.HelpGroup;
 import io.tamada.command.MemberApi;
 import io.tamada.command.ShellWord;
@@ -25,9 +25,9 @@ import io.tamada.features.operations.model.PlanResult;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.Unaudited;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -58,8 +58,6 @@ final class UpgradeCommand extends DcsCommand {
             "Major version of PostgreSQL, which must be installed on every member.";
     private static final String ACCEPT_HELP =
             "Difference in spite of which a changeover proceeds, by the name that the check prints. Can be repeated. Default: every difference stops the changeover.";
-    private static final String CONFIRM_HELP =
-            "Name of the cluster, or after a changeover of the replaced cluster, to confirm the command in a script. Default: the command prompts for the name.";
 
     /// Routine operations that end by themselves, and hold a lock that an upgrade needs.
     private static final Set<String> ROUTINE_OPERATIONS = Set.of("backup", "backup-proof");
@@ -77,13 +75,7 @@ final class UpgradeCommand extends DcsCommand {
 
     /// The options and the work that all subcommands have in common.
     @AnyCluster
-    abstract static class UpgradeSubcommand extends DcsCommand {
-
-        @Option(
-                names = {"-h", "--help"},
-                usageHelp = true,
-                description = "Show this help message and exit.")
-        boolean help;
+    abstract static class UpgradeSubcommand extends DcsSubcommand {
 
         @Mixin DocumentFormatOption output = new DocumentFormatOption();
 
@@ -95,13 +87,8 @@ final class UpgradeCommand extends DcsCommand {
             return DcsOptions.readExisting(options.settings(), scope(options));
         }
 
-        /// Shows the progress, unless the output is for a program.
-        Consumer<String> progress() {
-            return output.isForPeople() ? this::print : _ -> {};
-        }
-
         OperationClient client(DcsOptions options) throws CommandException {
-            return new OperationClient(options.settings(), scope(options), progress());
+            return new OperationClient(options.settings(), scope(options), output.progress(this));
         }
 
         /// Runs an operation of a changeover, which belongs to the host cluster.
@@ -110,55 +97,15 @@ final class UpgradeCommand extends DcsCommand {
             omitClusterNote(options);
             print(
                     output.write(
-                            new ChangeoverClient(options).run(kind, parameters, noWait, progress()),
+                            new ChangeoverClient(options)
+                                    .run(kind, parameters, noWait, output.progress(this)),
                             ""));
-        }
-
-        /// Requires the operator to give the name of the cluster whose data is discarded.
-        void requireName(String name, @Nullable String confirmation) throws CommandException {
-            if (confirmation != null && !confirmation.equals(name)) {
-                throw new CommandException(
-                        ExitCodes.BAD_CONFIGURATION,
-                        "--confirm: found '%.80s', expected the name of the cluster, %s"
-                                .formatted(confirmation, name));
-            } else if (confirmation == null
-                    && !dialogue()
-                            .prompt("Type %s to continue".formatted(name), null)
-                            .equals(name)) {
-                throw new CommandException(
-                        1, "That is not the name of the cluster. Nothing was changed.");
-            }
         }
 
         void printDocument(DcsOptions options) throws CommandException {
             if (!output.isForPeople()) {
                 print(output.write(UpgradeStatus.of(scope(options), view(options)), ""));
             }
-        }
-
-        /// Runs an operation that discards data, after the operator has given the cluster's name.
-        void runConfirmed(
-                DcsOptions options,
-                String kind,
-                PlanResult plan,
-                @Nullable String confirmation,
-                NoWaitOption noWait,
-                DryRunOption dryRun)
-                throws CommandException {
-            if (dryRun.shows(this, output, plan)) {
-                return;
-            }
-            try (OperationClient client = client(options)) {
-                PlanResult.Planned planned = client.present(plan);
-                if (planned != null) {
-                    requireName(scope(options), confirmation);
-                    if (planned.locks().contains(UpgradeBackups.LOCK)) {
-                        client.awaitOthers(ROUTINE_OPERATIONS);
-                    }
-                    client.run(kind, ApiJson.MAPPER.createObjectNode(), planned, noWait);
-                }
-            }
-            printDocument(options);
         }
     }
 
@@ -189,16 +136,11 @@ final class UpgradeCommand extends DcsCommand {
         public void run(DcsOptions options) throws CommandException {
             var request = new UpgradeRequest(major);
             UpgradeAssessment assessment;
-            try (var client = new OperationClient(options.settings(), scope(options), _ -> {})) {
-                PlanResult.Planned plan =
-                        Objects.requireNonNull(
-                                client.present(UpgradeCheckOperation.plan(request, view(options))));
+            try (OperationClient client = client(options)) {
+                PlanResult plan = UpgradeCheckOperation.plan(request, view(options));
                 assessment =
                         UpgradeAssessment.of(
-                                client.runQuietly(
-                                        UpgradeCheckOperation.KIND,
-                                        ApiJson.MAPPER.valueToTree(request),
-                                        plan));
+                                client.runQuietly(UpgradeCheckOperation.KIND, request, plan));
             }
             if (InPlaceUpgradeOperation.plan(request, view(options))
                     instanceof PlanResult.NotPossible(String reason)) {
@@ -335,8 +277,7 @@ final class UpgradeCommand extends DcsCommand {
                 runChangeover(options);
                 return;
             } else if (name != null || plan != null || nodes != null || accept != null) {
-                throw new CommandException(
-                        ExitCodes.BAD_CONFIGURATION,
+                throw CommandException.usage(
                         "options: found --name, --plan, --nodes or --accept, expected --changeover with them");
             }
             var request = new UpgradeRequest(major);
@@ -356,13 +297,67 @@ final class UpgradeCommand extends DcsCommand {
                         this,
                         "Stop all servers of %s, and upgrade them to PostgreSQL %d?"
                                 .formatted(scope(options), major));
-                client.run(
-                        InPlaceUpgradeOperation.KIND,
-                        ApiJson.MAPPER.valueToTree(request),
-                        planned,
-                        noWait);
+                client.run(InPlaceUpgradeOperation.KIND, request, planned, noWait);
             }
             printDocument(options);
+        }
+    }
+
+    /// A subcommand that ends an upgrade by discarding the data of one version.
+    abstract static class DiscardingSubcommand extends UpgradeSubcommand {
+
+        @Option(
+                names = "--confirm",
+                paramLabel = "NAME",
+                description =
+                        "Name of the cluster, or after a changeover of the replaced cluster, to confirm the command in a script. Default: the command prompts for the name.")
+        private @Nullable String confirmation;
+
+        @Mixin private DryRunOption dryRun = new DryRunOption();
+
+        @Mixin private NoWaitOption noWait = new NoWaitOption();
+
+        void endInPlace(DcsOptions options, String kind, PlanResult plan) throws CommandException {
+            if (dryRun.shows(this, output, plan)) {
+                return;
+            }
+            try (OperationClient client = client(options)) {
+                PlanResult.Planned planned = client.present(plan);
+                if (planned != null) {
+                    requireName(scope(options));
+                    if (planned.locks().contains(UpgradeBackups.LOCK)) {
+                        client.awaitOthers(ROUTINE_OPERATIONS);
+                    }
+                    client.run(kind, Map.of(), planned, noWait);
+                }
+            }
+            printDocument(options);
+        }
+
+        void endChangeover(
+                DcsOptions options, String kind, Changeover.ChangeoverEnding ending, String effect)
+                throws CommandException {
+            if (dryRun.shows(this, output, effect)) {
+                return;
+            }
+            output.progress(this).accept(effect + "\n");
+            requireName(ending.replaced());
+            runOnHost(options, kind, ending, noWait);
+        }
+
+        /// Requires the operator to give the name of the cluster whose data is discarded.
+        private void requireName(String name) throws CommandException {
+            if (confirmation != null && !confirmation.equals(name)) {
+                throw CommandException.usage(
+                        "--confirm: found '%.80s', expected the name of the cluster, %s"
+                                .formatted(confirmation, name));
+            } else if (confirmation == null
+                    && !dialogue()
+                            .prompt("Type %s to continue".formatted(name), null)
+                            .equals(name)) {
+                throw new CommandException(
+                        1, "That is not the name of the cluster. Nothing was changed.");
+            }
         }
     }
 
@@ -372,10 +367,7 @@ final class UpgradeCommand extends DcsCommand {
                     "Delete the data that was kept from the former version. No rollback is possible afterward.",
             footerHeading = "%nExamples:%n",
             footer = {"  tamada upgrade confirm"})
-    static final class ConfirmUpgrade extends UpgradeSubcommand {
-
-        @Option(names = "--confirm", paramLabel = "NAME", description = CONFIRM_HELP)
-        private @Nullable String confirmation;
+    static final class ConfirmUpgrade extends DiscardingSubcommand {
 
         @Option(
                 names = "--skip-checks",
@@ -386,10 +378,6 @@ final class UpgradeCommand extends DcsCommand {
         @Option(names = "--force", hidden = true)
         private boolean force;
 
-        @Mixin private DryRunOption dryRun = new DryRunOption();
-
-        @Mixin private NoWaitOption noWait = new NoWaitOption();
-
         @Override
         public void run(DcsOptions options) throws CommandException {
             var changeover = UpgradeStatus.ChangeoverStatus.of(scope(options), view(options));
@@ -397,28 +385,18 @@ final class UpgradeCommand extends DcsCommand {
                 String effect =
                         "This deletes the data of the cluster %s, which %s has replaced. Its poolers then no longer serve the applications."
                                 .formatted(changeover.replaced(), changeover.replacement());
-                if (dryRun.shows(this, output, effect)) {
-                    return;
-                }
-                progress().accept(effect + "\n");
-                requireName(changeover.replaced(), confirmation);
-                runOnHost(
-                        options,
-                        Changeover.CONFIRM,
+                var ending =
                         new Changeover.ChangeoverEnding(
                                 changeover.replaced(),
                                 changeover.replacement(),
-                                force || skipsChecks),
-                        noWait);
-                return;
+                                force || skipsChecks);
+                endChangeover(options, Changeover.CONFIRM, ending, effect);
+            } else {
+                endInPlace(
+                        options,
+                        UpgradeConfirmOperation.KIND,
+                        UpgradeConfirmOperation.plan(view(options)));
             }
-            runConfirmed(
-                    options,
-                    UpgradeConfirmOperation.KIND,
-                    UpgradeConfirmOperation.plan(view(options)),
-                    confirmation,
-                    noWait,
-                    dryRun);
         }
     }
 
@@ -428,14 +406,7 @@ final class UpgradeCommand extends DcsCommand {
                     "Return to the data that was kept from the old version. Every change since the upgrade is lost.",
             footerHeading = "%nExamples:%n",
             footer = {"  tamada upgrade rollback"})
-    static final class RollBackUpgrade extends UpgradeSubcommand {
-
-        @Option(names = "--confirm", paramLabel = "NAME", description = CONFIRM_HELP)
-        private @Nullable String confirmation;
-
-        @Mixin private NoWaitOption noWait = new NoWaitOption();
-
-        @Mixin private DryRunOption dryRun = new DryRunOption();
+    static final class RollBackUpgrade extends DiscardingSubcommand {
 
         @Override
         public void run(DcsOptions options) throws CommandException {
@@ -444,28 +415,18 @@ final class UpgradeCommand extends DcsCommand {
                 String effect =
                         "The applications return to the cluster %s. Every change that they have made in %s is lost."
                                 .formatted(changeover.replaced(), changeover.replacement());
-                if (dryRun.shows(this, output, effect)) {
-                    return;
-                }
-                progress().accept(effect + "\n");
-                requireName(changeover.replaced(), confirmation);
-                runOnHost(
-                        options,
-                        Changeover.ROLL_BACK,
+                var ending =
                         new Changeover.ChangeoverEnding(
                                 changeover.replaced(),
                                 changeover.replacement(),
-                                /* force= */ false),
-                        noWait);
-                return;
+                                /* force= */ false);
+                endChangeover(options, Changeover.ROLL_BACK, ending, effect);
+            } else {
+                endInPlace(
+                        options,
+                        UpgradeRollbackOperation.KIND,
+                        UpgradeRollbackOperation.plan(view(options)));
             }
-            runConfirmed(
-                    options,
-                    UpgradeRollbackOperation.KIND,
-                    UpgradeRollbackOperation.plan(view(options)),
-                    confirmation,
-                    noWait,
-                    dryRun);
         }
     }
 }

@@ -1,25 +1,17 @@
 package io.tamada.features.backup.command;
 
 import io.tamada.command.AnyCluster;
-import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
-import io.tamada.command.ExitCodes;
+import io.tamada.command.DcsSubcommand;
 import io.tamada.features.backup.report.BackupDocument;
 import io.tamada.features.backup.report.BackupOverview;
 import java.util.List;
 import java.util.Locale;
-import picocli.CommandLine.Option;
 
-/// The options that all subcommands of `tamada backup` have.
+/// The base class of the subcommands of `tamada backup`.
 @AnyCluster
-abstract class BackupSubcommand extends DcsCommand {
-
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Show this help message and exit.")
-    boolean help;
+abstract class BackupSubcommand extends DcsSubcommand {
 
     abstract void run(ClusterBackups backups, DcsOptions store) throws CommandException;
 
@@ -44,8 +36,7 @@ abstract class BackupSubcommand extends DcsCommand {
                 return backup;
             }
         }
-        throw new CommandException(
-                ExitCodes.BAD_CONFIGURATION,
+        throw CommandException.usage(
                 "LABEL: found '%.80s', expected a label that tamada backup list shows"
                         .formatted(label));
     }

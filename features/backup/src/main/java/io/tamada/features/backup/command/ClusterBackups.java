@@ -19,14 +19,12 @@ import io.tamada.features.backup.report.BackupOverview;
 import io.tamada.features.operations.command.NoWaitOption;
 import io.tamada.features.operations.command.OperationClient;
 import io.tamada.features.operations.model.PlanResult;
-import io.tamada.rest.api.ApiJson;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -44,8 +42,12 @@ record ClusterBackups(DcsSettings settings, String scope, ClusterView view, Cons
     static ClusterBackups connect(DcsOptions store, @Nullable String cluster, Consumer<String> out)
             throws CommandException {
         DcsSettings settings = store.settings();
-        String scope = DcsOptions.scope(cluster, settings);
-        return new ClusterBackups(settings, scope, DcsOptions.read(settings, scope).view(), out);
+        DcsOptions.Cluster found = DcsOptions.read(settings, cluster);
+        return new ClusterBackups(settings, found.scope(), found.view(), out);
+    }
+
+    OperationClient operations() throws CommandException {
+        return new OperationClient(settings, scope, out);
     }
 
     ApiClient api() throws CommandException {
@@ -104,9 +106,9 @@ record ClusterBackups(DcsSettings settings, String scope, ClusterView view, Cons
     }
 
     /// Backups and proofs start by themselves, so a command waits for them instead of failing.
-    static void awaitRoutineWork(OperationClient client, NoWaitOption noWait)
+    static void awaitRoutineWork(OperationClient client, PlanResult plan, NoWaitOption noWait)
             throws CommandException {
-        if (noWait.waits()) {
+        if (plan instanceof PlanResult.Planned && noWait.waits()) {
             client.awaitOthers(ROUTINE_WORK);
         }
     }
@@ -114,11 +116,8 @@ record ClusterBackups(DcsSettings settings, String scope, ClusterView view, Cons
     /// Runs an operation that changes nothing, and returns its notes.
     Map<String, String> preview(String kind, Object parameters, PlanResult plan)
             throws CommandException {
-        try (var client = new OperationClient(settings, scope, _ -> {})) {
-            return client.runQuietly(
-                    kind,
-                    ApiJson.MAPPER.valueToTree(parameters),
-                    Objects.requireNonNull(client.present(plan)));
+        try (var client = operations()) {
+            return client.runQuietly(kind, parameters, plan);
         }
     }
 
@@ -127,7 +126,7 @@ record ClusterBackups(DcsSettings settings, String scope, ClusterView view, Cons
     void runBeforeFailingWork(String kind, Object parameters, PlanResult plan, NoWaitOption noWait)
             throws CommandException {
         ApiClient api = api();
-        try (var client = new OperationClient(settings, scope, out)) {
+        try (var client = operations()) {
             client.awaitOthers(
                     ROUTINE_WORK,
                     noWait.waits(),
@@ -149,23 +148,9 @@ record ClusterBackups(DcsSettings settings, String scope, ClusterView view, Cons
     /// Starts an operation and, unless `--no-wait` was given, shows its progress.
     void run(String kind, Object parameters, PlanResult plan, NoWaitOption noWait)
             throws CommandException {
-        try (var client = new OperationClient(settings, scope, out)) {
-            run(client, kind, parameters, plan, noWait);
-        }
-    }
-
-    static void run(
-            OperationClient client,
-            String kind,
-            Object parameters,
-            PlanResult plan,
-            NoWaitOption noWait)
-            throws CommandException {
-        if (plan instanceof PlanResult.Planned planned) {
-            awaitRoutineWork(client, noWait);
-            client.run(kind, ApiJson.MAPPER.valueToTree(parameters), planned, noWait);
-        } else {
-            var _ = client.present(plan);
+        try (var client = operations()) {
+            awaitRoutineWork(client, plan, noWait);
+            client.run(kind, parameters, plan, noWait);
         }
     }
 }

@@ -14,9 +14,7 @@ import io.tamada.features.backup.inplace.RestorePreview;
 import io.tamada.features.backup.recovery.RecoveryChoices;
 import io.tamada.features.operations.command.DryRunOption;
 import io.tamada.features.operations.command.NoWaitOption;
-import io.tamada.features.operations.command.OperationClient;
 import io.tamada.features.operations.model.PlanResult;
-import io.tamada.rest.api.ApiJson;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
@@ -52,10 +50,10 @@ final class InPlaceRestore {
     void run(OperatorCommand command, DcsOptions store, RestoreTargetOptions target)
             throws CommandException {
         if (!inPlace) {
-            throw invalid(
+            throw CommandException.usage(
                     "restore: found --confirm, --dry-run or --no-wait, expected them only with --in-place");
         } else if (target.target() instanceof RestoreTarget.Latest) {
-            throw invalid(
+            throw CommandException.usage(
                     "--at: found %s, expected the time, the LSN or the backup to which --in-place rolls the cluster back"
                             .formatted(target.hasTarget() ? "'latest'" : "nothing"));
         }
@@ -68,13 +66,12 @@ final class InPlaceRestore {
                         choices.settingsOrNull());
         ClusterBackups backups = ClusterBackups.connect(store, null, command::print);
         if (confirmation != null && !confirmation.equals(backups.scope())) {
-            throw invalid(
+            throw CommandException.usage(
                     "--confirm: found '%.80s', expected the name of the cluster, %s"
                             .formatted(confirmation, backups.scope()));
         }
         PlanResult plan = InPlaceRestoreOperation.plan(request, backups.view());
-        try (var client =
-                new OperationClient(backups.settings(), backups.scope(), command::print)) {
+        try (var client = backups.operations()) {
             if (plan instanceof PlanResult.Planned) {
                 command.print(describe(backups.scope(), request, preview(backups, request)));
             }
@@ -89,12 +86,8 @@ final class InPlaceRestore {
                 throw new CommandException(
                         1, "That is not the name of the cluster. Nothing was changed.");
             }
-            ClusterBackups.awaitRoutineWork(client, noWait);
-            client.run(
-                    InPlaceRestoreOperation.KIND,
-                    ApiJson.MAPPER.valueToTree(request),
-                    planned,
-                    noWait);
+            ClusterBackups.awaitRoutineWork(client, planned, noWait);
+            client.run(InPlaceRestoreOperation.KIND, request, planned, noWait);
         }
     }
 
@@ -120,7 +113,7 @@ final class InPlaceRestore {
                             throw new CommandException(1, member.name() + ": " + reason);
                 };
         if (preview.outsideWindow() != null) {
-            throw invalid(preview.outsideWindow());
+            throw CommandException.usage(preview.outsideWindow());
         } else if (preview.obstacle() != null) {
             throw new CommandException(1, preview.obstacle());
         }
@@ -145,9 +138,5 @@ final class InPlaceRestore {
                         preview.timeline(),
                         preview.backup(),
                         ReadableUnits.bytes(preview.databaseBytes()));
-    }
-
-    private static CommandException invalid(String message) {
-        return CommandException.usage(message);
     }
 }

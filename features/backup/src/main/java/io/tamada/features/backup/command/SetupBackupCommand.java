@@ -5,7 +5,6 @@ import io.tamada.command.ApiClient;
 import io.tamada.command.ApiResult;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
-import io.tamada.command.ExitCodes;
 import io.tamada.command.NodeOnly;
 import io.tamada.command.OperatorIdentity;
 import io.tamada.command.WatchOptions;
@@ -102,7 +101,7 @@ final class SetupBackupCommand extends BackupSubcommand {
         Repository repository = options.repository(location);
         String misplaced = RepositoryPlacement.problem(repository, store.agent());
         if (misplaced != null) {
-            throw new CommandException(ExitCodes.BAD_CONFIGURATION, misplaced);
+            throw CommandException.usage(misplaced);
         }
         if (!repository.isS3()
                 && store.agent() != null

@@ -7,7 +7,6 @@ import io.tamada.features.backup.proof.ProofOperation;
 import io.tamada.features.backup.recovery.RecoveryChoices;
 import io.tamada.features.operations.command.DryRunOption;
 import io.tamada.features.operations.command.NoWaitOption;
-import io.tamada.features.operations.command.OperationClient;
 import io.tamada.features.operations.model.PlanResult;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -43,14 +42,12 @@ final class VerifyBackupCommand extends BackupSubcommand {
         if (dryRun.shows(this, output, plan)) {
             return;
         }
-        try (var client = new OperationClient(backups.settings(), backups.scope(), backups.out())) {
-            ClusterBackups.run(
-                    client,
-                    ProofOperation.KIND,
-                    new ProofOperation.ProofRequest(
-                            false, choices.baseBackup(), choices.settingsOrNull()),
-                    plan,
-                    noWait);
+        var request =
+                new ProofOperation.ProofRequest(
+                        false, choices.baseBackup(), choices.settingsOrNull());
+        try (var client = backups.operations()) {
+            ClusterBackups.awaitRoutineWork(client, plan, noWait);
+            client.run(ProofOperation.KIND, request, plan, noWait);
             if (printsDocument() && plan instanceof PlanResult.Planned) {
                 print(output.write(client.started(), ""));
             }

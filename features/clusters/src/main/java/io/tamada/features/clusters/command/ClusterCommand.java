@@ -6,6 +6,7 @@ import io.tamada.command.CommandGroup;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
+import io.tamada.command.DcsSubcommand;
 import io.tamada.command.DedicatedFiles;
 import io.tamada.command.DocumentFormatOption;
 import io.tamada.command.ExitCodes;
@@ -14,7 +15,6 @@ import io.tamada.command.MemberApi;
 import io.tamada.command.RemoteCluster;
 import io.tamada.command.SynchronousValues;
 import io.tamada.config.AgentSettings;
-import io.tamada.config.DcsSettings;
 import io.tamada.config.NewCluster;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;
@@ -29,12 +29,10 @@ import io.tamada.features.operations.command.DryRunOption;
 import io.tamada.features.operations.command.NoWaitOption;
 import io.tamada.features.operations.command.OperationClient;
 import io.tamada.features.operations.model.PlanResult;
-import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.Problem;
 import io.tamada.rest.api.Unaudited;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -99,19 +97,13 @@ public final class ClusterCommand extends DcsCommand {
         String problem = ClusterRequest.nameProblem(name);
         // The name of the host cluster follows other rules.
         if (problem != null && !name.equals(options.settings().scope())) {
-            throw new CommandException(ExitCodes.BAD_CONFIGURATION, problem);
+            throw CommandException.usage(problem);
         }
         return get(options, ClusterInfo.PATH + "/" + name, ClusterInfo.class);
     }
 
     /// The options that all subcommands have.
-    abstract static class ClusterSubcommand extends DcsCommand {
-
-        @Option(
-                names = {"-h", "--help"},
-                usageHelp = true,
-                description = "Show this help message and exit.")
-        boolean help;
+    abstract static class ClusterSubcommand extends DcsSubcommand {
 
         @Mixin DocumentFormatOption output = new DocumentFormatOption();
 
@@ -128,17 +120,11 @@ public final class ClusterCommand extends DcsCommand {
                 PlanResult plan,
                 NoWaitOption noWait)
                 throws CommandException {
-            DcsSettings settings = options.settings();
-            Consumer<String> progress = output.isForPeople() ? this::print : _ -> {};
             try (var client =
-                    new OperationClient(settings, DcsOptions.scope(null, settings), progress)) {
-                if (plan instanceof PlanResult.Planned planned) {
-                    client.run(kind, ApiJson.MAPPER.valueToTree(request), planned, noWait);
-                    if (!noWait.waits()) {
-                        print(output.write(client.started(), ""));
-                    }
-                } else {
-                    var _ = client.present(plan);
+                    new OperationClient(options.settings(), null, output.progress(this))) {
+                client.run(kind, request, plan, noWait);
+                if (plan instanceof PlanResult.Planned && !noWait.waits()) {
+                    print(output.write(client.started(), ""));
                 }
             }
         }
@@ -195,8 +181,7 @@ public final class ClusterCommand extends DcsCommand {
                             && new DedicatedFiles(file, agent.postgresql().dataDirectory(), name)
                                             .config()
                                     != null)) {
-                throw new CommandException(
-                        ExitCodes.BAD_CONFIGURATION,
+                throw CommandException.usage(
                         "name: found '%s', which already exists, expected a new name"
                                 .formatted(name));
             }
@@ -322,8 +307,7 @@ public final class ClusterCommand extends DcsCommand {
         public void run(DcsOptions options) throws CommandException {
             ClusterInfo info = info(options, name);
             if (info.plan() == null) {
-                throw new CommandException(
-                        ExitCodes.BAD_CONFIGURATION,
+                throw CommandException.usage(
                         "name: found the host cluster, expected a dedicated cluster");
             }
             String obstacle = RemovalStep.obstacle(name, info.followers());
@@ -348,8 +332,7 @@ public final class ClusterCommand extends DcsCommand {
                                         null);
             }
             if (!typed.strip().equals(name)) {
-                throw new CommandException(
-                        ExitCodes.BAD_CONFIGURATION,
+                throw CommandException.usage(
                         "confirmation: found other text, expected the name of the cluster, %s. Nothing was changed."
                                 .formatted(name));
             }

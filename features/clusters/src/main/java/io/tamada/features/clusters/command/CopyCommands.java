@@ -2,7 +2,6 @@ package io.tamada.features.clusters.command;
 
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
-import io.tamada.command.ExitCodes;
 import io.tamada.command.YesOption;
 import io.tamada.features.backup.shared.RestoreTargetSyntax;
 import io.tamada.features.clusters.lifecycle.ClusterRequest;
@@ -56,8 +55,7 @@ final class CopyCommands {
         public void run(DcsOptions options) throws CommandException {
             String target = at == null ? null : RestoreTargetSyntax.installed().resolveTarget(at);
             if (at != null && target == null) {
-                throw new CommandException(
-                        ExitCodes.BAD_CONFIGURATION,
+                throw CommandException.usage(
                         "--at: found %s, expected %s"
                                 .formatted(
                                         ClusterRequest.quoted(at),
@@ -121,8 +119,7 @@ final class CopyCommands {
         @Override
         public void run(DcsOptions options) throws CommandException {
             if (ClusterCommand.info(options, name).source() == null) {
-                throw new CommandException(
-                        ExitCodes.BAD_CONFIGURATION,
+                throw CommandException.usage(
                         "name: found '%s', which follows no cluster, expected a follower"
                                 .formatted(name));
             }

@@ -37,10 +37,7 @@ final class CredentialCommands {
                 "  tamada db attach shop --app web",
                 "  tamada db attach events --app web --as ANALYTICS --read-only"
             })
-    static final class AttachApplication extends DbSubcommand {
-
-        @Parameters(paramLabel = "DATABASE", description = DbCommand.NAME_HELP)
-        private String name = "";
+    static final class AttachApplication extends DbSubcommand.SingleDatabaseCommand {
 
         @Option(
                 names = "--app",
@@ -84,10 +81,7 @@ final class CredentialCommands {
             description = "Revoke the login of an application, and end its sessions.",
             footerHeading = "%nExamples:%n",
             footer = {"  tamada db detach shop --app web"})
-    static final class DetachApplication extends DbSubcommand {
-
-        @Parameters(paramLabel = "DATABASE", description = DbCommand.NAME_HELP)
-        private String name = "";
+    static final class DetachApplication extends DbSubcommand.SingleDatabaseCommand {
 
         @Option(
                 names = "--app",
@@ -161,10 +155,7 @@ final class CredentialCommands {
                 "  tamada db rotate shop --app web --grace 1h",
                 "  tamada db rotate shop --finish"
             })
-    static final class RotateLogins extends DbSubcommand {
-
-        @Parameters(paramLabel = "DATABASE", description = DbCommand.NAME_HELP)
-        private String name = "";
+    static final class RotateLogins extends DbSubcommand.SingleDatabaseCommand {
 
         @Option(
                 names = "--app",

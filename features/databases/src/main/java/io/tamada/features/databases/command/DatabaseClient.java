@@ -96,7 +96,7 @@ final class DatabaseClient {
         try {
             return NameRule.check(field, name);
         } catch (ProblemException wrong) {
-            throw new CommandException(ExitCodes.BAD_CONFIGURATION, wrong.problem().detail());
+            throw CommandException.usage(wrong.problem().detail());
         }
     }
 

@@ -5,7 +5,6 @@ import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.DocumentFormatOption;
-import io.tamada.command.ExitCodes;
 import io.tamada.command.HelpGroup;
 import io.tamada.features.databases.connection.ClientDriver;
 import io.tamada.features.databases.connection.ConnectionDocument;
@@ -23,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /// The command `tamada db`, and the subcommands that create and show databases.
 @HelpGroup(CommandGroup.DATABASES)
@@ -74,10 +72,7 @@ public final class DbCommand extends DcsCommand {
                 "  tamada db create shop --dedicated --plan medium",
                 "  tamada db create legacy --adopt"
             })
-    static final class CreateDatabase extends DbSubcommand {
-
-        @Parameters(paramLabel = "DATABASE", description = NAME_HELP)
-        private String name = "";
+    static final class CreateDatabase extends DbSubcommand.SingleDatabaseCommand {
 
         @Option(
                 names = "--owner",
@@ -153,10 +148,7 @@ public final class DbCommand extends DcsCommand {
             description = "Show a database, its logins, and the clients that use each login.",
             footerHeading = "%nExamples:%n",
             footer = {"  tamada db show shop"})
-    static final class ShowDatabase extends DbSubcommand {
-
-        @Parameters(paramLabel = "DATABASE", description = NAME_HELP)
-        private String name = "";
+    static final class ShowDatabase extends DbSubcommand.SingleDatabaseCommand {
 
         @Mixin private DocumentFormatOption output = new DocumentFormatOption();
 
@@ -210,8 +202,7 @@ public final class DbCommand extends DcsCommand {
                         format == null ? document.variables() : document.jdbcUrls();
                 print(urls.get(choice.variable(document)) + "\n");
             } else if (choice.selector() != null) {
-                throw new CommandException(
-                        ExitCodes.BAD_CONFIGURATION,
+                throw CommandException.usage(
                         choice.selector()
                                 + ": found a format with all variables, expected no format or jdbc. For variables that only allow reading, run tamada db attach --read-only.");
             } else {

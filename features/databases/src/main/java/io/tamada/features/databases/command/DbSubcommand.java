@@ -1,22 +1,17 @@
 package io.tamada.features.databases.command;
 
-import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
+import io.tamada.command.DcsSubcommand;
 import io.tamada.features.databases.connection.ConnectionDocument;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /// The options that all subcommands of `tamada db` have.
-abstract class DbSubcommand extends DcsCommand {
-
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Show this help message and exit.")
-    boolean help;
+abstract class DbSubcommand extends DcsSubcommand {
 
     @Option(
             names = "--cluster",
@@ -26,6 +21,13 @@ abstract class DbSubcommand extends DcsCommand {
     private @Nullable String cluster;
 
     @Spec private @Nullable CommandSpec command;
+
+    /// A subcommand whose only argument is the name of a database.
+    abstract static class SingleDatabaseCommand extends DbSubcommand {
+
+        @Parameters(paramLabel = "DATABASE", description = DbCommand.NAME_HELP)
+        String name = "";
+    }
 
     abstract void run(DatabaseClient client, DcsOptions options) throws CommandException;
 

@@ -6,7 +6,6 @@ import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.DedicatedFiles;
 import io.tamada.command.DocumentFormatOption;
-import io.tamada.command.ExitCodes;
 import io.tamada.features.clusters.shared.HostedClusters;
 import io.tamada.features.databases.model.DatabaseRequest;
 import io.tamada.features.databases.report.DatabaseSummary;
@@ -58,12 +57,10 @@ final class DedicatedOptions {
     /// @throws CommandException if options for a cluster are given without `--dedicated`.
     boolean isWanted() throws CommandException {
         if (!dedicated && (plan != null || version != null || nodes != null)) {
-            throw new CommandException(
-                    ExitCodes.BAD_CONFIGURATION,
+            throw CommandException.usage(
                     "options: found --plan, --version or --nodes, expected --dedicated with them");
         } else if (!dedicated && dryRun.isGiven()) {
-            throw new CommandException(
-                    ExitCodes.BAD_CONFIGURATION,
+            throw CommandException.usage(
                     "--dry-run: found it alone, expected it only with --dedicated");
         }
         return dedicated;
@@ -85,16 +82,14 @@ final class DedicatedOptions {
         try {
             var _ = request.checked();
         } catch (ProblemException wrong) {
-            throw new CommandException(ExitCodes.BAD_CONFIGURATION, wrong.problem().detail());
+            throw CommandException.usage(wrong.problem().detail());
         }
         if (!DedicatedFiles.isName(cluster)) {
-            throw new CommandException(
-                    ExitCodes.BAD_CONFIGURATION,
+            throw CommandException.usage(
                     "--cluster: found no usable name for the cluster, expected "
                             + DedicatedFiles.EXPECTED_NAME);
         } else if (Boolean.TRUE.equals(request.adopt())) {
-            throw new CommandException(
-                    ExitCodes.BAD_CONFIGURATION,
+            throw CommandException.usage(
                     "options: found --adopt and --dedicated, expected only one of them");
         }
         var client = new DatabaseClient(options, null);
@@ -111,8 +106,7 @@ final class DedicatedOptions {
             }
         }
         if (named == null && !namesakes.isEmpty()) {
-            throw new CommandException(
-                    ExitCodes.BAD_CONFIGURATION,
+            throw CommandException.usage(
                     "database: found '%s', which exists in the cluster %s, expected a new name"
                             .formatted(request.name(), namesakes.getFirst().cluster()));
         }

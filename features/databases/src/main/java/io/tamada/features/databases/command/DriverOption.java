@@ -1,7 +1,6 @@
 package io.tamada.features.databases.command;
 
 import io.tamada.command.DcsOptions.CommandException;
-import io.tamada.command.ExitCodes;
 import io.tamada.features.databases.connection.ClientDriver;
 import io.tamada.features.databases.connection.ConnectionDocument;
 import io.tamada.features.databases.connection.ConnectionStrings;
@@ -54,8 +53,7 @@ final class DriverOption {
             if (url != null) {
                 variables.put(name, url);
             } else if (document.reserves(name)) {
-                throw new CommandException(
-                        ExitCodes.BAD_CONFIGURATION,
+                throw CommandException.usage(
                         "--for: found %1$s, which needs more than a URL in this cluster, expected another driver. To get the code, run tamada db url DATABASE --for %1$s."
                                 .formatted(driver.label()));
             }

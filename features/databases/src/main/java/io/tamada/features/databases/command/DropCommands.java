@@ -4,7 +4,6 @@ import io.tamada.command.ApiResult;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.DocumentFormatOption;
-import io.tamada.command.ExitCodes;
 import io.tamada.command.YesOption;
 import io.tamada.features.databases.report.DatabaseDetails;
 import io.tamada.features.databases.report.DatabaseDetails.DropStatus;
@@ -21,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /// The commands `tamada db drop` and `tamada db undrop`.
 final class DropCommands {
@@ -37,12 +35,9 @@ final class DropCommands {
             },
             footerHeading = "%nExamples:%n",
             footer = {"  tamada db drop shop", "  tamada db drop shop --now --yes"})
-    static final class DropDatabase extends DbSubcommand {
+    static final class DropDatabase extends DbSubcommand.SingleDatabaseCommand {
 
         private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
-
-        @Parameters(paramLabel = "DATABASE", description = DbCommand.NAME_HELP)
-        private String name = "";
 
         @Option(names = "--now", description = "Drop the database without the delay of 24 hours.")
         private boolean now;
@@ -95,8 +90,7 @@ final class DropCommands {
             }
             if (result instanceof ApiResult.Rejected(Problem problem)
                     && problem.code().equals(DropRequest.CONFIRMATION_REQUIRED)) {
-                throw new CommandException(
-                        ExitCodes.BAD_CONFIGURATION,
+                throw CommandException.usage(
                         "confirmation: found other text, expected the name of the cluster. Nothing was changed.");
             }
             DropStatus status = DatabaseClient.value(result);
@@ -191,10 +185,7 @@ final class DropCommands {
             description = "Enable a disabled database again, and cancel its drop.",
             footerHeading = "%nExamples:%n",
             footer = {"  tamada db undrop shop"})
-    static final class UndropDatabase extends DbSubcommand {
-
-        @Parameters(paramLabel = "DATABASE", description = DbCommand.NAME_HELP)
-        private String name = "";
+    static final class UndropDatabase extends DbSubcommand.SingleDatabaseCommand {
 
         @Mixin private DocumentFormatOption output = new DocumentFormatOption();
 

@@ -2,7 +2,6 @@ package io.tamada.features.databases.command;
 
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
-import io.tamada.command.ExitCodes;
 import io.tamada.command.RemoteCluster;
 import io.tamada.features.databases.connection.ConnectionDocument;
 import io.tamada.features.databases.model.ConnectionVariable;
@@ -68,8 +67,7 @@ final class ProgramCommands {
                         .filter(name -> !ConnectionVariable.isDirectUrl(name, managed.keySet()))
                         .toList();
         if (!overridden.isEmpty()) {
-            throw new CommandException(
-                    ExitCodes.BAD_CONFIGURATION,
+            throw CommandException.usage(
                     "environment: found %s set to a different value, expected it to be unset, because Tamada manages the variables of an attachment. Run: unset %s"
                             .formatted(
                                     String.join(", ", overridden), String.join(" ", overridden)));

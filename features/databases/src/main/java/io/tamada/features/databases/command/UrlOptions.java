@@ -1,7 +1,6 @@
 package io.tamada.features.databases.command;
 
 import io.tamada.command.DcsOptions.CommandException;
-import io.tamada.command.ExitCodes;
 import io.tamada.features.databases.connection.ConnectionDocument;
 import io.tamada.features.databases.model.ConnectionVariable;
 import io.tamada.features.databases.model.QueryString;
@@ -46,8 +45,7 @@ final class UrlOptions {
 
     String path() throws CommandException {
         if (readOnly && direct) {
-            throw new CommandException(
-                    ExitCodes.BAD_CONFIGURATION,
+            throw CommandException.usage(
                     "--direct: found --read-only too, expected only one of them. An application that is attached with --read-only has a direct URL that only reads.");
         }
         return QueryString.with(

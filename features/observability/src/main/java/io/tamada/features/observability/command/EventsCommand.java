@@ -3,7 +3,6 @@ package io.tamada.features.observability.command;
 import io.tamada.command.CommandGroup;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
-import io.tamada.command.ExitCodes;
 import io.tamada.command.FormatOption;
 import io.tamada.command.HelpGroup;
 import io.tamada.command.LeaderHistory;
@@ -93,8 +92,7 @@ public final class EventsCommand extends DcsCommand {
     public void run(DcsOptions store) throws DcsOptions.CommandException {
         names.addAll(memberOption.names());
         if (lines < 1) {
-            throw new DcsOptions.CommandException(
-                    ExitCodes.BAD_CONFIGURATION,
+            throw DcsOptions.CommandException.usage(
                     "--lines: found " + lines + ", expected a number of at least 1");
         }
         if (shared || ofCluster || follows) {
@@ -116,8 +114,7 @@ public final class EventsCommand extends DcsCommand {
 
     private void showCluster(DcsSettings settings) throws DcsOptions.CommandException {
         if (fromFile || !(output.format().isForPeople() || output.format() == OutputFormat.JSON)) {
-            throw new DcsOptions.CommandException(
-                    ExitCodes.BAD_CONFIGURATION,
+            throw DcsOptions.CommandException.usage(
                     "--shared, --follow: found --file or an unsupported format, expected the default format or -f json, without --file");
         }
         EventLog log = ClusterEvents.read(settings);
@@ -150,8 +147,7 @@ public final class EventsCommand extends DcsCommand {
     private void readFile(DcsOptions store, EventRows rows) throws DcsOptions.CommandException {
         AgentSettings agent = store.agent();
         if (agent == null) {
-            throw new DcsOptions.CommandException(
-                    ExitCodes.BAD_CONFIGURATION,
+            throw DcsOptions.CommandException.usage(
                     "--file: expected the configuration file of this node's agent (-c)");
         }
         Path directory = InstanceSettings.stateDirectoryOf(agent.postgresql().dataDirectory());
@@ -169,7 +165,7 @@ public final class EventsCommand extends DcsCommand {
 
     private void query(DcsOptions store, EventRows rows) throws DcsOptions.CommandException {
         DcsSettings settings = store.settings();
-        DcsOptions.Cluster cluster = DcsOptions.read(settings, DcsOptions.scope(null, settings));
+        DcsOptions.Cluster cluster = DcsOptions.read(settings, null);
         MemberApi api = new MemberApi(settings);
         List<LeaderTerm> terms = LeaderHistory.read(settings, cluster.scope());
         SortedSet<String> wanted = new TreeSet<>(names);

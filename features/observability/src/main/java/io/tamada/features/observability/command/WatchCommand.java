@@ -76,9 +76,7 @@ public final class WatchCommand extends DcsCommand {
 
     private static List<Member> members(DcsOptions store) throws CommandException {
         try {
-            return DcsOptions.read(store.settings(), DcsOptions.scope(null, store.settings()))
-                    .view()
-                    .members();
+            return DcsOptions.read(store.settings(), null).view().members();
         } catch (CommandException failure) {
             return MembersWithoutDcs.after(failure, store);
         }

@@ -2,6 +2,7 @@ package io.tamada.features.operations.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.command.ApiResult;
+import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.OperatorIdentity;
 import io.tamada.command.RemoteCluster;
@@ -18,6 +19,7 @@ import io.tamada.features.operations.runner.OperationDispatcher;
 import io.tamada.features.operations.store.OperationStore;
 import io.tamada.features.operations.store.OperationStoreException;
 import io.tamada.features.operations.store.StoredOperation;
+import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.Problem;
 import java.time.Duration;
 import java.time.Instant;
@@ -59,17 +61,14 @@ public final class OperationClient implements AutoCloseable {
     private @Nullable String startedId;
     private Set<String> awaitedKinds = Set.of();
 
+    /// @param cluster null for the cluster in the configuration file.
     /// @param out receives the progress, in whole lines.
-    public OperationClient(DcsSettings settings, String scope, Consumer<String> out)
+    public OperationClient(DcsSettings settings, @Nullable String cluster, Consumer<String> out)
             throws CommandException {
+        var keys = new ClusterKeys(settings.namespace(), DcsOptions.scope(cluster, settings));
         this.settings = settings;
         this.etcd = StoreConnection.open(settings);
-        this.store =
-                new OperationStore(
-                        etcd.kv(),
-                        new ClusterKeys(settings.namespace(), scope),
-                        InstantSource.system(),
-                        REQUEST_TIMEOUT);
+        this.store = new OperationStore(etcd.kv(), keys, InstantSource.system(), REQUEST_TIMEOUT);
         this.out = out;
     }
 
@@ -99,29 +98,35 @@ public final class OperationClient implements AutoCloseable {
     }
 
     /// Starts the operation and, unless `--no-wait` was given, shows its progress until it
-    /// finishes.
+    /// finishes. If there is nothing to do, it only prints that.
     ///
+    /// @param parameters a JSON object, or the record that it represents.
     /// @throws CommandException if the operation is refused, or does not succeed.
-    public void run(String kind, JsonNode parameters, PlanResult.Planned plan, NoWaitOption noWait)
+    public void run(String kind, Object parameters, PlanResult plan, NoWaitOption noWait)
             throws CommandException {
-        String id = begin(kind, parameters, plan);
+        if (!(plan instanceof PlanResult.Planned planned)) {
+            var _ = present(plan);
+            return;
+        }
+        String id = begin(kind, ApiJson.MAPPER.valueToTree(parameters), planned);
         startedId = id;
         out.accept("Started operation %s (%s).\n".formatted(id, kind));
         if (noWait.waits()) {
             out.accept(
                     "It continues if you interrupt this command. To stop it, run: tamada operation cancel %s\n"
                             .formatted(id));
-            requireState(follow(id, null), OperationState.SUCCEEDED);
+            await(id);
         }
     }
 
     /// Runs an operation without showing its progress, and returns the notes that it has made.
     ///
     /// @throws CommandException if the operation is refused, or does not succeed.
-    public Map<String, String> runQuietly(String kind, JsonNode parameters, PlanResult.Planned plan)
+    public Map<String, String> runQuietly(String kind, Object parameters, PlanResult plan)
             throws CommandException {
-        StoredOperation finished =
-                poll(begin(kind, parameters, plan), null, stored -> !stored.isActive());
+        PlanResult.Planned planned = Objects.requireNonNull(present(plan, _ -> {}));
+        String id = begin(kind, ApiJson.MAPPER.valueToTree(parameters), planned);
+        StoredOperation finished = poll(id, null, stored -> !stored.isActive());
         if (finished.operation().state() != OperationState.SUCCEEDED) {
             requireState(finished, OperationState.SUCCEEDED);
         }
@@ -134,7 +139,7 @@ public final class OperationClient implements AutoCloseable {
     }
 
     public OperationDocument document(String id) throws CommandException {
-        return OperationDocument.of(existing(id, request(operations -> operations.find(id))));
+        return OperationDocument.of(find(id));
     }
 
     /// Shows the progress of an operation until it finishes.
@@ -239,13 +244,9 @@ public final class OperationClient implements AutoCloseable {
             return existing(
                     id, repeat(operations -> operations.cancel(id, OperatorIdentity.name())));
         }
-        String path =
-                "%s/%s/cancel"
-                        .formatted(
-                                OperationDocument.PATH,
-                                existing(id, request(operations -> operations.find(id))).id());
+        String path = "%s/%s/cancel".formatted(OperationDocument.PATH, find(id).id());
         var _ = RemoteCluster.send(settings, "POST", path, Map.of(), OperationDocument.class);
-        return existing(id, request(operations -> operations.find(id)));
+        return find(id);
     }
 
     private OperationStore.StartResult start(DurableOperation operation, PlanResult.Planned plan)
@@ -355,6 +356,10 @@ public final class OperationClient implements AutoCloseable {
 
     private static boolean hasPassed(@Nullable Duration time, long sinceNanos) {
         return time != null && System.nanoTime() - sinceNanos >= time.toNanos();
+    }
+
+    StoredOperation find(String id) throws CommandException {
+        return existing(id, request(operations -> operations.find(id)));
     }
 
     static StoredOperation existing(String id, @Nullable StoredOperation stored)

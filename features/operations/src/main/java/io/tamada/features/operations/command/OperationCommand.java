@@ -1,16 +1,17 @@
 package io.tamada.features.operations.command;
 
+import io.tamada.command.ClusterArgument;
 import io.tamada.command.CommandGroup;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
+import io.tamada.command.DcsSubcommand;
 import io.tamada.command.FormatOption;
 import io.tamada.command.HelpGroup;
 import io.tamada.command.OperatorIdentity;
 import io.tamada.command.OutputFormat;
 import io.tamada.command.TimeOption;
 import io.tamada.command.YesOption;
-import io.tamada.config.DcsSettings;
 import io.tamada.features.operations.model.OperationState;
 import io.tamada.features.operations.store.OperationStore;
 import io.tamada.features.operations.store.StoredOperation;
@@ -55,25 +56,9 @@ public final class OperationCommand extends DcsCommand {
 
     private static String list(DcsOptions store, @Nullable String cluster, OutputFormat format)
             throws CommandException {
-        try (OperationClient client = connect(store, cluster, _ -> {})) {
+        try (var client = new OperationClient(store.settings(), cluster, _ -> {})) {
             return OperationText.list(client.request(OperationStore::list), format);
         }
-    }
-
-    private static OperationClient connect(
-            DcsOptions store, @Nullable String cluster, Consumer<String> out)
-            throws CommandException {
-        DcsSettings settings = store.settings();
-        return new OperationClient(settings, DcsOptions.scope(cluster, settings), out);
-    }
-
-    abstract static class OperationSubcommand extends DcsCommand {
-
-        @Option(
-                names = {"-h", "--help"},
-                usageHelp = true,
-                description = "Show this help message and exit.")
-        boolean help;
     }
 
     @Unaudited
@@ -82,24 +67,20 @@ public final class OperationCommand extends DcsCommand {
             description = "List the active operations and the most recent finished ones.",
             footerHeading = "%nExamples:%n",
             footer = {"  tamada operation list", "  tamada operation list --format json"})
-    static final class ListOperations extends OperationSubcommand {
+    static final class ListOperations extends DcsSubcommand {
 
-        @Parameters(
-                arity = "0..1",
-                paramLabel = "CLUSTER",
-                description = "Name of the cluster. Default: scope in the configuration file.")
-        private @Nullable String cluster;
+        @Mixin private ClusterArgument cluster = new ClusterArgument();
 
         @Mixin private FormatOption output = new FormatOption();
 
         @Override
         public void run(DcsOptions store) throws CommandException {
-            print(list(store, cluster, output.format()));
+            print(list(store, cluster.name, output.format()));
         }
     }
 
     /// A subcommand that works on one operation.
-    abstract static class SingleOperationCommand extends OperationSubcommand {
+    abstract static class SingleOperationCommand extends DcsSubcommand {
 
         @Parameters(
                 arity = "1..2",
@@ -118,8 +99,11 @@ public final class OperationCommand extends DcsCommand {
         public void run(DcsOptions store) throws CommandException {
             // Progress must not be mixed into output that a program reads.
             Consumer<String> progress = output.format().isForPeople() ? this::print : _ -> {};
-            try (OperationClient client =
-                    connect(store, names.size() > 1 ? names.getFirst() : null, progress)) {
+            try (var client =
+                    new OperationClient(
+                            store.settings(),
+                            names.size() > 1 ? names.getFirst() : null,
+                            progress)) {
                 run(client, names.getLast().strip().toLowerCase(Locale.ROOT));
             }
         }
@@ -141,10 +125,7 @@ public final class OperationCommand extends DcsCommand {
 
         @Override
         void run(OperationClient client, String id) throws CommandException {
-            print(
-                    OperationText.show(
-                            OperationClient.existing(id, client.request(store -> store.find(id))),
-                            output.format()));
+            print(OperationText.show(client.find(id), output.format()));
         }
     }
 
@@ -221,7 +202,7 @@ public final class OperationCommand extends DcsCommand {
         }
 
         private void abandon(OperationClient client, String id) throws CommandException {
-            if (!OperationClient.existing(id, client.request(store -> store.find(id))).isActive()) {
+            if (!client.find(id).isActive()) {
                 throw new CommandException(1, "Operation %s has already finished.".formatted(id));
             }
             if (!yes.confirms(

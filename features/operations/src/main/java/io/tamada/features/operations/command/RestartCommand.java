@@ -13,6 +13,7 @@ import io.tamada.core.member.Member;
 import io.tamada.features.operations.model.PlanResult;
 import io.tamada.features.operations.restart.RollingRestartOptions;
 import io.tamada.features.operations.restart.RollingRestartPlanner;
+import io.tamada.rest.api.ApiJson;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -234,7 +235,8 @@ public final class RestartCommand extends MembersCommand {
             if (when != null && (force || replacesScheduled) && member.scheduledRestart() != null) {
                 place.api().send(member, "DELETE", "/restart", "");
             }
-            MemberApi.MemberApiResponse answer = api.send(member, "POST", "/restart", json(body));
+            MemberApi.MemberApiResponse answer =
+                    api.send(member, "POST", "/restart", ApiJson.text(body));
             // A conditional restart whose condition is not met is not a failure.
             good &= answer.isSuccess() || answer.text().contains(NOT_DUE);
             print(describe(member, answer) + "\n");

@@ -6,7 +6,6 @@ import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.DocumentFormatOption;
-import io.tamada.command.ExitCodes;
 import io.tamada.command.YesOption;
 import io.tamada.core.time.Durations;
 import io.tamada.features.operations.command.NoWaitOption;
@@ -71,7 +70,7 @@ abstract class ChangeCommand extends DcsCommand {
             print(output.write(plan, TopologyText.plan(plan)));
             return;
         }
-        report(TopologyText.plan(plan) + "\n");
+        output.progress(this).accept(TopologyText.plan(plan) + "\n");
         yes.require(this, "Continue?");
         var started =
                 TopologyClient.value(
@@ -86,9 +85,10 @@ abstract class ChangeCommand extends DcsCommand {
                                     .formatted(id)));
             return;
         }
-        report(
-                "Started operation %s. It continues if you interrupt this command. To roll it back, run: tamada operation cancel %1$s\n"
-                        .formatted(id));
+        output.progress(this)
+                .accept(
+                        "Started operation %s. It continues if you interrupt this command. To roll it back, run: tamada operation cancel %1$s\n"
+                                .formatted(id));
         try (OperationClient operations = client.operations(line -> progress(line, client))) {
             await(operations, id);
         }
@@ -116,14 +116,8 @@ abstract class ChangeCommand extends DcsCommand {
         }
     }
 
-    private void report(String text) {
-        if (output.isForPeople()) {
-            print(text);
-        }
-    }
-
     private void progress(String line, TopologyClient client) {
-        report(line);
+        output.progress(this).accept(line);
         if (line.contains(TopologyOperation.JOIN_HINT)) {
             String advice;
             try {
@@ -143,8 +137,7 @@ abstract class ChangeCommand extends DcsCommand {
     static @Nullable Long seconds(String option, @Nullable String text) throws CommandException {
         Duration time = text == null ? null : Durations.parse(text);
         if (text != null && time == null) {
-            throw new CommandException(
-                    ExitCodes.BAD_CONFIGURATION,
+            throw CommandException.usage(
                     "%s: found '%s', expected a time such as 30s or 1h".formatted(option, text));
         }
         return time == null ? null : time.toSeconds();

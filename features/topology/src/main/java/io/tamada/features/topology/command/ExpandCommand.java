@@ -5,8 +5,8 @@ import io.tamada.command.CommandGroup;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
+import io.tamada.command.DcsSubcommand;
 import io.tamada.command.DocumentFormatOption;
-import io.tamada.command.ExitCodes;
 import io.tamada.command.HelpGroup;
 import io.tamada.command.SynchronousValues;
 import io.tamada.config.NewCluster;
@@ -150,8 +150,7 @@ public final class ExpandCommand extends DcsCommand {
 
         final TopologyRequest request(String change) throws CommandException {
             if (synchronous != null && replication != null) {
-                throw new CommandException(
-                        ExitCodes.BAD_CONFIGURATION,
+                throw CommandException.usage(
                         "--synchronous: found --replication too, expected only one of them");
             }
             return TopologyRequestBuilder.builder(TopologyRequest.of(change))
@@ -244,8 +243,7 @@ public final class ExpandCommand extends DcsCommand {
                             ? Long.valueOf(-1)
                             : new SettingType.SizeType(true).parse(text);
             if (bytes == null) {
-                throw new CommandException(
-                        ExitCodes.BAD_CONFIGURATION,
+                throw CommandException.usage(
                         "--maximum-lag: found '%s', expected a size such as 10MB, or unlimited"
                                 .formatted(text));
             }
@@ -263,13 +261,7 @@ public final class ExpandCommand extends DcsCommand {
             },
             footerHeading = "%nExamples:%n",
             footer = {"  tamada expand join-command"})
-    static final class PrintInvitation extends DcsCommand {
-
-        @Option(
-                names = {"-h", "--help"},
-                usageHelp = true,
-                description = "Show this help message and exit.")
-        boolean help;
+    static final class PrintInvitation extends DcsSubcommand {
 
         @Override
         public void run(DcsOptions store) throws CommandException {

@@ -4,7 +4,6 @@ import io.tamada.command.ApiClient;
 import io.tamada.command.ApiResult;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
-import io.tamada.command.ExitCodes;
 import io.tamada.command.MemberApi;
 import io.tamada.config.DcsSettings;
 import io.tamada.core.cluster.ClusterView;
@@ -82,8 +81,7 @@ final class TopologyClient {
             case ApiResult.Succeeded<T>(T value) -> value;
             case ApiResult.Rejected<T>(Problem problem) ->
                     throw problem.code().equals("invalid_request")
-                            ? new CommandException(
-                                    ExitCodes.BAD_CONFIGURATION, withOptionName(problem.detail()))
+                            ? CommandException.usage(withOptionName(problem.detail()))
                             : new CommandException(1, problem.detail());
             case ApiResult.Unanswered<T>(String reason, boolean mayBeDone) ->
                     throw new CommandException(
