@@ -60,10 +60,6 @@ final class DemoNode {
         return restPort;
     }
 
-    Path log() {
-        return log;
-    }
-
     void start() throws DemoFailure {
         agent = DemoProcess.start(name, account, root.resolve(name), log, command);
         down = false;

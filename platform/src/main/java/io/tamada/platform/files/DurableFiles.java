@@ -111,9 +111,7 @@ public final class DurableFiles {
             throws IOException {
         Path temporary = file.resolveSibling(file.getFileName() + ".tamada-new");
         Files.deleteIfExists(temporary);
-        Files.createFile(
-                temporary,
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(OWNER_ONLY)));
+        Files.createFile(temporary, PRIVATE_FILE);
         write(temporary, content);
         // The mode is set explicitly so that it does not depend on the umask.
         Files.setPosixFilePermissions(temporary, mode);

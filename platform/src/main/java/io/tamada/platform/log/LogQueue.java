@@ -58,12 +58,6 @@ final class LogQueue extends Handler {
         }
     }
 
-    LogSink sink() {
-        synchronized (lock) {
-            return output.sink();
-        }
-    }
-
     /// Returns the number of queued records, including the one that is being written.
     int size() {
         synchronized (lock) {

@@ -1,5 +1,6 @@
 package io.tamada.platform.os;
 
+import io.tamada.platform.files.DurableFiles;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -167,10 +168,7 @@ public final class Privileges {
             missing.push(path);
         }
         for (Path path : missing) {
-            Files.createDirectory(
-                    path,
-                    PosixFilePermissions.asFileAttribute(
-                            PosixFilePermissions.fromString("rwx------")));
+            Files.createDirectory(path, DurableFiles.PRIVATE_DIRECTORY);
             take(path, owner);
             if (!path.equals(directory)) {
                 Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwxr-xr-x"));

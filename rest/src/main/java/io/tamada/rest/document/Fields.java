@@ -18,10 +18,6 @@ final class Fields {
         return value > 0 ? Long.valueOf(value) : null;
     }
 
-    static @Nullable String unlessEmpty(String text) {
-        return text.isEmpty() ? null : text;
-    }
-
     static <T> @Nullable List<T> unlessEmpty(List<T> list) {
         return list.isEmpty() ? null : list;
     }

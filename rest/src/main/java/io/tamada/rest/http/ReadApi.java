@@ -94,10 +94,6 @@ public final class ReadApi {
         return header;
     }
 
-    public AgentFacts agent() {
-        return agent;
-    }
-
     /// Returns null before the first cycle of the HA loop.
     public @Nullable Snapshot snapshot() {
         return snapshots.latest();

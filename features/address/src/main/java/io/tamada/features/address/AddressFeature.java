@@ -11,8 +11,6 @@ import io.tamada.features.api.ClientPorts;
 import io.tamada.features.api.Diagnosis;
 import io.tamada.features.api.Feature;
 import io.tamada.features.api.FeatureContext;
-import io.tamada.platform.http.PeerRequest;
-import io.tamada.platform.http.WebRequests;
 import io.tamada.platform.os.VirtualIp;
 import io.tamada.platform.process.AddressProgram;
 import io.tamada.platform.runtime.Waker;
@@ -204,21 +202,15 @@ final class AddressFeature implements Feature, SharedAddress {
                 Objects.requireNonNull(Objects.requireNonNull(context.snapshot()).view());
         List<Member> others =
                 view.members().stream().filter(it -> !it.name().value().equals(self())).toList();
-        var request =
-                new PeerRequest("GET", FeatureReport.PATH + "/" + AddressProvider.NAME, null, null);
+        String path = FeatureReport.PATH + "/" + AddressProvider.NAME;
         long confirmations =
-                context.http().send(others, request, PEER_TIMEOUT).stream()
-                        .filter(
-                                result ->
-                                        result
-                                                        instanceof
-                                                        WebRequests.WebResult.Responded(
-                                                                _,
-                                                                String body)
-                                                && ApiJson.parse(body)
-                                                        .at("/status/holder")
-                                                        .asText()
-                                                        .equals(self()))
+                context.cluster().members().get(others, path, PEER_TIMEOUT).stream()
+                        .map(
+                                response ->
+                                        ApiJson.parse(response.body())
+                                                .at("/status/holder")
+                                                .asText())
+                        .filter(self()::equals)
                         .count();
         return 2 * (confirmations + 1) > others.size() + 1;
     }

@@ -4,6 +4,9 @@ import io.tamada.postgres.LinuxPostgresControl;
 import io.tamada.postgres.server.InstanceProcesses;
 import io.tamada.postgres.server.Sessions;
 import io.tamada.postgres.settings.InstanceSettings;
+import io.tamada.postgres.sql.SqlFailure;
+import io.tamada.postgres.sql.SqlSession;
+import java.time.Duration;
 
 /// Gives a feature access to the PostgreSQL server of this member. Only the HA loop starts, stops
 /// and promotes the server; a feature requests these actions through the REST API.
@@ -22,5 +25,10 @@ public record LocalInstance(
                 postgres.sessions(),
                 postgres.processes(),
                 postgres::inspectDirectory);
+    }
+
+    /// Connects to the server as the superuser.
+    public SqlSession connect(String database, Duration responseTimeout) throws SqlFailure {
+        return SqlSession.local(sessions, settings.roles().superuser(), responseTimeout, database);
     }
 }

@@ -10,6 +10,7 @@ import io.tamada.features.backup.report.MemberReadiness;
 import io.tamada.rest.api.AccessLevel;
 import io.tamada.rest.api.ProblemException;
 import io.tamada.rest.api.RequiresAccess;
+import io.tamada.rest.api.UnavailableException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -31,19 +32,15 @@ final class BackupController {
     /// @param maxAge the greatest acceptable age of the repository's listing, in seconds. The
     ///     default is 60.
     @Get
-    BackupOverview getBackups(@QueryValue("max_age") @Nullable String maxAge) {
+    BackupOverview getBackups(@QueryValue("max_age") @Nullable String maxAge)
+            throws UnavailableException, InterruptedException {
         if (maxAge != null && !maxAge.matches("\\d{1,6}(\\.\\d{1,3})?")) {
             throw ProblemException.invalidRequest(
                     "max_age: found other text, expected a number of seconds");
         }
         BackupFeature feature = features.get(BackupFeature.class);
-        try {
-            return new OverviewReader(feature.services(), feature.archive()::status)
-                    .read(maxAge == null ? DEFAULT_MAX_AGE : Duration.parse("PT" + maxAge + "S"));
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw ProblemException.unavailable("The agent is shutting down.");
-        }
+        return new OverviewReader(feature.services(), feature.archive()::status)
+                .read(maxAge == null ? DEFAULT_MAX_AGE : Duration.parse("PT" + maxAge + "S"));
     }
 
     /// Returns the state of WAL archiving, if this member runs the primary.

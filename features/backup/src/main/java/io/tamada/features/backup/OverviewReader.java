@@ -12,7 +12,6 @@ import io.tamada.features.backup.report.BackupOverview;
 import io.tamada.features.backup.report.ProofResult;
 import io.tamada.features.backup.repository.Repository;
 import io.tamada.features.backup.settings.BackupSettings;
-import io.tamada.rest.api.ProblemException;
 import io.tamada.rest.api.UnavailableException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,7 +33,7 @@ final class OverviewReader {
         this.localArchiver = localArchiver;
     }
 
-    BackupOverview read(Duration maxAge) throws InterruptedException {
+    BackupOverview read(Duration maxAge) throws UnavailableException, InterruptedException {
         BackupSettings settings = services.settings();
         Repository repository = settings.repository();
         CatalogCache.CachedCatalog cached =
@@ -85,7 +84,9 @@ final class OverviewReader {
                         .toList(),
                 window.reachesEnd(),
                 repository == null ? null : archiver(),
-                repository == null ? null : proof());
+                repository == null
+                        ? null
+                        : services.record(ProofResult.RECORD, ProofResult.class).find());
     }
 
     private @Nullable ArchiverStatus archiver() {
@@ -99,14 +100,6 @@ final class OverviewReader {
                     .get(leader, ArchiverStatus.PATH, ArchiverStatus.class);
         } catch (UnavailableException _) {
             return null;
-        }
-    }
-
-    private @Nullable ProofResult proof() {
-        try {
-            return services.record(ProofResult.RECORD, ProofResult.class).find();
-        } catch (UnavailableException failure) {
-            throw ProblemException.unavailable(failure.getMessage());
         }
     }
 }

@@ -33,7 +33,8 @@ final class RestorePreviewController {
     RestorePreview getRestorePreview(
             @QueryValue("at") @Nullable String at,
             @QueryValue("timeline") @Nullable String timeline,
-            @QueryValue("base_backup") @Nullable String baseBackup) {
+            @QueryValue("base_backup") @Nullable String baseBackup)
+            throws InterruptedException {
         if (timeline != null && !timeline.matches("\\d{1,9}")) {
             throw ProblemException.invalidRequest(
                     "timeline: found other text, expected a number of at least 1");
@@ -49,9 +50,6 @@ final class RestorePreviewController {
             return RestorePreview.of(features.get(BackupFeature.class).services(), request);
         } catch (BackupException failure) {
             throw ProblemException.unavailable(failure.reason());
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw ProblemException.unavailable("The agent is shutting down.");
         }
     }
 }

@@ -94,7 +94,8 @@ final class DedicatedClusterController {
     @Get("/cluster-host")
     @RequiresRole(AccessRole.ADMIN)
     HostReport getHostReport(
-            @QueryValue("name") @Nullable String name, @QueryValue("port") @Nullable String port) {
+            @QueryValue("name") @Nullable String name, @QueryValue("port") @Nullable String port)
+            throws InterruptedException {
         String problem = name == null ? null : ClusterRequest.nameProblem(name);
         if (problem != null) {
             throw ProblemException.invalidRequest(problem);
@@ -106,11 +107,6 @@ final class DedicatedClusterController {
                 port == null
                         ? DedicatedSettings.FIRST_PORT.requireDefault()
                         : Integer.parseInt(port);
-        try {
-            return features.get(ClustersFeature.class).report(name, new PortBlock(first));
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw ProblemException.unavailable("The agent is shutting down.");
-        }
+        return features.get(ClustersFeature.class).report(name, new PortBlock(first));
     }
 }

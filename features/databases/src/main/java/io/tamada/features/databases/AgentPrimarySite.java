@@ -71,12 +71,7 @@ final class AgentPrimarySite implements PrimarySite {
 
     @Override
     public SqlRunner connect(String database) throws SqlFailure {
-        return SqlRunner.of(
-                SqlSession.local(
-                        context.server().sessions(),
-                        roles().superuser(),
-                        STATEMENT_TIMEOUT,
-                        database));
+        return SqlRunner.of(context.server().connect(database, STATEMENT_TIMEOUT));
     }
 
     @Override

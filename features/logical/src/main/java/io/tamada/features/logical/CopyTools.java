@@ -7,7 +7,6 @@ import io.tamada.postgres.server.SessionSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -37,9 +36,7 @@ public final class CopyTools implements AutoCloseable {
         this.target = target;
         this.work = work;
         DurableFiles.deleteTree(work);
-        Files.createDirectory(
-                work,
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        Files.createDirectory(work, DurableFiles.PRIVATE_DIRECTORY);
     }
 
     Path file(String name) {

@@ -20,6 +20,7 @@ import io.tamada.rest.api.Caller;
 import io.tamada.rest.api.ProblemException;
 import io.tamada.rest.api.RequiresAccess;
 import io.tamada.rest.api.RequiresRole;
+import io.tamada.rest.api.UnavailableException;
 import org.jspecify.annotations.Nullable;
 
 /// Lists, starts and cancels durable operations.
@@ -56,7 +57,7 @@ final class OperationController {
     @RequiresRole(AccessRole.OPERATOR)
     @Status(HttpStatus.ACCEPTED)
     OperationDocument startOperation(Caller caller, @Body StartOperationRequest request)
-            throws OperationStoreException {
+            throws UnavailableException {
         JsonNode parameters =
                 request.parameters() == null || request.parameters().isNull()
                         ? ApiJson.MAPPER.createObjectNode()

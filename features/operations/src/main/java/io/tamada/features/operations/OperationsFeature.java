@@ -26,6 +26,7 @@ import io.tamada.platform.audit.AuditEntry;
 import io.tamada.rest.api.AccessAuthority;
 import io.tamada.rest.api.AccessRole;
 import io.tamada.rest.api.Account;
+import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.ProblemException;
 import io.tamada.rest.api.UnavailableException;
 import java.time.Instant;
@@ -148,12 +149,13 @@ public final class OperationsFeature implements Feature {
 
     /// Starts an operation for another feature, and returns its ID.
     ///
+    /// @param parameters a JSON object, or the record that it represents.
     /// @throws ProblemException if the operation is refused, or etcd is unreachable.
-    public String submit(String kindName, JsonNode parameters, String actor) {
+    public String submit(String kindName, Object parameters, String actor) {
         try {
-            return startOperation(kindName, parameters, actor).id();
-        } catch (OperationStoreException failure) {
-            throw ProblemException.unavailable(String.valueOf(failure.getMessage()));
+            return startOperation(kindName, ApiJson.MAPPER.valueToTree(parameters), actor).id();
+        } catch (UnavailableException failure) {
+            throw ProblemException.unavailable(failure.getMessage());
         }
     }
 
@@ -165,7 +167,7 @@ public final class OperationsFeature implements Feature {
             StoredOperation stored = store().find(id);
             return stored == null ? null : stored.operation();
         } catch (OperationStoreException failure) {
-            throw ProblemException.unavailable(String.valueOf(failure.getMessage()));
+            throw ProblemException.unavailable(failure.getMessage());
         }
     }
 
@@ -179,7 +181,7 @@ public final class OperationsFeature implements Feature {
                     .filter(operation -> operation.kind().equals(kind))
                     .toList();
         } catch (OperationStoreException failure) {
-            throw ProblemException.unavailable(String.valueOf(failure.getMessage()));
+            throw ProblemException.unavailable(failure.getMessage());
         }
     }
 
@@ -194,7 +196,7 @@ public final class OperationsFeature implements Feature {
                     .findFirst()
                     .orElse(null);
         } catch (OperationStoreException failure) {
-            throw ProblemException.unavailable(String.valueOf(failure.getMessage()));
+            throw ProblemException.unavailable(failure.getMessage());
         }
     }
 
@@ -202,7 +204,7 @@ public final class OperationsFeature implements Feature {
     ///
     /// @throws ProblemException if the operation is refused.
     public OperationDocument startOperation(String kindName, JsonNode parameters, String actor)
-            throws OperationStoreException {
+            throws UnavailableException {
         OperationStore store = store();
         OperationKind kind = kinds().get(kindName);
         if (kind == null) {
@@ -212,12 +214,7 @@ public final class OperationsFeature implements Feature {
         if (!parameters.isObject()) {
             throw ProblemException.invalidRequest("parameters: expected a JSON object");
         }
-        ClusterView view;
-        try {
-            view = context.cluster().view();
-        } catch (UnavailableException failure) {
-            throw ProblemException.unavailable(failure.getMessage());
-        }
+        ClusterView view = context.cluster().view();
         PlanResult.Planned plan =
                 switch (kind.plan(parameters, view)) {
                     case PlanResult.Planned planned -> planned;

@@ -27,7 +27,7 @@ final class PoolerFeature implements Feature, PlannedStopHook, ClientPorts.Poole
 
     PoolerFeature(FeatureContext context) {
         var server = new PooledServer(context.server().settings(), context.server().sessions());
-        var peers = new PoolerPeers(context.http(), context::restSettings);
+        var peers = new PoolerPeers(context.cluster()::members);
         this.settings = context::settings;
         this.poolers =
                 new NodePoolers(

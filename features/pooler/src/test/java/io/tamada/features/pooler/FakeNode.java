@@ -13,6 +13,7 @@ import io.tamada.core.wal.Timeline;
 import io.tamada.core.wal.TimelineHistory;
 import io.tamada.features.api.AgentFixtures;
 import io.tamada.features.api.ClusterScene;
+import io.tamada.features.api.MemberClient;
 import io.tamada.features.api.PlainThreads;
 import io.tamada.platform.http.WebRequests;
 import io.tamada.postgres.pooler.PooledServer;
@@ -74,7 +75,11 @@ final class FakeNode implements PoolerSetup.PooledInstance {
     }
 
     PoolerPeers peers() {
-        return new PoolerPeers(new WebRequests(), () -> SettingsMapping.rest(settings, "test"));
+        var login = SettingsMapping.rest(settings, "test").login();
+        var client =
+                new MemberClient(
+                        new WebRequests()::send, login == null ? null : "Basic " + login.encoded());
+        return new PoolerPeers(() -> client);
     }
 
     Path program() {

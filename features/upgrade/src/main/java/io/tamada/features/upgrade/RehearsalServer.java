@@ -12,7 +12,6 @@ import io.tamada.postgres.sql.SqlSession;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,11 +59,7 @@ final class RehearsalServer implements AutoCloseable {
     /// @param root a directory that is replaced now, and removed by [#close].
     RehearsalServer(Path root, Path binaries) throws IOException {
         remove(root);
-        this.root =
-                Files.createDirectory(
-                        root,
-                        PosixFilePermissions.asFileAttribute(
-                                PosixFilePermissions.fromString("rwx------")));
+        this.root = Files.createDirectory(root, DurableFiles.PRIVATE_DIRECTORY);
         this.binaries = binaries;
         // The path of a socket is limited to about 100 characters.
         this.sockets = Files.createTempDirectory(PgUpgradeRun.TEMPORARY_PREFIX);

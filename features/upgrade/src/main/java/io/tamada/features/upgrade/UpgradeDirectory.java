@@ -10,7 +10,6 @@ import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
@@ -123,10 +122,7 @@ record UpgradeDirectory(Path data, Path state) {
 
     private static void create(Path directory) throws IOException {
         if (Files.notExists(directory)) {
-            Files.createDirectories(
-                    directory,
-                    PosixFilePermissions.asFileAttribute(
-                            PosixFilePermissions.fromString("rwx------")));
+            Files.createDirectories(directory, DurableFiles.PRIVATE_DIRECTORY);
             DurableFiles.syncDirectory(Objects.requireNonNull(directory.getParent()));
         }
     }

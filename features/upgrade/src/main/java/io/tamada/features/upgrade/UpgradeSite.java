@@ -100,12 +100,7 @@ record UpgradeSite(FeatureContext context) {
 
     /// Connects to the local server as the superuser, without a limit for statements.
     SqlSession connect(String database) throws SqlFailure {
-        SqlSession session =
-                SqlSession.local(
-                        context.server().sessions(),
-                        settings().roles().superuser(),
-                        UpgradeRules.LONG_TIMEOUT,
-                        database);
+        SqlSession session = context.server().connect(database, UpgradeRules.LONG_TIMEOUT);
         try {
             session.execute("SET statement_timeout = 0");
             return session;

@@ -9,7 +9,6 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -85,9 +84,7 @@ record RestoreDirectory(Path data, String operation) {
     }
 
     void create() throws IOException {
-        Files.createDirectories(
-                copy(),
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        Files.createDirectories(copy(), DurableFiles.PRIVATE_DIRECTORY);
         DurableFiles.syncDirectory(data);
     }
 

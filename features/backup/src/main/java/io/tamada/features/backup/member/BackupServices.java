@@ -29,7 +29,6 @@ import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlRow;
 import io.tamada.postgres.sql.SqlSession;
-import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.ProblemException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -224,9 +223,7 @@ public class BackupServices {
     public String startOperation(String kind, Object parameters, String actor)
             throws BackupException {
         try {
-            return context.features()
-                    .get(OperationsFeature.class)
-                    .submit(kind, ApiJson.MAPPER.valueToTree(parameters), actor);
+            return context.features().get(OperationsFeature.class).submit(kind, parameters, actor);
         } catch (ProblemException refusal) {
             throw new BackupException(refusal.problem().detail());
         }

@@ -9,7 +9,6 @@ import io.tamada.rest.api.UnavailableException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -87,9 +86,7 @@ public final class TokenStore {
     private void writeLocal(OwnerTokens tokens) throws BackupException {
         try {
             Files.createDirectories(
-                    services.localRepository().directory(),
-                    PosixFilePermissions.asFileAttribute(
-                            PosixFilePermissions.fromString("rwx------")));
+                    services.localRepository().directory(), DurableFiles.PRIVATE_DIRECTORY);
             var _ = DurableFiles.replace(file(), ApiJson.text(tokens) + "\n");
         } catch (IOException failure) {
             throw new BackupException("%s cannot be written: %s".formatted(file(), failure));

@@ -10,9 +10,9 @@ import io.tamada.features.clusters.lifecycle.LocalClusters;
 import io.tamada.features.clusters.shared.Changeover;
 import io.tamada.features.clusters.shared.ChangeoverSettings;
 import io.tamada.features.clusters.step.BorrowedStep;
+import io.tamada.features.clusters.step.ClusterOperationKind;
 import io.tamada.features.clusters.step.ClusterSteps;
 import io.tamada.features.operations.model.DurableOperation;
-import io.tamada.features.operations.model.OperationKind;
 import io.tamada.features.operations.model.OperationParameters;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.PlanResult;
@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The operation `confirm-changeover`, which removes the replaced cluster. The host cluster cannot
 /// be removed, so it loses its databases instead.
-public final class ChangeoverConfirmation implements OperationKind {
+public final class ChangeoverConfirmation implements ClusterOperationKind {
 
     private static final String CHECK = "check";
     private static final String EMPTY = "empty-host";
@@ -186,11 +186,6 @@ public final class ChangeoverConfirmation implements OperationKind {
         actions.put(EMPTY, ClusterSteps.rule(hasBoth, this::emptyHost));
         actions.put(RELEASE, ClusterSteps.rule(hasReplacement, this::release));
         return actions;
-    }
-
-    @Override
-    public Duration checkInterval(OperationStep step) {
-        return ClusterSteps.checkInterval(step);
     }
 
     @Override

@@ -10,10 +10,10 @@ import io.tamada.features.clusters.lifecycle.CreateClusterOperation;
 import io.tamada.features.clusters.lifecycle.LocalClusters;
 import io.tamada.features.clusters.shared.Changeover;
 import io.tamada.features.clusters.step.BorrowedStep;
+import io.tamada.features.clusters.step.ClusterOperationKind;
 import io.tamada.features.clusters.step.ClusterSteps;
 import io.tamada.features.logical.DatabasePair;
 import io.tamada.features.operations.model.DurableOperation;
-import io.tamada.features.operations.model.OperationKind;
 import io.tamada.features.operations.model.OperationParameters;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.PlanResult;
@@ -38,7 +38,7 @@ import java.util.stream.Collectors;
 /// The operation `upgrade-changeover`. It builds a cluster of the new version by logical
 /// replication, and moves the applications to it. Until the new cluster is opened, every failure
 /// removes it and leaves the old cluster in service.
-public final class ChangeoverOperation implements OperationKind {
+public final class ChangeoverOperation implements ClusterOperationKind {
 
     private static final String ASSESS = "assess";
     private static final String RESERVE = "reserve";
@@ -204,11 +204,6 @@ public final class ChangeoverOperation implements OperationKind {
     private StepDefinition step(
             Predicate<DurableOperation> canRunHere, ChangeoverSite.SiteRule rule) {
         return ClusterSteps.rule(canRunHere, ChangeoverSite.using(sites, rule));
-    }
-
-    @Override
-    public Duration checkInterval(OperationStep step) {
-        return ClusterSteps.checkInterval(step);
     }
 
     @Override

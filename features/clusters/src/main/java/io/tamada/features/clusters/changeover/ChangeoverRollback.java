@@ -6,9 +6,9 @@ import io.tamada.features.clusters.changeover.ChangeoverSite.ChangeoverParty;
 import io.tamada.features.clusters.host.HostMachine;
 import io.tamada.features.clusters.lifecycle.LocalClusters;
 import io.tamada.features.clusters.shared.Changeover;
+import io.tamada.features.clusters.step.ClusterOperationKind;
 import io.tamada.features.clusters.step.ClusterSteps;
 import io.tamada.features.operations.model.DurableOperation;
-import io.tamada.features.operations.model.OperationKind;
 import io.tamada.features.operations.model.OperationParameters;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.PlanResult;
@@ -26,7 +26,7 @@ import java.util.function.Supplier;
 /// The operation `rollback-changeover`. It shuts the applications out of the new cluster, and then
 /// opens the old one again. The clusters exchange their parts, so that the new cluster is then the
 /// replaced one, and a confirmation removes it.
-public final class ChangeoverRollback implements OperationKind {
+public final class ChangeoverRollback implements ClusterOperationKind {
 
     private static final String SHUT_OUT = "shut-out";
     private static final String REOPEN = "reopen";
@@ -92,11 +92,6 @@ public final class ChangeoverRollback implements OperationKind {
                         hasBoth, ChangeoverSite.using(sites, ChangeoverRollback::shutOut)),
                 REOPEN,
                 ClusterSteps.rule(hasOld, ChangeoverSite.using(sites, ChangeoverRollback::reopen)));
-    }
-
-    @Override
-    public Duration checkInterval(OperationStep step) {
-        return ClusterSteps.checkInterval(step);
     }
 
     @Override

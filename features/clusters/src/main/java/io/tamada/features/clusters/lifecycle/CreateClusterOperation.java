@@ -10,9 +10,9 @@ import io.tamada.features.clusters.host.HostReport;
 import io.tamada.features.clusters.inventory.ClusterInfo;
 import io.tamada.features.clusters.inventory.DedicatedCluster;
 import io.tamada.features.clusters.inventory.DedicatedSettings;
+import io.tamada.features.clusters.step.ClusterOperationKind;
 import io.tamada.features.clusters.step.ClusterSteps;
 import io.tamada.features.operations.model.DurableOperation;
-import io.tamada.features.operations.model.OperationKind;
 import io.tamada.features.operations.model.OperationParameters;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.PlanResult;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// The operations that [CreationKind] lists. Each writes the cluster's record, from which the
 /// agents of the chosen machines start the nodes.
 public record CreateClusterOperation(CreationKind kind, HostMachine host, LocalClusters local)
-        implements OperationKind {
+        implements ClusterOperationKind {
 
     public static final String KIND = "create-cluster";
 
@@ -109,11 +109,6 @@ public record CreateClusterOperation(CreationKind kind, HostMachine host, LocalC
                 ClusterSteps.undoneByEarlierSteps(new DataCopyStep(host)),
                 START,
                 ClusterSteps.undoneByEarlierSteps(new NodeStartStep()));
-    }
-
-    @Override
-    public Duration checkInterval(OperationStep step) {
-        return ClusterSteps.checkInterval(step);
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.tamada.core.cluster.ClusterView;
 import io.tamada.features.clusters.host.ClusterRelay;
 import io.tamada.features.clusters.host.HostMachine;
 import io.tamada.features.clusters.shared.HostedClusters;
+import io.tamada.features.clusters.step.ClusterOperationKind;
 import io.tamada.features.clusters.step.ClusterSteps;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationKind;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The operation `create-dedicated-database`. It creates a cluster as `create-cluster` does, and
 /// then a database in it. If the database cannot be created, the cluster is removed again.
-public final class DedicatedDatabaseCreation implements OperationKind {
+public final class DedicatedDatabaseCreation implements ClusterOperationKind {
 
     private static final String CREATE = "create-database";
     private static final Pattern NAME = Pattern.compile("\\w[\\w-]{0,62}");
@@ -90,11 +91,6 @@ public final class DedicatedDatabaseCreation implements OperationKind {
         Map<String, StepAction> actions = new HashMap<>(creation.actions());
         actions.put(CREATE, new DatabaseCreationStep());
         return actions;
-    }
-
-    @Override
-    public Duration checkInterval(OperationStep step) {
-        return ClusterSteps.checkInterval(step);
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.tamada.core.cluster.ClusterView;
 import io.tamada.features.clusters.host.ClusterRelay;
 import io.tamada.features.clusters.host.HostMachine;
 import io.tamada.features.clusters.shared.HostedClusters;
+import io.tamada.features.clusters.step.ClusterOperationKind;
 import io.tamada.features.clusters.step.ClusterSteps;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationKind;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The operation `drop-dedicated-database`. It destroys a cluster as `destroy-cluster` does, but
 /// only if the drop of the cluster's database is still due after the final backup.
-public final class DedicatedDatabaseDrop implements OperationKind {
+public final class DedicatedDatabaseDrop implements ClusterOperationKind {
 
     private static final String COMMIT = "commit-drop";
 
@@ -77,11 +78,6 @@ public final class DedicatedDatabaseDrop implements OperationKind {
         Map<String, StepAction> actions = new HashMap<>(destruction.actions());
         actions.put(COMMIT, new DropCommitStep(true));
         return actions;
-    }
-
-    @Override
-    public Duration checkInterval(OperationStep step) {
-        return ClusterSteps.checkInterval(step);
     }
 
     @Override

@@ -9,11 +9,11 @@ import io.tamada.features.clusters.host.NodeAccess;
 import io.tamada.features.clusters.inventory.ClusterInventory;
 import io.tamada.features.clusters.shared.Changeover;
 import io.tamada.features.clusters.shared.HostedClusters;
+import io.tamada.features.clusters.step.ClusterOperationKind;
 import io.tamada.features.clusters.step.ClusterSteps;
 import io.tamada.features.operations.DependencyStatus;
 import io.tamada.features.operations.command.OperationDocument;
 import io.tamada.features.operations.model.DurableOperation;
-import io.tamada.features.operations.model.OperationKind;
 import io.tamada.features.operations.model.OperationParameters;
 import io.tamada.features.operations.model.OperationState;
 import io.tamada.features.operations.model.OperationStep;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The operation `destroy-cluster`.
 public record DestroyClusterOperation(HostMachine host, LocalClusters local)
-        implements OperationKind {
+        implements ClusterOperationKind {
 
     public static final String KIND = "destroy-cluster";
 
@@ -84,11 +84,6 @@ public record DestroyClusterOperation(HostMachine host, LocalClusters local)
                 guarded(new FinalBackupStep()),
                 REMOVE,
                 guarded(new RemovalStep(host, false)));
-    }
-
-    @Override
-    public Duration checkInterval(OperationStep step) {
-        return ClusterSteps.checkInterval(step);
     }
 
     @Override

@@ -32,7 +32,6 @@ import java.net.Socket;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -263,11 +262,9 @@ public final class LocalClusters {
 
     /// Creates the data directory and the state directory of a node.
     static void createDirectories(Path data) throws IOException {
-        var privateMode =
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
         // The state directory comes first, because its location depends on what exists.
-        Files.createDirectories(NodeDirectory.of(data).path(), privateMode);
-        Files.createDirectories(data, privateMode);
+        Files.createDirectories(NodeDirectory.of(data).path(), DurableFiles.PRIVATE_DIRECTORY);
+        Files.createDirectories(data, DurableFiles.PRIVATE_DIRECTORY);
     }
 
     private List<String> otherHosts(DedicatedCluster cluster) throws IOException {

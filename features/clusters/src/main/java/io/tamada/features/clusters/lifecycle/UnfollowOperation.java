@@ -10,10 +10,10 @@ import io.tamada.features.clusters.host.NodeAccess;
 import io.tamada.features.clusters.host.SourceSlot;
 import io.tamada.features.clusters.inventory.ClusterOrigin;
 import io.tamada.features.clusters.inventory.DedicatedCluster;
+import io.tamada.features.clusters.step.ClusterOperationKind;
 import io.tamada.features.clusters.step.ClusterSteps;
 import io.tamada.features.clusters.step.OperationLauncher;
 import io.tamada.features.operations.model.DurableOperation;
-import io.tamada.features.operations.model.OperationKind;
 import io.tamada.features.operations.model.OperationParameters;
 import io.tamada.features.operations.model.OperationState;
 import io.tamada.features.operations.model.OperationStep;
@@ -34,7 +34,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The operation `unfollow-cluster`. It does not need the source, which may be lost.
-public record UnfollowOperation(HostMachine host, LocalClusters local) implements OperationKind {
+public record UnfollowOperation(HostMachine host, LocalClusters local)
+        implements ClusterOperationKind {
 
     public static final String KIND = "unfollow-cluster";
 
@@ -109,11 +110,6 @@ public record UnfollowOperation(HostMachine host, LocalClusters local) implement
                 ClusterSteps.rule(hasNode, this::release),
                 REVOKE,
                 ClusterSteps.rule(hasNode, this::revokeLogins));
-    }
-
-    @Override
-    public Duration checkInterval(OperationStep step) {
-        return ClusterSteps.checkInterval(step);
     }
 
     @Override

@@ -1,12 +1,10 @@
 package io.tamada.features.clusters.step;
 
 import io.tamada.features.operations.model.DurableOperation;
-import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
 import io.tamada.features.operations.model.StepDefinition;
 import io.tamada.features.operations.model.StepMove;
-import java.time.Duration;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -33,12 +31,5 @@ public final class ClusterSteps {
             Predicate<DurableOperation> canRunHere, StepMove.MoveRule rule) {
         return undoneByEarlierSteps(
                 StepDefinition.ofRule(rule).runsIf((operation, _) -> canRunHere.test(operation)));
-    }
-
-    /// Each check makes several TLS connections, which would slow down the nodes that are starting.
-    /// Their agents need several seconds of processor time before the first of them responds.
-    public static Duration checkInterval(OperationStep step) {
-        return Duration.ofMillis(
-                step.message().matches("Waiting for the (primary|leader) .*") ? 1250 : 550);
     }
 }

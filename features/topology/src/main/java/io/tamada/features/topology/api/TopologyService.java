@@ -19,7 +19,6 @@ import io.tamada.features.topology.plan.TopologyRequest;
 import io.tamada.features.topology.plan.TopologyRequestBuilder;
 import io.tamada.features.topology.runtime.TopologyFeature;
 import io.tamada.platform.settings.ClusterSettings;
-import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.ProblemException;
 import io.tamada.rest.api.UnavailableException;
 import java.util.ArrayList;
@@ -127,9 +126,7 @@ public record TopologyService(TopologySite site) {
                             .formatted(running));
         }
         TopologyPlan plan = plan(request);
-        String id =
-                site.operations()
-                        .submit(TopologyOperation.KIND, ApiJson.MAPPER.valueToTree(request), actor);
+        String id = site.operations().submit(TopologyOperation.KIND, request, actor);
         DurableOperation operation = Objects.requireNonNull(site.operations().find(id));
         return new StartedChange(OperationDocument.of(operation, null, plan.warnings()), plan);
     }

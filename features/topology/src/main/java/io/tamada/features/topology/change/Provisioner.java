@@ -2,11 +2,11 @@ package io.tamada.features.topology.change;
 
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.topology.plan.TopologySettings;
+import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.process.Tool;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -66,9 +66,7 @@ public class Provisioner {
         Path directory = Files.createDirectories(context.stateDirectory().resolve("topology"));
         Path log = directory.resolve("provisioner-%s-%s.log".formatted(verb, node));
         Files.deleteIfExists(log);
-        Files.createFile(
-                log,
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        Files.createFile(log, DurableFiles.PRIVATE_FILE);
         Map<String, String> environment = new HashMap<>(System.getenv());
         environment.put("TAMADA_CLUSTER", context.settings().scope());
         environment.put("TAMADA_JOIN_COMMAND", joinCommand);
