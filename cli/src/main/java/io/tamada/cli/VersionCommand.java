@@ -58,16 +58,21 @@ final class VersionCommand extends DcsCommand {
     @Override
     public void run(DcsOptions store) throws DcsOptions.CommandException {
         Map<String, String> members = new LinkedHashMap<>();
-        output.progress(this)
-                .accept("tamada " + Version.text() + " (Java " + Runtime.version() + ")\n");
+        printForPeople("tamada " + Version.text() + " (Java " + Runtime.version() + ")\n");
         if (!arguments.isEmpty() || all || memberOption.isGiven()) {
-            output.progress(this).accept("\n");
+            printForPeople("\n");
             query(store, members);
         }
         print(
                 output.write(
                         new VersionDocument(Version.text(), Runtime.version().toString(), members),
                         ""));
+    }
+
+    private void printForPeople(String text) {
+        if (output.isForPeople()) {
+            print(text);
+        }
     }
 
     private void query(DcsOptions store, Map<String, String> members)
@@ -81,7 +86,7 @@ final class VersionCommand extends DcsCommand {
             if (wanted.isEmpty() || wanted.contains(member.name().value())) {
                 String versions = reportedVersion(api.get(member, "/patroni"));
                 members.put(member.name().value(), versions);
-                output.progress(this).accept(member.name() + ": " + versions + "\n");
+                printForPeople(member.name() + ": " + versions + "\n");
             }
         }
     }

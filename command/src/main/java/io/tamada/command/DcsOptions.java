@@ -10,6 +10,7 @@ import io.tamada.core.port.ClusterStore.WriteResult;
 import io.tamada.core.port.ControlStore;
 import io.tamada.dcs.PatroniControlStore;
 import io.tamada.dcs.grpc.EtcdConnection;
+import io.tamada.rest.api.Problem;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -88,6 +89,13 @@ public final class DcsOptions {
         /// Creates the failure for an option or a variable that has an unusable value.
         public static CommandException invalid(String option, Object found, String expected) {
             return usage("%s: found %s, expected %s".formatted(option, found, expected));
+        }
+
+        /// Creates the failure for a refused request. A malformed request is a usage error.
+        static CommandException of(Problem problem) {
+            return problem.status() == 400 || problem.status() == 413
+                    ? usage(problem.detail())
+                    : new CommandException(1, problem.detail());
         }
 
         /// Creates the failure for an unreachable DCS, from which some commands can recover.

@@ -1,6 +1,8 @@
 package io.tamada.command;
 
 import io.tamada.config.TextFile;
+import io.tamada.platform.os.FileFailure;
+import io.tamada.rest.api.ProblemException;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -33,7 +35,9 @@ public abstract class OperatorCommand implements Callable<Integer> {
     /// Returns the command's own options for locating the cluster.
     public abstract DcsOptions place();
 
-    public abstract void run(DcsOptions store) throws DcsOptions.CommandException;
+    /// The declared exceptions and a [ProblemException] end the command with an error message.
+    public abstract void run(DcsOptions store)
+            throws DcsOptions.CommandException, IOException, InterruptedException;
 
     @Override
     public Integer call() {
@@ -69,6 +73,13 @@ public abstract class OperatorCommand implements Callable<Integer> {
             run(store);
         } catch (DcsOptions.CommandException thrown) {
             failure = thrown;
+        } catch (ProblemException refusal) {
+            failure = DcsOptions.CommandException.of(refusal.problem());
+        } catch (IOException thrown) {
+            failure = new DcsOptions.CommandException(1, FileFailure.text(thrown));
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            failure = DcsOptions.CommandException.bare(1, "Aborted!");
         }
         String problem = audit == null ? null : audit.end(failure);
         if (problem != null && (failure == null || !failure.isOfStore)) {
@@ -150,6 +161,10 @@ public abstract class OperatorCommand implements Callable<Integer> {
             throw DcsOptions.CommandException.usage(
                     name + ": found no readable file, expected " + kind);
         }
+    }
+
+    protected void printLine(String line) {
+        print(line + "\n");
     }
 
     public void print(String text) {

@@ -138,12 +138,7 @@ public final class RemoteCluster {
     public static <T> T valueOf(ApiResult<T> result) throws CommandException {
         return switch (result) {
             case ApiResult.Succeeded<T>(T value) -> value;
-            case ApiResult.Rejected<T>(Problem problem) ->
-                    throw new CommandException(
-                            problem.status() == 400 || problem.status() == 413
-                                    ? ExitCodes.BAD_CONFIGURATION
-                                    : 1,
-                            problem.detail());
+            case ApiResult.Rejected<T>(Problem problem) -> throw CommandException.of(problem);
             case ApiResult.Unanswered<T>(String reason, _) -> throw new CommandException(1, reason);
         };
     }

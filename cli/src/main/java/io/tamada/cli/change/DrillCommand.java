@@ -15,7 +15,6 @@ import io.tamada.core.cluster.MemberHealth;
 import io.tamada.core.member.Member;
 import io.tamada.core.postgres.Upstream;
 import io.tamada.features.api.RecordedEvents;
-import io.tamada.platform.os.FileFailure;
 import io.tamada.platform.os.PosixKill;
 import io.tamada.platform.supervision.DelayedSignal;
 import io.tamada.postgres.drill.DrillTable;
@@ -83,7 +82,7 @@ public final class DrillCommand extends ControlCommand {
     private @Nullable Path output;
 
     @Override
-    public void run(DcsOptions store) throws CommandException {
+    public void run(DcsOptions store) throws CommandException, IOException {
         AgentSettings agent = store.requireAgent();
         Instant began = Instant.now().truncatedTo(ChronoUnit.SECONDS);
         Path file =
@@ -139,8 +138,6 @@ public final class DrillCommand extends ControlCommand {
                         1,
                         "not every member has recovered from the drill; run tamada why for details");
             }
-        } catch (IOException failure) {
-            throw new CommandException(1, FileFailure.text(failure));
         } catch (InterruptedException ending) {
             Thread.currentThread().interrupt();
         }

@@ -6,6 +6,7 @@ import io.tamada.command.GroupedAs;
 import io.tamada.command.NodeOnly;
 import io.tamada.command.SingleMemberOption;
 import io.tamada.command.YesOption;
+import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -45,26 +46,22 @@ public final class LeaveCommand extends DcsCommand {
     }
 
     @Override
-    public void run(DcsOptions store) throws DcsOptions.CommandException {
+    public void run(DcsOptions store)
+            throws DcsOptions.CommandException, IOException, InterruptedException {
         String name = memberOption.selected(argument);
         if (name == null) {
-            new LocalDeparture(store.localAgent(), this::printMessage).run(this::confirm);
+            new LocalDeparture(store.localAgent(), this::printLine).run(this::confirm);
         } else if (name.isBlank() || name.length() > NAME_LIMIT) {
             // A script's unset variable must not remove the local node.
             throw DcsOptions.CommandException.usage(
                     "NAME: found %d characters, expected the name of a member, of 1 to %d characters"
                             .formatted(name.strip().length(), NAME_LIMIT));
         } else {
-            new MemberRemoval(store.settings(), this::printMessage)
-                    .run(name.strip(), this::confirm);
+            new MemberRemoval(store.settings(), this::printLine).run(name.strip(), this::confirm);
         }
     }
 
     private void confirm(String node) throws DcsOptions.CommandException {
         yes.requireOnTerminal(this, "Remove %s from the cluster permanently?".formatted(node));
-    }
-
-    private void printMessage(String line) {
-        print(line + "\n");
     }
 }

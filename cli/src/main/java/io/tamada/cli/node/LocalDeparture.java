@@ -6,7 +6,6 @@ import io.tamada.command.Systemctl;
 import io.tamada.config.AgentSettings;
 import io.tamada.node.NodeVolume;
 import io.tamada.node.OperatorRequest;
-import io.tamada.platform.os.FileFailure;
 import io.tamada.postgres.settings.InstanceSettings;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,7 +21,8 @@ record LocalDeparture(@Nullable AgentSettings agent, Consumer<String> out) {
 
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(90);
 
-    void run(LeaveCommand.RemovalPrompt prompt) throws CommandException {
+    void run(LeaveCommand.RemovalPrompt prompt)
+            throws CommandException, IOException, InterruptedException {
         Path volume = NodeVolume.of(agent);
         if (!NodeVolume.hasNode(volume)
                 || !System.getenv().getOrDefault("ETCD_HOSTS", "").isBlank()) {
@@ -39,32 +39,24 @@ record LocalDeparture(@Nullable AgentSettings agent, Consumer<String> out) {
             return;
         }
         prompt.confirm("this node");
-        try {
-            String unit = unit();
-            request.submit(/* forced= */ false);
-            out.accept("Asking this node to leave the cluster.");
-            OperatorRequest.OperatorResponse answer = request.awaitResponse(RESPONSE_TIMEOUT);
-            if (answer == null) {
-                throw new CommandException(
-                        1,
-                        "this node has not left yet and keeps trying; its log shows why. To cancel,"
-                                + " delete "
-                                + request.file());
-            }
-            if (!answer.done()) {
-                request.forget();
-                throw new CommandException(
-                        1, "this node stays in the cluster: " + answer.message());
-            }
-            out.accept("This node has left the cluster. Its data directory is kept. " + rejoin);
-            if (unit != null) {
-                disable(unit);
-            }
-        } catch (IOException failure) {
-            throw new CommandException(1, FileFailure.text(failure));
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            throw CommandException.bare(1, "Aborted!");
+        String unit = unit();
+        request.submit(/* forced= */ false);
+        out.accept("Asking this node to leave the cluster.");
+        OperatorRequest.OperatorResponse answer = request.awaitResponse(RESPONSE_TIMEOUT);
+        if (answer == null) {
+            throw new CommandException(
+                    1,
+                    "this node has not left yet and keeps trying; its log shows why. To cancel,"
+                            + " delete "
+                            + request.file());
+        }
+        if (!answer.done()) {
+            request.forget();
+            throw new CommandException(1, "this node stays in the cluster: " + answer.message());
+        }
+        out.accept("This node has left the cluster. Its data directory is kept. " + rejoin);
+        if (unit != null) {
+            disable(unit);
         }
     }
 

@@ -48,7 +48,7 @@ public final class RecoverEtcdCommand extends DcsCommand {
     private boolean force;
 
     @Override
-    public void run(DcsOptions store) throws CommandException {
+    public void run(DcsOptions store) throws CommandException, InterruptedException {
         Path volume = NodeVolume.of(store.localAgent());
         if (!NodeVolume.hasNode(volume)) {
             throw CommandException.bare(
@@ -77,9 +77,6 @@ public final class RecoverEtcdCommand extends DcsCommand {
             print(answer.message() + "\n");
         } catch (IOException failure) {
             throw CommandException.bare(1, FileFailure.text(failure));
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw CommandException.bare(1, "Aborted!");
         }
     }
 }

@@ -9,7 +9,6 @@ import io.tamada.command.NodeOnly;
 import io.tamada.command.Systemctl;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.DcsSettings;
-import io.tamada.platform.os.FileFailure;
 import io.tamada.platform.os.Privileges;
 import io.tamada.postgres.settings.InstanceSettings;
 import java.io.IOException;
@@ -43,36 +42,32 @@ public final class RestartAgentCommand extends DcsCommand {
     private boolean supervised;
 
     @Override
-    public void run(DcsOptions store) throws CommandException {
+    public void run(DcsOptions store) throws CommandException, IOException {
         // The new agent will read the same file, so an error in it is reported before anything
         // stops.
         AgentSettings settings = store.requireAgent();
         DcsSettings cluster = store.settings();
         Path data = settings.postgresql().dataDirectory();
-        try {
-            ProcessHandle agent = SingleAgentCheck.find(InstanceSettings.stateDirectoryOf(data));
-            if (agent == null) {
-                throw new CommandException(1, "no agent is running for the data directory " + data);
-            }
-            if (!supervised && !comesBack(agent)) {
-                throw new CommandException(
-                        1,
-                        ("nothing would restart the agent (pid %d) after it exits; run it in"
-                                        + " a systemd unit with Restart=always, or use --supervised if"
-                                        + " another supervisor restarts it")
-                                .formatted(agent.pid()));
-            }
-            // The kernel lets only processes of one user share a port.
-            if (Privileges.dropFor(data) instanceof Privileges.Refused(String why)) {
-                throw CommandException.usage(why);
-            }
-            Duration away = new AgentSwap(settings, cluster, agent).run();
-            print(
-                    "The agent of %s was restarted in %d ms; PostgreSQL kept running%n"
-                            .formatted(settings.name(), away.toMillis()));
-        } catch (IOException failure) {
-            throw new CommandException(1, FileFailure.text(failure));
+        ProcessHandle agent = SingleAgentCheck.find(InstanceSettings.stateDirectoryOf(data));
+        if (agent == null) {
+            throw new CommandException(1, "no agent is running for the data directory " + data);
         }
+        if (!supervised && !comesBack(agent)) {
+            throw new CommandException(
+                    1,
+                    ("nothing would restart the agent (pid %d) after it exits; run it in"
+                                    + " a systemd unit with Restart=always, or use --supervised if"
+                                    + " another supervisor restarts it")
+                            .formatted(agent.pid()));
+        }
+        // The kernel lets only processes of one user share a port.
+        if (Privileges.dropFor(data) instanceof Privileges.Refused(String why)) {
+            throw CommandException.usage(why);
+        }
+        Duration away = new AgentSwap(settings, cluster, agent).run();
+        print(
+                "The agent of %s was restarted in %d ms; PostgreSQL kept running%n"
+                        .formatted(settings.name(), away.toMillis()));
     }
 
     private static boolean comesBack(ProcessHandle agent) throws IOException {

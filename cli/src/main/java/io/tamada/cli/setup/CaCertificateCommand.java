@@ -13,7 +13,6 @@ import io.tamada.config.RotatedSecret;
 import io.tamada.config.Secret;
 import io.tamada.config.TamadaSettings;
 import io.tamada.node.NodeVolume;
-import io.tamada.platform.os.FileFailure;
 import io.tamada.rest.api.Unaudited;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -53,23 +52,16 @@ public final class CaCertificateCommand extends DcsCommand {
     private boolean publish;
 
     @Override
-    public void run(DcsOptions store) throws CommandException {
+    public void run(DcsOptions store) throws CommandException, IOException, InterruptedException {
         Path file = Objects.requireNonNullElse(store.place(), DcsOptions.MACHINES_FILE);
         Path copy = DcsOptions.caCertificateOf(PathCheck.absolute(file));
-        try {
-            if (!Files.isReadable(file)) {
-                print(publicCopy(file, copy));
-            } else if (publish) {
-                CaCertificate.publish(copy, certificates(file, store.requireAgent()));
-                print("Wrote " + copy + ".\n");
-            } else {
-                print(certificates(file, store.requireAgent()));
-            }
-        } catch (IOException failure) {
-            throw new CommandException(1, FileFailure.text(failure));
-        } catch (InterruptedException told) {
-            Thread.currentThread().interrupt();
-            throw CommandException.bare(1, "Aborted!");
+        if (!Files.isReadable(file)) {
+            print(publicCopy(file, copy));
+        } else if (publish) {
+            CaCertificate.publish(copy, certificates(file, store.requireAgent()));
+            print("Wrote " + copy + ".\n");
+        } else {
+            print(certificates(file, store.requireAgent()));
         }
     }
 

@@ -9,7 +9,6 @@ import io.tamada.config.SettingsReader;
 import io.tamada.config.SettingsResult;
 import io.tamada.core.fencing.FencingStatus.FencingMode;
 import io.tamada.core.member.Member;
-import io.tamada.platform.os.FileFailure;
 import io.tamada.platform.os.UnixUser;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,15 +30,7 @@ record FromPatroni(Consumer<String> out, Consumer<String> warnings) {
 
     private static final String DEFAULT_USER = "postgres";
 
-    void run(Path source, NodeService service, boolean force) throws DcsOptions.CommandException {
-        try {
-            take(source, service, force);
-        } catch (IOException failure) {
-            throw new DcsOptions.CommandException(1, FileFailure.text(failure));
-        }
-    }
-
-    private void take(Path source, NodeService service, boolean force)
+    void run(Path source, NodeService service, boolean force)
             throws IOException, DcsOptions.CommandException {
         if (Files.isDirectory(source)) {
             throw DcsOptions.CommandException.usage(

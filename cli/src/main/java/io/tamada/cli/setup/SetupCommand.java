@@ -10,7 +10,6 @@ import io.tamada.command.PathCheck;
 import io.tamada.command.ProgressList;
 import io.tamada.command.Prompter;
 import io.tamada.command.ShellWord;
-import io.tamada.platform.os.FileFailure;
 import io.tamada.rest.api.Unaudited;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -103,7 +102,7 @@ public final class SetupCommand extends OperatorCommand {
     }
 
     @Override
-    public void run(DcsOptions store) throws CommandException {
+    public void run(DcsOptions store) throws CommandException, IOException, InterruptedException {
         NodeService service =
                 NodeService.of(
                         output == null
@@ -112,8 +111,7 @@ public final class SetupCommand extends OperatorCommand {
         boolean joins = options.join != null && !options.join.strip().equalsIgnoreCase("none");
         options.extension.refuseConflicts(joins, patroni != null);
         if (patroni != null) {
-            new FromPatroni(this::printMessage, this::warn)
-                    .run(patroni, service, overwrites || force);
+            new FromPatroni(this::printLine, this::warn).run(patroni, service, overwrites || force);
             return;
         }
         refuseToReplace(service.file());
@@ -134,9 +132,9 @@ public final class SetupCommand extends OperatorCommand {
             NodePlan plan = node.draft().plan();
             CommandException failedAddress = null;
             if (noStart) {
-                printMessage("");
-                printMessage("The node is configured, but has not been started.");
-                printMessage("Start it by: " + service.start());
+                printLine("");
+                printLine("The node is configured, but has not been started.");
+                printLine("Start it by: " + service.start());
             } else {
                 new FirstStart(service, plan, progress).run();
                 if (!plan.isFirst()) {
@@ -145,7 +143,7 @@ public final class SetupCommand extends OperatorCommand {
                 failedAddress = VirtualIpSetup.verify(plan, service, progress);
             }
             var outcome = node.steps().finish(!noStart, plan.isFirst(), node.config());
-            outcome.notes().forEach(this::printMessage);
+            outcome.notes().forEach(this::printLine);
             var closing =
                     new ClosingText(
                             plan,
@@ -155,8 +153,7 @@ public final class SetupCommand extends OperatorCommand {
                             node.config(),
                             outcome.summary());
             boolean hasToken = !System.getenv().getOrDefault(JoinToken.VARIABLE, "").isBlank();
-            (hasToken ? closing.linesDuringExpansion() : closing.lines())
-                    .forEach(this::printMessage);
+            (hasToken ? closing.linesDuringExpansion() : closing.lines()).forEach(this::printLine);
             if (failedAddress != null) {
                 throw failedAddress;
             }
@@ -164,11 +161,6 @@ public final class SetupCommand extends OperatorCommand {
             if (failure != null) {
                 throw new CommandException(1, failure);
             }
-        } catch (IOException failure) {
-            throw new CommandException(1, FileFailure.text(failure));
-        } catch (InterruptedException told) {
-            Thread.currentThread().interrupt();
-            throw CommandException.bare(1, "Aborted!");
         } finally {
             // A step is still in progress only if an exception has ended it.
             progress.end("failed");
@@ -190,9 +182,5 @@ public final class SetupCommand extends OperatorCommand {
                                                     ? file.resolveSibling("NAME.yml")
                                                     : other)));
         }
-    }
-
-    private void printMessage(String line) {
-        print(line + "\n");
     }
 }

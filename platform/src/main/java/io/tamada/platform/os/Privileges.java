@@ -169,20 +169,15 @@ public final class Privileges {
         }
         for (Path path : missing) {
             Files.createDirectory(path, DurableFiles.PRIVATE_DIRECTORY);
-            take(path, owner);
+            UnixUser.giveTo(owner, path);
             if (!path.equals(directory)) {
                 Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwxr-xr-x"));
             }
         }
         if (missing.isEmpty()) {
-            take(directory, owner);
+            UnixUser.giveTo(owner, directory);
             Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
         }
-    }
-
-    private static void take(Path path, UnixUser owner) throws IOException {
-        Files.setAttribute(path, "unix:uid", owner.uid(), LinkOption.NOFOLLOW_LINKS);
-        Files.setAttribute(path, "unix:gid", owner.gid(), LinkOption.NOFOLLOW_LINKS);
     }
 
     /// Returns the user to which this process has switched, or null if it has not switched.

@@ -124,11 +124,6 @@ public final class SupervisedProcess implements AutoCloseable {
         return !handle.isAlive();
     }
 
-    /// Sends SIGHUP, which makes the program reload its configuration.
-    public void reload() {
-        signal(PosixKill.SIGHUP);
-    }
-
     void signal(int signal) {
         if (isAlive()) {
             PosixKill.SignalResult _ = PosixKill.signal(handle.pid(), signal);

@@ -84,7 +84,7 @@ final class SupervisorTest {
             String why = whyRestart;
             whyRestart = null;
             if (running != null && write()) {
-                running.reload();
+                running.signal(PosixKill.SIGHUP);
             }
             return why;
         }

@@ -22,7 +22,6 @@ import io.tamada.core.member.Member;
 import io.tamada.dcs.ClusterKeys;
 import io.tamada.features.access.TokenDocument.TokenList;
 import io.tamada.rest.api.Problem;
-import io.tamada.rest.api.ProblemException;
 import io.tamada.rest.api.Unaudited;
 import java.io.IOException;
 import java.time.Duration;
@@ -131,11 +130,7 @@ public final class AccessCommand extends DcsCommand {
         public void run(DcsOptions store) throws CommandException {
             DcsSettings settings = store.settings();
             String scope = DcsOptions.scope(namedCluster(), settings);
-            try {
-                run(settings, scope, DcsOptions.readExisting(settings, scope));
-            } catch (ProblemException refusal) {
-                var _ = RemoteCluster.valueOf(new ApiResult.Rejected<>(refusal.problem()));
-            }
+            run(settings, scope, DcsOptions.readExisting(settings, scope));
         }
     }
 

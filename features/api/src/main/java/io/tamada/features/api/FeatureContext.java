@@ -83,6 +83,13 @@ public interface FeatureContext {
         return null;
     }
 
+    /// The configuration file of a node that has a cluster secret; null if there is none.
+    default @Nullable Path configFile() {
+        NodeSecret secret = clusterSecret();
+        Path file = secret == null ? null : secret.configFile();
+        return file == null ? null : file.toAbsolutePath();
+    }
+
     /// The managed etcd and the other services of this node; null with an external etcd.
     default @Nullable NodeServices node() {
         return null;

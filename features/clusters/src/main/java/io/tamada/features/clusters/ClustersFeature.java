@@ -23,7 +23,6 @@ import io.tamada.features.clusters.lifecycle.UnfollowOperation;
 import io.tamada.features.clusters.shared.HostedClusters;
 import io.tamada.features.operations.OperationKindSource;
 import io.tamada.features.operations.model.OperationKind;
-import io.tamada.node.NodeSecret;
 import io.tamada.rest.api.ProblemException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -62,12 +61,11 @@ final class ClustersFeature implements Feature, OperationKindSource, HostedClust
 
     @Override
     public void start() {
-        NodeSecret secret = context.clusterSecret();
-        Path file = secret == null ? null : secret.configFile();
+        Path file = context.configFile();
         if (file == null || DedicatedFiles.isMarked(file)) {
             return;
         }
-        var machine = new HostMachine(context, file.toAbsolutePath());
+        var machine = new HostMachine(context, file);
         parts = new HostParts(machine, new LocalClusters(machine), new ClusterUpkeep(machine));
         var keys = context.cluster().keys();
         context.onEtcdConnected(_ -> wake());
@@ -158,8 +156,7 @@ final class ClustersFeature implements Feature, OperationKindSource, HostedClust
 
     @Override
     public boolean isDedicated() {
-        NodeSecret secret = context.clusterSecret();
-        Path file = secret == null ? null : secret.configFile();
+        Path file = context.configFile();
         return file != null && DedicatedFiles.isMarked(file);
     }
 

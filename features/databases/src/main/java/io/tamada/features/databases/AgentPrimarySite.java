@@ -18,7 +18,6 @@ import io.tamada.features.databases.model.DatabaseSettings;
 import io.tamada.features.operations.OperationsFeature;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationState;
-import io.tamada.node.NodeSecret;
 import io.tamada.postgres.pooler.PoolerRole;
 import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.postgres.sql.SqlFailure;
@@ -127,7 +126,7 @@ final class AgentPrimarySite implements PrimarySite {
 
     @Override
     public CatalogSite identity() {
-        Path file = configFile();
+        Path file = context.configFile();
         return new CatalogSite(
                 context.settings().scope(), file != null && DedicatedFiles.isMarked(file));
     }
@@ -146,12 +145,6 @@ final class AgentPrimarySite implements PrimarySite {
         } catch (IOException _) {
             return false;
         }
-    }
-
-    @Nullable Path configFile() {
-        NodeSecret secret = context.clusterSecret();
-        Path file = secret == null ? null : secret.configFile();
-        return file == null ? null : file.toAbsolutePath();
     }
 
     /// Returns null if this node cannot be a host.

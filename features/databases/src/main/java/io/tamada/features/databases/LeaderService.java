@@ -140,7 +140,7 @@ final class LeaderService {
                         .rows(
                                 "SELECT current_setting('ssl')::bool, current_setting('ssl_cert_file')")
                         .getFirst();
-        Path config = site.configFile();
+        Path config = context.configFile();
         // The URLs of a container verify the server only on request, because applications that
         // renew their variables may not have the file.
         String ca =

@@ -6,6 +6,7 @@ import io.tamada.command.DcsOptions;
 import io.tamada.command.GroupedAs;
 import io.tamada.command.MemberApi;
 import io.tamada.command.OutputFormat;
+import io.tamada.command.PoolSizeOptions;
 import io.tamada.command.WatchOptions;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterPoolingSettings;
@@ -22,6 +23,7 @@ import java.util.StringJoiner;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -64,29 +66,7 @@ final class PoolingCommand extends ControlCommand {
                             + " (initially transaction).")
     private ClusterPoolingSettings.@Nullable PoolMode mode;
 
-    @Option(
-            names = "--pool-size",
-            paramLabel = "N",
-            description =
-                    "Maximum number of server connections of each pooler, for each user and"
-                            + " database. Default: unchanged (initially 20).")
-    private @Nullable Integer poolSize;
-
-    @Option(
-            names = "--max-clients",
-            paramLabel = "N",
-            description =
-                    "Maximum number of client connections of each pooler. Default: unchanged"
-                            + " (initially 100).")
-    private @Nullable Integer maxClients;
-
-    @Option(
-            names = "--reserve",
-            paramLabel = "N",
-            description =
-                    "Number of additional server connections for clients that have waited for"
-                            + " one second. Default: unchanged (initially 5).")
-    private @Nullable Integer reserve;
+    @Mixin private PoolSizeOptions sizes = new PoolSizeOptions();
 
     @Option(
             names = "--reset-sessions",
@@ -188,14 +168,14 @@ final class PoolingCommand extends ControlCommand {
         if (mode != null) {
             changes.put("pool_mode", mode.label());
         }
-        if (poolSize != null) {
-            changes.put("default_pool_size", atLeast(1, "--pool-size", poolSize));
+        if (sizes.poolSize != null) {
+            changes.put("default_pool_size", atLeast(1, "--pool-size", sizes.poolSize));
         }
-        if (maxClients != null) {
-            changes.put("max_client_conn", atLeast(1, "--max-clients", maxClients));
+        if (sizes.maxClients != null) {
+            changes.put("max_client_conn", atLeast(1, "--max-clients", sizes.maxClients));
         }
-        if (reserve != null) {
-            changes.put("reserve_pool_size", atLeast(0, "--reserve", reserve));
+        if (sizes.reserve != null) {
+            changes.put("reserve_pool_size", atLeast(0, "--reserve", sizes.reserve));
         }
         return changes;
     }

@@ -75,11 +75,13 @@ final class FakeNode implements PoolerSetup.PooledInstance {
     }
 
     PoolerPeers peers() {
+        return new PoolerPeers(this::members);
+    }
+
+    private MemberClient members() {
         var login = SettingsMapping.rest(settings, "test").login();
-        var client =
-                new MemberClient(
-                        new WebRequests()::send, login == null ? null : "Basic " + login.encoded());
-        return new PoolerPeers(() -> client);
+        return new MemberClient(
+                new WebRequests()::send, login == null ? null : "Basic " + login.encoded());
     }
 
     Path program() {

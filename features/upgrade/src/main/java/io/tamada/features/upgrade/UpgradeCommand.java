@@ -28,7 +28,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -53,11 +52,6 @@ import picocli.CommandLine.Option;
         footerHeading = "%nExamples:%n",
         footer = {"  tamada upgrade check --to 17", "  tamada upgrade run --to 17"})
 final class UpgradeCommand extends DcsCommand {
-
-    private static final String VERSION_HELP =
-            "Major version of PostgreSQL, which must be installed on every member.";
-    private static final String ACCEPT_HELP =
-            "Difference in spite of which a changeover proceeds, by the name that the check prints. Can be repeated. Default: every difference stops the changeover.";
 
     /// Routine operations that end by themselves, and hold a lock that an upgrade needs.
     private static final Set<String> ROUTINE_OPERATIONS = Set.of("backup", "backup-proof");
@@ -109,6 +103,25 @@ final class UpgradeCommand extends DcsCommand {
         }
     }
 
+    /// A subcommand that checks or runs the upgrade to one version.
+    abstract static class NewVersionSubcommand extends UpgradeSubcommand {
+
+        @Option(
+                names = "--to",
+                required = true,
+                paramLabel = "MAJOR",
+                description =
+                        "Major version of PostgreSQL, which must be installed on every member.")
+        int major;
+
+        @Option(
+                names = "--accept",
+                paramLabel = "NAME",
+                description =
+                        "Difference in spite of which a changeover proceeds, by the name that the check prints. Can be repeated. Default: every difference stops the changeover.")
+        @Nullable List<String> accept;
+    }
+
     @Command(
             name = "check",
             description = {
@@ -117,13 +130,7 @@ final class UpgradeCommand extends DcsCommand {
             },
             footerHeading = "%nExamples:%n",
             footer = {"  tamada upgrade check --to 17"})
-    static final class CheckUpgrade extends UpgradeSubcommand {
-
-        @Option(names = "--to", required = true, paramLabel = "MAJOR", description = VERSION_HELP)
-        private int major;
-
-        @Option(names = "--accept", paramLabel = "NAME", description = ACCEPT_HELP)
-        private @Nullable List<String> accept;
+    static final class CheckUpgrade extends NewVersionSubcommand {
 
         @Option(
                 names = "--name",
@@ -170,33 +177,22 @@ final class UpgradeCommand extends DcsCommand {
                                                     ? "possible: " + run
                                                     : "not possible.",
                                             changeover.possible()
-                                                    ? "possible: %s --changeover%s%s"
-                                                            .formatted(
-                                                                    run,
-                                                                    name == null
-                                                                            ? ""
-                                                                            : " --name "
-                                                                                    + ShellWord.of(
-                                                                                            name),
-                                                                    Objects.requireNonNullElse(
-                                                                                    accept,
-                                                                                    List
-                                                                                            .<String>
-                                                                                                    of())
-                                                                            .stream()
-                                                                            .map(
-                                                                                    it ->
-                                                                                            " --accept "
-                                                                                                    + ShellWord
-                                                                                                            .of(
-                                                                                                                    it))
-                                                                            .collect(
-                                                                                    Collectors
-                                                                                            .joining()))
+                                                    ? "possible: " + run + changeoverOptions()
                                                     : "not possible.")));
             if (!assessment.inPlacePossible() && !changeover.possible()) {
                 throw new CommandException(1, "The cluster cannot be upgraded by either method.");
             }
+        }
+
+        private String changeoverOptions() {
+            var text = new StringBuilder(" --changeover");
+            if (name != null) {
+                text.append(" --name ").append(ShellWord.of(name));
+            }
+            if (accept != null) {
+                accept.forEach(it -> text.append(" --accept ").append(ShellWord.of(it)));
+            }
+            return text.toString();
         }
     }
 
@@ -211,10 +207,7 @@ final class UpgradeCommand extends DcsCommand {
                 "  tamada upgrade run --to 17",
                 "  tamada upgrade run --to 17 --changeover --cluster shop"
             })
-    static final class RunUpgrade extends UpgradeSubcommand {
-
-        @Option(names = "--to", required = true, paramLabel = "MAJOR", description = VERSION_HELP)
-        private int major;
+    static final class RunUpgrade extends NewVersionSubcommand {
 
         @Option(
                 names = "--changeover",
@@ -242,9 +235,6 @@ final class UpgradeCommand extends DcsCommand {
                 description =
                         "With --changeover, the number of nodes of the new cluster. Default: the present number.")
         private @Nullable Integer nodes;
-
-        @Option(names = "--accept", paramLabel = "NAME", description = ACCEPT_HELP)
-        private @Nullable List<String> accept;
 
         @Mixin private NoWaitOption noWait = new NoWaitOption();
 

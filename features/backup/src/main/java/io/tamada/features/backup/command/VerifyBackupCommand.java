@@ -47,9 +47,9 @@ final class VerifyBackupCommand extends BackupSubcommand {
                         false, choices.baseBackup(), choices.settingsOrNull());
         try (var client = backups.operations()) {
             ClusterBackups.awaitRoutineWork(client, plan, noWait);
-            client.run(ProofOperation.KIND, request, plan, noWait);
-            if (printsDocument() && plan instanceof PlanResult.Planned) {
-                print(output.write(client.started(), ""));
+            String id = client.run(ProofOperation.KIND, request, plan, noWait);
+            if (printsDocument() && id != null) {
+                print(output.write(client.document(id), ""));
             }
         }
     }

@@ -44,10 +44,6 @@ final class AgentRestoreSite implements RestoreSite {
         this.wal = new PresentWal(services);
     }
 
-    private String name() {
-        return services.name();
-    }
-
     @Override
     public @Nullable String obstacle(ClusterView view) {
         Snapshot snapshot = context.snapshot();
@@ -55,12 +51,12 @@ final class AgentRestoreSite implements RestoreSite {
         if (view.leader() == null
                 && (control == null || !view.restore().excludes(control.newestTimeline()))) {
             return "The cluster has no primary, but %s may be able to become one. Run tamada why."
-                    .formatted(name());
+                    .formatted(services.name());
         }
         try {
             for (Member member : view.members()) {
                 // Every release that has this endpoint also obeys the key tamada/restore.
-                if (!member.name().value().equals(name())) {
+                if (!member.name().value().equals(services.name())) {
                     var _ =
                             services.cluster()
                                     .members()
@@ -87,7 +83,9 @@ final class AgentRestoreSite implements RestoreSite {
                     ? null
                     : "The restored copy needs %s next to the present data, but the data directory of %s has only %s free."
                             .formatted(
-                                    ReadableUnits.bytes(needed), name(), ReadableUnits.bytes(free));
+                                    ReadableUnits.bytes(needed),
+                                    services.name(),
+                                    ReadableUnits.bytes(free));
         } catch (IOException failure) {
             throw unusable(failure);
         }
@@ -221,6 +219,6 @@ final class AgentRestoreSite implements RestoreSite {
 
     private BackupException unusable(IOException failure) {
         return new BackupException(
-                "A file operation on %s has failed: %s".formatted(name(), failure));
+                "A file operation on %s has failed: %s".formatted(services.name(), failure));
     }
 }

@@ -18,7 +18,6 @@ import io.tamada.features.backup.repository.RepositorySecrets;
 import io.tamada.features.backup.setup.InitialBackupSettings;
 import io.tamada.node.InitialRestore;
 import io.tamada.platform.files.DurableFiles;
-import io.tamada.platform.os.FileFailure;
 import io.tamada.postgres.settings.InstanceSettings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -66,7 +65,7 @@ public final class NodeRestoreCommand extends DcsCommand {
                     "RESTORE_");
 
     @Override
-    public void run(DcsOptions store) throws CommandException {
+    public void run(DcsOptions store) throws CommandException, IOException, InterruptedException {
         try {
             restore(store.requireAgent());
         } catch (CommandException failure) {
@@ -75,11 +74,6 @@ public final class NodeRestoreCommand extends DcsCommand {
                 message = message.replace(term.getKey(), term.getValue());
             }
             throw new CommandException(failure.code, message);
-        } catch (IOException failure) {
-            throw new CommandException(1, FileFailure.text(failure));
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw CommandException.bare(1, "Aborted!");
         }
     }
 

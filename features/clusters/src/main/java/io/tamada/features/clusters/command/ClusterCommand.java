@@ -122,9 +122,9 @@ public final class ClusterCommand extends DcsCommand {
                 throws CommandException {
             try (var client =
                     new OperationClient(options.settings(), null, output.progress(this))) {
-                client.run(kind, request, plan, noWait);
-                if (plan instanceof PlanResult.Planned && !noWait.waits()) {
-                    print(output.write(client.started(), ""));
+                String id = client.run(kind, request, plan, noWait);
+                if (id != null && !noWait.waits()) {
+                    print(output.write(client.document(id), ""));
                 }
             }
         }

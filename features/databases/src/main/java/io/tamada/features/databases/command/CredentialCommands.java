@@ -6,6 +6,7 @@ import io.tamada.command.DocumentFormatOption;
 import io.tamada.command.YesOption;
 import io.tamada.features.databases.connection.ConnectionDocument;
 import io.tamada.features.databases.model.AttachmentRequest;
+import io.tamada.features.databases.model.NameRule;
 import io.tamada.features.databases.model.QueryString;
 import io.tamada.features.databases.report.DatabaseDetails;
 import io.tamada.features.databases.report.RotationRequest;
@@ -23,9 +24,9 @@ final class CredentialCommands {
 
     private CredentialCommands() {}
 
-    static String variablesPath(String application) throws CommandException {
+    static String variablesPath(String application) {
         return "/v1/applications/%s/variables"
-                .formatted(DatabaseClient.checked("application", application));
+                .formatted(NameRule.check("application", application));
     }
 
     @Command(
@@ -67,7 +68,7 @@ final class CredentialCommands {
             String path = caFile.addTo(DatabaseClient.path(name, "/attachments"), options);
             var request =
                     new AttachmentRequest(
-                            DatabaseClient.checked("application", application), prefix, readOnly);
+                            NameRule.check("application", application), prefix, readOnly);
             // A Secret with only the new variables must not replace that of the whole application.
             printVariables(
                     client.send("POST", path, request, ConnectionDocument.class),
@@ -103,7 +104,7 @@ final class CredentialCommands {
 
         @Override
         void run(DatabaseClient client, DcsOptions options) throws CommandException {
-            String below = "/attachments/" + DatabaseClient.checked("application", application);
+            String below = "/attachments/" + NameRule.check("application", application);
             String path = QueryString.with(DatabaseClient.path(name, below), "prefix", prefix);
             yes.requireOnTerminal(
                     this,

@@ -15,7 +15,6 @@ import io.tamada.features.databases.model.QueryString;
 import io.tamada.features.databases.report.DatabaseSummary;
 import io.tamada.features.operations.command.OperationClient;
 import io.tamada.rest.api.Problem;
-import io.tamada.rest.api.ProblemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -86,18 +85,10 @@ final class DatabaseClient {
         }
     }
 
-    /// Returns the path of a database, or of something below it.
-    static String path(String database, String below) throws CommandException {
-        return DatabaseSummary.PATH + "/" + checked("database", database) + below;
-    }
-
-    /// A name that becomes part of a path is checked here, and not only by the agent.
-    static String checked(String field, String name) throws CommandException {
-        try {
-            return NameRule.check(field, name);
-        } catch (ProblemException wrong) {
-            throw CommandException.usage(wrong.problem().detail());
-        }
+    /// Returns the path of a database, or of something below it. The name becomes part of the path,
+    /// so it is checked here, and not only by the agent.
+    static String path(String database, String below) {
+        return DatabaseSummary.PATH + "/" + NameRule.check("database", database) + below;
     }
 
     <T> T get(String path, Class<T> type) throws CommandException {

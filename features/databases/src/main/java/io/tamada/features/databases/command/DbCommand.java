@@ -9,6 +9,7 @@ import io.tamada.command.HelpGroup;
 import io.tamada.features.databases.connection.ClientDriver;
 import io.tamada.features.databases.connection.ConnectionDocument;
 import io.tamada.features.databases.model.DatabaseRequest;
+import io.tamada.features.databases.model.NameRule;
 import io.tamada.features.databases.model.QueryString;
 import io.tamada.features.databases.report.DatabaseDetails;
 import io.tamada.features.databases.report.DatabaseSummary;
@@ -103,7 +104,7 @@ public final class DbCommand extends DcsCommand {
         void run(DatabaseClient client, DcsOptions options) throws CommandException {
             var request =
                     new DatabaseRequest(
-                            DatabaseClient.checked("database", name),
+                            NameRule.check("database", name),
                             owner,
                             extensions.stream().map(String::strip).toList(),
                             adopt);

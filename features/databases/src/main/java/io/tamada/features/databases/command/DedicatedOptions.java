@@ -13,7 +13,6 @@ import io.tamada.features.operations.command.DryRunOption;
 import io.tamada.features.operations.command.OperationDocument;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.Problem;
-import io.tamada.rest.api.ProblemException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -79,11 +78,7 @@ final class DedicatedOptions {
         Consumer<String> progress = text -> command.note(text.stripTrailing());
         var output = DocumentFormatOption.of(format == VariableFormat.JSON);
         String cluster = named == null ? request.name().toLowerCase(Locale.ROOT) : named;
-        try {
-            var _ = request.checked();
-        } catch (ProblemException wrong) {
-            throw CommandException.usage(wrong.problem().detail());
-        }
+        var _ = request.checked();
         if (!DedicatedFiles.isName(cluster)) {
             throw CommandException.usage(
                     "--cluster: found no usable name for the cluster, expected "

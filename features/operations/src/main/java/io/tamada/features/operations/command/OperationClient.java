@@ -58,7 +58,6 @@ public final class OperationClient implements AutoCloseable {
     private final StoreConnection etcd;
     private final OperationStore store;
     private final Consumer<String> out;
-    private @Nullable String startedId;
     private Set<String> awaitedKinds = Set.of();
 
     /// @param cluster null for the cluster in the configuration file.
@@ -101,15 +100,16 @@ public final class OperationClient implements AutoCloseable {
     /// finishes. If there is nothing to do, it only prints that.
     ///
     /// @param parameters a JSON object, or the record that it represents.
+    /// @return the ID of the operation; null if there was nothing to do.
     /// @throws CommandException if the operation is refused, or does not succeed.
-    public void run(String kind, Object parameters, PlanResult plan, NoWaitOption noWait)
+    public @Nullable String run(
+            String kind, Object parameters, PlanResult plan, NoWaitOption noWait)
             throws CommandException {
         if (!(plan instanceof PlanResult.Planned planned)) {
             var _ = present(plan);
-            return;
+            return null;
         }
         String id = begin(kind, ApiJson.MAPPER.valueToTree(parameters), planned);
-        startedId = id;
         out.accept("Started operation %s (%s).\n".formatted(id, kind));
         if (noWait.waits()) {
             out.accept(
@@ -117,6 +117,7 @@ public final class OperationClient implements AutoCloseable {
                             .formatted(id));
             await(id);
         }
+        return id;
     }
 
     /// Runs an operation without showing its progress, and returns the notes that it has made.
@@ -131,11 +132,6 @@ public final class OperationClient implements AutoCloseable {
             requireState(finished, OperationState.SUCCEEDED);
         }
         return finished.operation().notes();
-    }
-
-    /// Returns the present state of the operation that [#run] has started last.
-    public OperationDocument started() throws CommandException {
-        return document(Objects.requireNonNull(startedId));
     }
 
     public OperationDocument document(String id) throws CommandException {

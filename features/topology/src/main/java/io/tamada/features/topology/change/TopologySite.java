@@ -15,7 +15,6 @@ import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.topology.plan.ClusterShape;
 import io.tamada.features.topology.plan.NodeReport;
 import io.tamada.features.topology.plan.SettingsEdit;
-import io.tamada.node.NodeSecret;
 import io.tamada.node.NodeServices;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.ProblemException;
@@ -93,13 +92,12 @@ public class TopologySite {
     }
 
     JoinCommandSource.@Nullable JoinDetails joinDetails() {
-        NodeSecret secret = context.clusterSecret();
-        Path file = secret == null ? null : secret.configFile();
+        Path file = context.configFile();
         return file == null
                 ? null
                 : ServiceLoader.load(JoinCommandSource.class)
                         .findFirst()
-                        .map(source -> source.describe(context.settings(), file.toAbsolutePath()))
+                        .map(source -> source.describe(context.settings(), file))
                         .orElse(null);
     }
 

@@ -20,6 +20,7 @@ import io.tamada.features.topology.plan.TopologyRequest;
 import io.tamada.features.topology.plan.TopologyRequestBuilder;
 import io.tamada.rest.api.Problem;
 import java.time.Duration;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -70,7 +71,8 @@ abstract class ChangeCommand extends DcsCommand {
             print(output.write(plan, TopologyText.plan(plan)));
             return;
         }
-        output.progress(this).accept(TopologyText.plan(plan) + "\n");
+        Consumer<String> report = output.progress(this);
+        report.accept(TopologyText.plan(plan) + "\n");
         yes.require(this, "Continue?");
         var started =
                 TopologyClient.value(
@@ -85,10 +87,9 @@ abstract class ChangeCommand extends DcsCommand {
                                     .formatted(id)));
             return;
         }
-        output.progress(this)
-                .accept(
-                        "Started operation %s. It continues if you interrupt this command. To roll it back, run: tamada operation cancel %1$s\n"
-                                .formatted(id));
+        report.accept(
+                "Started operation %s. It continues if you interrupt this command. To roll it back, run: tamada operation cancel %1$s\n"
+                        .formatted(id));
         try (OperationClient operations = client.operations(line -> progress(line, client))) {
             await(operations, id);
         }

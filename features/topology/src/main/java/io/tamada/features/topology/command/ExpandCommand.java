@@ -8,6 +8,7 @@ import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.DcsSubcommand;
 import io.tamada.command.DocumentFormatOption;
 import io.tamada.command.HelpGroup;
+import io.tamada.command.PoolSizeOptions;
 import io.tamada.command.SynchronousValues;
 import io.tamada.config.NewCluster;
 import io.tamada.features.topology.api.TopologyDocument;
@@ -82,34 +83,15 @@ public final class ExpandCommand extends DcsCommand {
                         "Pool mode: transaction, session or statement. Default: unchanged (initially transaction).")
         private @Nullable String mode;
 
-        @Option(
-                names = "--pool-size",
-                paramLabel = "N",
-                description =
-                        "Maximum number of server connections of each pooler, for each user and database. Default: unchanged (initially 20).")
-        private @Nullable Integer poolSize;
-
-        @Option(
-                names = "--max-clients",
-                paramLabel = "N",
-                description =
-                        "Maximum number of client connections of each pooler. Default: unchanged (initially 100).")
-        private @Nullable Integer maxClients;
-
-        @Option(
-                names = "--reserve",
-                paramLabel = "N",
-                description =
-                        "Number of additional server connections for clients that have waited for one second. Default: unchanged (initially 5).")
-        private @Nullable Integer reserve;
+        @Mixin private PoolSizeOptions sizes = new PoolSizeOptions();
 
         @Override
         TopologyRequest request() {
             return TopologyRequestBuilder.builder(TopologyRequest.of(TopologyRequest.POOLING))
                     .poolMode(mode)
-                    .defaultPoolSize(poolSize)
-                    .maxClientConnections(maxClients)
-                    .reservePoolSize(reserve)
+                    .defaultPoolSize(sizes.poolSize)
+                    .maxClientConnections(sizes.maxClients)
+                    .reservePoolSize(sizes.reserve)
                     .build();
         }
     }
