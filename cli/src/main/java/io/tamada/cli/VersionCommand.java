@@ -79,9 +79,8 @@ final class VersionCommand extends DcsCommand {
             throws DcsOptions.CommandException {
         DcsSettings settings = store.settings();
         MemberApi api = new MemberApi(settings);
-        String scope =
-                DcsOptions.scope(arguments.isEmpty() ? null : arguments.getFirst(), settings);
-        var view = DcsOptions.read(settings, scope).view();
+        var view =
+                DcsOptions.read(settings, arguments.isEmpty() ? null : arguments.getFirst()).view();
         List<String> wanted = memberOption.selected(arguments, view);
         for (Member member : RoleChoice.ANY.among(view)) {
             if (wanted.isEmpty() || wanted.contains(member.name().value())) {

@@ -10,6 +10,7 @@ import io.tamada.core.port.ClusterStore.WriteResult;
 import io.tamada.core.port.ControlStore;
 import io.tamada.dcs.PatroniControlStore;
 import io.tamada.dcs.grpc.EtcdConnection;
+import io.tamada.rest.api.Problem;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -88,6 +89,13 @@ public final class DcsOptions {
         /// Creates the failure for an option or a variable that has an unusable value.
         public static CommandException invalid(String option, Object found, String expected) {
             return usage("%s: found %s, expected %s".formatted(option, found, expected));
+        }
+
+        /// Creates the failure for a refused request. A malformed request is a usage error.
+        static CommandException of(Problem problem) {
+            return problem.status() == 400 || problem.status() == 413
+                    ? usage(problem.detail())
+                    : new CommandException(1, problem.detail());
         }
 
         /// Creates the failure for an unreachable DCS, from which some commands can recover.
@@ -309,7 +317,7 @@ public final class DcsOptions {
     }
 
     /// Reads each of the clusters with a linearizable read.
-    public static List<Cluster> read(DcsSettings settings, List<String> scopes)
+    public static List<Cluster> readAll(DcsSettings settings, List<String> scopes)
             throws CommandException {
         try (StoreConnection etcd = StoreConnection.open(settings)) {
             List<Cluster> clusters = new ArrayList<>();
@@ -332,8 +340,11 @@ public final class DcsOptions {
     }
 
     /// Reads one cluster with a linearizable read.
-    public static Cluster read(DcsSettings settings, String scope) throws CommandException {
-        return read(settings, List.of(scope)).getFirst();
+    ///
+    /// @param named null for the cluster in the configuration file.
+    public static Cluster read(DcsSettings settings, @Nullable String named)
+            throws CommandException {
+        return readAll(settings, List.of(scope(named, settings))).getFirst();
     }
 
     /// Refuses a name other than the configured one if etcd has no trace of that cluster.

@@ -15,13 +15,13 @@ import io.tamada.core.cluster.MemberHealth;
 import io.tamada.core.member.Member;
 import io.tamada.core.postgres.Upstream;
 import io.tamada.features.api.RecordedEvents;
-import io.tamada.platform.os.FileFailure;
 import io.tamada.platform.os.PosixKill;
 import io.tamada.platform.supervision.DelayedSignal;
 import io.tamada.postgres.drill.DrillTable;
 import io.tamada.postgres.drill.DrillWriter;
 import io.tamada.postgres.server.InstanceProcesses;
 import io.tamada.postgres.settings.InstanceSettings;
+import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.control.TrialStartCheck;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -82,7 +82,7 @@ public final class DrillCommand extends ControlCommand {
     private @Nullable Path output;
 
     @Override
-    public void run(DcsOptions store) throws CommandException {
+    public void run(DcsOptions store) throws CommandException, IOException {
         AgentSettings agent = store.requireAgent();
         Instant began = Instant.now().truncatedTo(ChronoUnit.SECONDS);
         Path file =
@@ -138,8 +138,6 @@ public final class DrillCommand extends ControlCommand {
                         1,
                         "not every member has recovered from the drill; run tamada why for details");
             }
-        } catch (IOException failure) {
-            throw new CommandException(1, FileFailure.text(failure));
         } catch (InterruptedException ending) {
             Thread.currentThread().interrupt();
         }
@@ -207,7 +205,7 @@ public final class DrillCommand extends ControlCommand {
                                 leader,
                                 "POST",
                                 "/" + drill.label(),
-                                json(
+                                ApiJson.text(
                                         drill == Drill.SWITCHOVER
                                                 ? Map.of("leader", leader.name().value())
                                                 : Map.of()));

@@ -1,5 +1,6 @@
 package io.tamada.platform.os;
 
+import io.tamada.platform.files.DurableFiles;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -167,24 +168,16 @@ public final class Privileges {
             missing.push(path);
         }
         for (Path path : missing) {
-            Files.createDirectory(
-                    path,
-                    PosixFilePermissions.asFileAttribute(
-                            PosixFilePermissions.fromString("rwx------")));
-            take(path, owner);
+            Files.createDirectory(path, DurableFiles.PRIVATE_DIRECTORY);
+            UnixUser.giveTo(owner, path);
             if (!path.equals(directory)) {
                 Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwxr-xr-x"));
             }
         }
         if (missing.isEmpty()) {
-            take(directory, owner);
+            UnixUser.giveTo(owner, directory);
             Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
         }
-    }
-
-    private static void take(Path path, UnixUser owner) throws IOException {
-        Files.setAttribute(path, "unix:uid", owner.uid(), LinkOption.NOFOLLOW_LINKS);
-        Files.setAttribute(path, "unix:gid", owner.gid(), LinkOption.NOFOLLOW_LINKS);
     }
 
     /// Returns the user to which this process has switched, or null if it has not switched.

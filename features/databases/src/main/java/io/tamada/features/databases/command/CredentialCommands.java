@@ -6,6 +6,7 @@ import io.tamada.command.DocumentFormatOption;
 import io.tamada.command.YesOption;
 import io.tamada.features.databases.connection.ConnectionDocument;
 import io.tamada.features.databases.model.AttachmentRequest;
+import io.tamada.features.databases.model.NameRule;
 import io.tamada.features.databases.model.QueryString;
 import io.tamada.features.databases.report.DatabaseDetails;
 import io.tamada.features.databases.report.RotationRequest;
@@ -23,9 +24,9 @@ final class CredentialCommands {
 
     private CredentialCommands() {}
 
-    static String variablesPath(String application) throws CommandException {
+    static String variablesPath(String application) {
         return "/v1/applications/%s/variables"
-                .formatted(DatabaseClient.checked("application", application));
+                .formatted(NameRule.check("application", application));
     }
 
     @Command(
@@ -37,10 +38,7 @@ final class CredentialCommands {
                 "  tamada db attach shop --app web",
                 "  tamada db attach events --app web --as ANALYTICS --read-only"
             })
-    static final class AttachApplication extends DbSubcommand {
-
-        @Parameters(paramLabel = "DATABASE", description = DbCommand.NAME_HELP)
-        private String name = "";
+    static final class AttachApplication extends DbSubcommand.SingleDatabaseCommand {
 
         @Option(
                 names = "--app",
@@ -70,7 +68,7 @@ final class CredentialCommands {
             String path = caFile.addTo(DatabaseClient.path(name, "/attachments"), options);
             var request =
                     new AttachmentRequest(
-                            DatabaseClient.checked("application", application), prefix, readOnly);
+                            NameRule.check("application", application), prefix, readOnly);
             // A Secret with only the new variables must not replace that of the whole application.
             printVariables(
                     client.send("POST", path, request, ConnectionDocument.class),
@@ -84,10 +82,7 @@ final class CredentialCommands {
             description = "Revoke the login of an application, and end its sessions.",
             footerHeading = "%nExamples:%n",
             footer = {"  tamada db detach shop --app web"})
-    static final class DetachApplication extends DbSubcommand {
-
-        @Parameters(paramLabel = "DATABASE", description = DbCommand.NAME_HELP)
-        private String name = "";
+    static final class DetachApplication extends DbSubcommand.SingleDatabaseCommand {
 
         @Option(
                 names = "--app",
@@ -109,7 +104,7 @@ final class CredentialCommands {
 
         @Override
         void run(DatabaseClient client, DcsOptions options) throws CommandException {
-            String below = "/attachments/" + DatabaseClient.checked("application", application);
+            String below = "/attachments/" + NameRule.check("application", application);
             String path = QueryString.with(DatabaseClient.path(name, below), "prefix", prefix);
             yes.requireOnTerminal(
                     this,
@@ -161,10 +156,7 @@ final class CredentialCommands {
                 "  tamada db rotate shop --app web --grace 1h",
                 "  tamada db rotate shop --finish"
             })
-    static final class RotateLogins extends DbSubcommand {
-
-        @Parameters(paramLabel = "DATABASE", description = DbCommand.NAME_HELP)
-        private String name = "";
+    static final class RotateLogins extends DbSubcommand.SingleDatabaseCommand {
 
         @Option(
                 names = "--app",

@@ -5,9 +5,10 @@ import io.tamada.command.CommandGroup;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
+import io.tamada.command.DcsSubcommand;
 import io.tamada.command.DocumentFormatOption;
-import io.tamada.command.ExitCodes;
 import io.tamada.command.HelpGroup;
+import io.tamada.command.PoolSizeOptions;
 import io.tamada.command.SynchronousValues;
 import io.tamada.config.NewCluster;
 import io.tamada.features.topology.api.TopologyDocument;
@@ -82,34 +83,15 @@ public final class ExpandCommand extends DcsCommand {
                         "Pool mode: transaction, session or statement. Default: unchanged (initially transaction).")
         private @Nullable String mode;
 
-        @Option(
-                names = "--pool-size",
-                paramLabel = "N",
-                description =
-                        "Maximum number of server connections of each pooler, for each user and database. Default: unchanged (initially 20).")
-        private @Nullable Integer poolSize;
-
-        @Option(
-                names = "--max-clients",
-                paramLabel = "N",
-                description =
-                        "Maximum number of client connections of each pooler. Default: unchanged (initially 100).")
-        private @Nullable Integer maxClients;
-
-        @Option(
-                names = "--reserve",
-                paramLabel = "N",
-                description =
-                        "Number of additional server connections for clients that have waited for one second. Default: unchanged (initially 5).")
-        private @Nullable Integer reserve;
+        @Mixin private PoolSizeOptions sizes = new PoolSizeOptions();
 
         @Override
         TopologyRequest request() {
             return TopologyRequestBuilder.builder(TopologyRequest.of(TopologyRequest.POOLING))
                     .poolMode(mode)
-                    .defaultPoolSize(poolSize)
-                    .maxClientConnections(maxClients)
-                    .reservePoolSize(reserve)
+                    .defaultPoolSize(sizes.poolSize)
+                    .maxClientConnections(sizes.maxClients)
+                    .reservePoolSize(sizes.reserve)
                     .build();
         }
     }
@@ -150,8 +132,7 @@ public final class ExpandCommand extends DcsCommand {
 
         final TopologyRequest request(String change) throws CommandException {
             if (synchronous != null && replication != null) {
-                throw new CommandException(
-                        ExitCodes.BAD_CONFIGURATION,
+                throw CommandException.usage(
                         "--synchronous: found --replication too, expected only one of them");
             }
             return TopologyRequestBuilder.builder(TopologyRequest.of(change))
@@ -244,8 +225,7 @@ public final class ExpandCommand extends DcsCommand {
                             ? Long.valueOf(-1)
                             : new SettingType.SizeType(true).parse(text);
             if (bytes == null) {
-                throw new CommandException(
-                        ExitCodes.BAD_CONFIGURATION,
+                throw CommandException.usage(
                         "--maximum-lag: found '%s', expected a size such as 10MB, or unlimited"
                                 .formatted(text));
             }
@@ -263,13 +243,7 @@ public final class ExpandCommand extends DcsCommand {
             },
             footerHeading = "%nExamples:%n",
             footer = {"  tamada expand join-command"})
-    static final class PrintInvitation extends DcsCommand {
-
-        @Option(
-                names = {"-h", "--help"},
-                usageHelp = true,
-                description = "Show this help message and exit.")
-        boolean help;
+    static final class PrintInvitation extends DcsSubcommand {
 
         @Override
         public void run(DcsOptions store) throws CommandException {
