@@ -61,5 +61,11 @@
       <artifactId>slf4j-jdk14</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <!-- The configuration files of the demo have settings of the features. -->
+      <groupId>io.tamada</groupId>
+      <artifactId>tamada-agent</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

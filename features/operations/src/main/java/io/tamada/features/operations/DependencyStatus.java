@@ -16,7 +16,7 @@ public record DependencyStatus(List<Dependency> dependencies, boolean primaryRun
     public static final String PATH = FeatureReport.PATH + "/operations";
 
     /// Returns null if nothing is declared.
-    static @Nullable DependencyStatus of(ClusterView view) {
+    public static @Nullable DependencyStatus of(ClusterView view) {
         List<Dependency> all = Dependencies.of(view).all();
         return all.isEmpty() ? null : new DependencyStatus(all, view.runningPrimary() != null);
     }

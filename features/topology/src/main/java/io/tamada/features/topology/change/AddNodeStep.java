@@ -24,13 +24,13 @@ final class AddNodeStep implements StepAction {
     private static final long PHASE = 1L << 60;
 
     private final TopologySite site;
-    private final ProgressWatch watch;
+    private final StallWatch watch;
     private final Provisioner provisioner;
     private final StepAction undo;
 
     AddNodeStep(TopologySite site, Provisioner provisioner, StepAction undo) {
         this.site = site;
-        this.watch = new ProgressWatch(site.context().clock());
+        this.watch = new StallWatch(site.context().clock());
         this.provisioner = provisioner;
         this.undo = undo;
     }
@@ -45,7 +45,7 @@ final class AddNodeStep implements StepAction {
             throws UnavailableException {
         String node = NodeTarget.of(step).node();
         ClusterShape shape = site.shape(/* probesEtcd= */ false);
-        Provisioner.CallState call = provisioner.state(ProgressWatch.keyOf(operation));
+        Provisioner.CallState call = provisioner.state(StallWatch.keyOf(operation));
         boolean hasJoined = shape.nodes().contains(node);
         boolean isReady = isCaughtUp(shape, node);
         if (!step.executed()) {
@@ -111,10 +111,10 @@ final class AddNodeStep implements StepAction {
     public void execute(DurableOperation operation, OperationStep step) throws IOException {
         if (Provisioner.isConfigured(site.context())) {
             String node = NodeTarget.of(step).node();
-            provisioner.reportFailure(ProgressWatch.keyOf(operation));
+            provisioner.reportFailure(StallWatch.keyOf(operation));
             JoinTokens.JoinInvitation invitation = new JoinTokens(site).invite(node);
             provisioner.start(
-                    ProgressWatch.keyOf(operation),
+                    StallWatch.keyOf(operation),
                     Provisioner.ADD,
                     node,
                     invitation == null ? "" : invitation.command());

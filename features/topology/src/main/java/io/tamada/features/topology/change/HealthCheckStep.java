@@ -20,11 +20,11 @@ final class HealthCheckStep implements StepAction {
     private static final String RECORDED = "change_recorded";
 
     private final TopologySite site;
-    private final ProgressWatch watch;
+    private final StallWatch watch;
 
     HealthCheckStep(TopologySite site) {
         this.site = site;
-        this.watch = new ProgressWatch(site.context().clock());
+        this.watch = new StallWatch(site.context().clock());
     }
 
     @Override

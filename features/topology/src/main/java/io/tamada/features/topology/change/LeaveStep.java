@@ -33,13 +33,13 @@ public final class LeaveStep implements StepAction {
     private static final Duration REPEAT_INTERVAL = Duration.ofSeconds(20);
 
     private final TopologySite site;
-    private final ProgressWatch watch;
+    private final StallWatch watch;
     private String askedStep = "";
     private @Nullable Monotonic askedAt;
 
     LeaveStep(TopologySite site) {
         this.site = site;
-        this.watch = new ProgressWatch(site.context().clock());
+        this.watch = new StallWatch(site.context().clock());
     }
 
     @Override
@@ -77,7 +77,7 @@ public final class LeaveStep implements StepAction {
         }
         Monotonic now = site.context().clock().now();
         boolean wasAsked =
-                askedStep.equals(ProgressWatch.keyOf(operation))
+                askedStep.equals(StallWatch.keyOf(operation))
                         && askedAt != null
                         && now.isBefore(askedAt.plus(REPEAT_INTERVAL));
         if (!isGone && (wasAsked || recordsOf(node, shape).stream().anyMatch(NodeRecord::leaves))) {
@@ -123,7 +123,7 @@ public final class LeaveStep implements StepAction {
                 throw new UnavailableException("etcd is not responding.");
             }
         }
-        askedStep = ProgressWatch.keyOf(operation);
+        askedStep = StallWatch.keyOf(operation);
         askedAt = site.context().clock().now();
     }
 }

@@ -15,13 +15,13 @@ final class MachineStep implements StepAction {
     private static final int ATTEMPTS = 3;
 
     private final TopologySite site;
-    private final ProgressWatch watch;
+    private final StallWatch watch;
     private final Provisioner provisioner;
     private final String verb;
 
     MachineStep(TopologySite site, Provisioner provisioner, String verb) {
         this.site = site;
-        this.watch = new ProgressWatch(site.context().clock());
+        this.watch = new StallWatch(site.context().clock());
         this.provisioner = provisioner;
         this.verb = verb;
     }
@@ -44,7 +44,7 @@ final class MachineStep implements StepAction {
         } else if (!Provisioner.isConfigured(site.context())) {
             return StepCheck.skip("No node with a provisioner is running." + advice);
         }
-        return switch (provisioner.state(ProgressWatch.keyOf(operation))) {
+        return switch (provisioner.state(StallWatch.keyOf(operation))) {
             case SUCCEEDED ->
                     StepCheck.done(
                             (verb.equals(Provisioner.STOP)
@@ -70,7 +70,7 @@ final class MachineStep implements StepAction {
 
     @Override
     public void execute(DurableOperation operation, OperationStep step) throws IOException {
-        provisioner.reportFailure(ProgressWatch.keyOf(operation));
-        provisioner.start(ProgressWatch.keyOf(operation), verb, NodeTarget.of(step).node(), "");
+        provisioner.reportFailure(StallWatch.keyOf(operation));
+        provisioner.start(StallWatch.keyOf(operation), verb, NodeTarget.of(step).node(), "");
     }
 }

@@ -24,7 +24,7 @@ record UndoAddNodeStep(
     @Override
     public StepCheck check(DurableOperation operation, OperationStep step)
             throws UnavailableException {
-        provisioner.killUnless(ProgressWatch.keyOf(operation));
+        provisioner.killUnless(StallWatch.keyOf(operation));
         new JoinTokens(site).revoke(NodeTarget.of(step).node());
         StepCheck left = leave.check(operation, step);
         StepCheck result =

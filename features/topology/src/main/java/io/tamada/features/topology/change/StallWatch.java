@@ -10,13 +10,13 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /// Notices that a step makes no progress.
-final class ProgressWatch {
+final class StallWatch {
     private record ProgressMark(String step, long progress, Monotonic at) {}
 
     private final TimeSource clock;
     private @Nullable ProgressMark mark;
 
-    ProgressWatch(TimeSource clock) {
+    StallWatch(TimeSource clock) {
         this.clock = clock;
     }
 

@@ -1,4 +1,4 @@
-package io.tamada.features.operations;
+package io.tamada.features.clusters;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,6 +7,7 @@ import io.tamada.core.cluster.ClusterView;
 import io.tamada.dcs.codec.ClusterConfigCodec;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.features.api.ClusterScene;
+import io.tamada.features.operations.DependencyStatus;
 import io.tamada.platform.dependency.ClusterResource;
 import io.tamada.platform.dependency.Dependencies;
 import io.tamada.rest.api.ApiJson;
