@@ -97,7 +97,7 @@ class ForksAndFollowersTest {
         query(1, nodes.postgres, password, "INSERT INTO notes VALUES (2)");
         awaitValue(1, port, password, count, "2");
         operate(1, "cluster destroy reports --confirm reports");
-        assertThat(query(1, nodes.postgres, password, FOLLOWER_SLOTS)).isEqualTo("0");
+        awaitValue(1, nodes.postgres, password, FOLLOWER_SLOTS, "0");
 
         operate(1, "cluster fork main staging");
         query(1, nodes.postgres, password, "INSERT INTO notes VALUES (3)");

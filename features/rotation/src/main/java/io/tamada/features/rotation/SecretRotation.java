@@ -103,7 +103,10 @@ record SecretRotation(FeatureContext context, ClusterSecretKeeper keeper) implem
                 ? store(
                         "Withdrawing the new secret.",
                         entry.inPhase(SecretPhase.WITHDRAWN, Instant.now()))
-                : StepMove.done("The cluster secret is unchanged.");
+                : StepMove.done(
+                        entry != null && entry.phase() == SecretPhase.WITHDRAWN
+                                ? "The cluster secret is unchanged. To make the etcd members forget the withdrawn CA, run tamada rotate secret --cancel."
+                                : "The cluster secret is unchanged.");
     }
 
     private StepMove confirm(RotationState state) {
