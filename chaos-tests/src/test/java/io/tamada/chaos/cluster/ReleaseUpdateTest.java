@@ -64,7 +64,7 @@ class ReleaseUpdateTest {
                                                         nodes.pooler)
                                         + nodes.own(1))
                         .lastLine();
-        nodes.run(join.replace("tamada setup", "program2/tamada setup") + nodes.own(2));
+        nodes.run(join.replace("program1/", "program2/") + nodes.own(2));
         Path repository = Files.createDirectory(nodes.place.resolve("repository"));
         Launched.giveToPostgres(repository);
         tamada(1, "backup setup --to " + repository);
