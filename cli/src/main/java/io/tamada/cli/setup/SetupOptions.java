@@ -1,7 +1,7 @@
 package io.tamada.cli.setup;
 
-import io.tamada.command.SynchronousValues;
 import io.tamada.command.ClusterAccount;
+import io.tamada.command.SynchronousValues;
 import io.tamada.config.NewCluster;
 import io.tamada.config.NodePoolerSettings;
 import io.tamada.features.api.SetupExtension;

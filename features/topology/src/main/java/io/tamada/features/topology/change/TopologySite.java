@@ -17,7 +17,6 @@ import io.tamada.features.topology.plan.NodeReport;
 import io.tamada.features.topology.plan.SettingsEdit;
 import io.tamada.node.NodeServices;
 import io.tamada.rest.api.ApiJson;
-import io.tamada.rest.api.ProblemException;
 import io.tamada.rest.api.UnavailableException;
 import java.nio.file.Path;
 import java.util.Comparator;
