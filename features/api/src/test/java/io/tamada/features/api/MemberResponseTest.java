@@ -6,6 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.micronaut.http.HttpRequest;
 import io.tamada.core.member.Member;
+import io.tamada.rest.api.Account;
+import io.tamada.rest.api.AuditNote;
+import io.tamada.rest.api.Caller;
+import java.net.InetAddress;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,13 +24,22 @@ class MemberResponseTest {
                             throw new AssertionError("The request was sent.");
                         },
                         null);
+        var caller =
+                new Caller(
+                        InetAddress.getLoopbackAddress(),
+                        Account.ANONYMOUS,
+                        null,
+                        "Bearer token",
+                        "GET /v1/queries",
+                        new AuditNote(),
+                        () -> true);
         Member patroni = ClusterScene.standby("b").withIdentity(null);
 
         assertThatThrownBy(
                         () ->
                                 client.relay(
                                         patroni,
-                                        null,
+                                        caller,
                                         HttpRequest.GET("/v1/queries"),
                                         null,
                                         JsonNode.class,

@@ -1,5 +1,6 @@
 package io.tamada.features.backup.inplace;
 
+import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.RestoreBarrier;
 import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.repository.BackupException;
@@ -61,7 +62,8 @@ public final class InPlaceRestoreCleaner {
     /// The barrier in etcd decides whether the copy has become the cluster's data.
     private void settle(RestoreDirectory directory)
             throws BackupException, IOException, InterruptedException {
-        RestoreBarrier barrier = services.cluster().view().restore();
+        ClusterView view = services.cluster().view();
+        RestoreBarrier barrier = view.restore();
         RestoreSite.RecoveredCopy copy = directory.ready();
         if (directory.operation().equals(barrier.stoppedBy())) {
             return;
@@ -70,7 +72,7 @@ public final class InPlaceRestoreCleaner {
                 || (copy != null && copy.timeline().equals(barrier.minimumTimeline()))) {
             LOG.info("Installing the copy that operation {} has restored", directory.operation());
             site.install(directory.operation());
-        } else {
+        } else if (!InPlaceRules.mayBeRewound(view, services.name())) {
             LOG.info("Removing the copy that operation {} has left", directory.operation());
             site.removeFiles(directory.operation());
         }

@@ -5,6 +5,7 @@ import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.RestoreBarrier;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberRole;
+import io.tamada.core.member.MemberState;
 import io.tamada.core.wal.Timeline;
 import io.tamada.features.backup.catalog.Catalog;
 import io.tamada.features.backup.member.LocalRepository;
@@ -94,5 +95,19 @@ public final class InPlaceRules {
                                 && !member.hasGivenUpRejoining()
                                 && (!member.isStreaming()
                                         || view.restore().excludes(member.timeline())));
+    }
+
+    /// Whether pg_rewind may be running on this member, or may be about to. It fails halfway, and
+    /// leaves unusable data, if a file disappears from the data directory meanwhile. A member that
+    /// cannot start or rejoin may need the space of the copy.
+    static boolean mayBeRewound(ClusterView view, String name) {
+        Member member = view.member(name);
+        if (view.leader() == null || view.leader().name().value().equals(name)) {
+            return false;
+        }
+        return member == null
+                || !(member.isStreaming()
+                        || member.hasGivenUpRejoining()
+                        || member.state() == MemberState.START_FAILED);
     }
 }

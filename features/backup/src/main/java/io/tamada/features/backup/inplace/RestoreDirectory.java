@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// The directory in which one operation prepares its copy, and from which it installs the copy.
 ///
 /// It is inside the data directory, because only there is it certain to be on the same file system.
-/// pgBackRest and pg_basebackup skip every name that begins with `pgsql_tmp`, and pg_rewind skips
-/// such names below the top level.
+/// pgBackRest and pg_basebackup skip every name that begins with `pgsql_tmp`, and pg_rewind does
+/// not copy such names below the top level. It deletes them in the directory that it rewinds.
 ///
 /// Only PostgreSQL's own subdirectories are replaced. The member keeps its configuration files,
 /// certificates and logs, and nothing of the backup's configuration or of the recovery remains.
