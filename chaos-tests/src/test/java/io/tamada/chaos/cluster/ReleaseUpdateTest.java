@@ -43,7 +43,7 @@ class ReleaseUpdateTest {
     }
 
     private void update(int node) {
-        install(node, AgentProgram.launcher().getParent());
+        install(node, AgentProgram.launcher().resolveSibling("."));
         tamada(node, "node restart-agent");
         assertThat(Processes.title(nodes.agentPid(node)))
                 .contains(nodes.run("readlink program%d/target/dist".formatted(node)).lastLine());

@@ -23,7 +23,6 @@ public final class RebuildSource implements AutoCloseable {
     private static final int MAX_PROCESSES = 8;
 
     private final Path directory;
-    private final @Nullable UnixUser owner;
     private final PgBackRest pgBackRest;
     private final Thread cleanUp = Thread.ofPlatform().unstarted(this::removeDirectory);
 
@@ -31,7 +30,6 @@ public final class RebuildSource implements AutoCloseable {
     public RebuildSource(PgBackRestConfig config, @Nullable UnixUser owner)
             throws BackupException, IOException {
         PgBackRestProgram program = PgBackRestProgram.find();
-        this.owner = owner;
         directory = Files.createTempDirectory("tamada-restore");
         Runtime.getRuntime().addShutdownHook(cleanUp);
         pgBackRest = PgBackRest.configure(program, config, directory).asUser(owner);

@@ -101,10 +101,11 @@ class TopologyPlannerTest {
                     """)
     void aReplicationModeBecomesSettings(String mode, String before, String after)
             throws PlanRefusal {
-        String config =
-                "{'synchronous_mode':'%s','synchronous_mode_strict':%s,'synchronous_node_count':%s}";
         String[] values = before.split(" ", -1);
-        ClusterShape shape = Shapes.of(config.formatted(values[0], values[1], values[2]), "db1");
+        String config =
+                "{'synchronous_mode':'%s','synchronous_mode_strict':%s,'synchronous_node_count':%s}"
+                        .formatted(values[0], values[1], values[2]);
+        ClusterShape shape = Shapes.of(config, "db1");
 
         var settings =
                 plan(
