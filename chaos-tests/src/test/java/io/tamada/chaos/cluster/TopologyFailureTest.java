@@ -135,6 +135,8 @@ class TopologyFailureTest {
     @Thorough
     void aNodeJoinsWithASingleUseTokenAndTheExpansionCanBeReversed() throws IOException {
         start(false);
+        // The expansion then has to change the replication mode, which the rollback must restore.
+        cluster.tamada("edit-config --force -s synchronous_mode=null");
         Path repository = Files.createDirectory(nodes.place.resolve("repository"));
         Launched.giveToPostgres(repository);
         cluster.tamada("backup setup --to " + repository);
