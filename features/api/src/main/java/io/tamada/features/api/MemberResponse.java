@@ -13,13 +13,13 @@ import org.jspecify.annotations.Nullable;
 public record MemberResponse(Member member, int status, String body) {
     /// Whether the member has not responded, or cannot serve the request at the moment.
     public boolean isUnavailable() {
-        return status == 0 || (status == 503 && !isStatusDocument());
+        return status == 0 || (status == 503 && !isStatusDocument(ApiJson.parse(body)));
     }
 
     /// Returns null unless the member knows the endpoint and has served the request.
     public <T> @Nullable T as(Class<T> type) {
         JsonNode json = ApiJson.parse(body);
-        return status == 200 && json.isObject() && !isStatusDocument()
+        return status == 200 && json.isObject() && !isStatusDocument(json)
                 ? ApiJson.MAPPER.convertValue(json, type)
                 : null;
     }
@@ -52,7 +52,7 @@ public record MemberResponse(Member member, int status, String body) {
     }
 
     /// Patroni answers a read of an unknown path with its status.
-    private boolean isStatusDocument() {
-        return ApiJson.parse(body).path("patroni").has("scope");
+    private static boolean isStatusDocument(JsonNode json) {
+        return json.path("patroni").has("scope");
     }
 }

@@ -5,7 +5,8 @@ import io.tamada.rest.api.ProblemException;
 import java.io.IOException;
 import java.util.Objects;
 
-/// Calls a [StepAction], and converts its failures into results. A bug is thrown on.
+/// Calls a [StepAction], and converts its failures into results. Any other unchecked exception than
+/// a `ProblemException` is a bug, and reaches the caller.
 public final class StepCalls {
     private StepCalls() {}
 
