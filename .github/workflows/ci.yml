@@ -21,7 +21,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        command: [./tamada test, ./tamada test --slow, ./tamada test --shipped, ./tamada check, .ci/thorough 2400]
+        command: [./tamada test, ./tamada test --slow, ./tamada test --shipped, ./tamada check, .ci/selected thorough 2400]
     steps:
       - uses: actions/checkout@v4
         with:

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.extension.ExecutionCondition;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /// Skips the tests that would begin after the time in `tamada.deadline`, in seconds since 1970,
-/// with a reason from which `.ci/thorough` reads their names.
+/// with a reason from which `.ci/selected` reads their names.
 public final class TestDeadline implements ExecutionCondition {
     @Override
     public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {

@@ -39,17 +39,33 @@ class LauncherStagesTest {
     @BeforeEach
     void makeMachine() throws IOException {
         LauncherFiles.copyTo(machine.resolve("check out"));
-        write("check out/pom.xml", "<module>cli</module>\n<module>features/new</module>\n");
+        write(
+                "check out/pom.xml",
+                "<module>cli</module>\n<module>features/new</module>\n<module>chaos-tests</module>\n");
         for (String file :
                 List.of(
                         ".mvn/jvm.config",
                         "docker/jvm.options",
                         "packaging/rehearse",
                         "cli/pom.xml",
-                        "features/new/pom.xml",
-                        "features/new/src/test/java/NewTest.java")) {
+                        "chaos-tests/pom.xml",
+                        "features/new/src/main/New.java",
+                        "features/new/pom.xml")) {
             write("check out/" + file, "");
         }
+        write("check out/features/new/src/test/java/NewTest.java", "@Tag(\"slow\")\n");
+        writeClusterTest("CoreTest", "@Tag(\"slow\")\n");
+        writeClusterTest("FeatureTest", "@Tag(\"slow\")\n    @Thorough\nnew Fixture();\n");
+        writeClusterTest("ImageTest", "@Shipped\n");
+        write(
+                "check out/.ci/tests.txt",
+                """
+                # A comment: FeatureTest
+                always: !CoreTest
+
+                features/new/src/main cli/setup: FeatureTest
+                docker: ImageTest
+                """);
         fake("check out/packaging/train", "");
         write("jdk/release", "JAVA_VERSION=\"25\"\n");
         fake("jdk/bin/java", "");
@@ -81,6 +97,10 @@ class LauncherStagesTest {
         Path path = machine.resolve(file);
         Files.createDirectories(path.getParent());
         Files.writeString(path, text);
+    }
+
+    private void writeClusterTest(String name, String text) throws IOException {
+        write("check out/chaos-tests/src/test/" + name + ".java", text);
     }
 
     private void fake(String file, String commands) throws IOException {
@@ -132,10 +152,22 @@ class LauncherStagesTest {
         assertThat(mavenCallsWith("test"))
                 .satisfiesExactly(
                         quick -> assertThat(quick).contains("-DexcludedGroups=slow"),
+                        required ->
+                                assertThat(required)
+                                        .contains("-Dgroups=slow", "-Dtest=CoreTest ")
+                                        .doesNotContain("deadline"),
                         slow ->
                                 assertThat(slow)
-                                        .contains("-Dgroups=slow")
-                                        .doesNotContain("deferrable"));
+                                        .contains(
+                                                "-Dgroups=slow",
+                                                "-Dtest=FeatureTest,NewTest ",
+                                                "deadline"),
+                        thorough ->
+                                assertThat(thorough)
+                                        .contains(
+                                                "-Dgroups=thorough",
+                                                "-Dtest=FeatureTest ",
+                                                "deadline"));
         for (String once : List.of("package", "-Panalysis", "spotless:check")) {
             assertThat(mavenCallsWith(once)).hasSize(1);
         }
@@ -151,63 +183,75 @@ class LauncherStagesTest {
     }
 
     @Test
-    void aSlowMachineLeavesOutTheDeferrableClassesAndNamesThem() throws Exception {
-        write("check out/chaos-tests/src/LongTest.java", "@Deferrable\nclass LongTest {}\n");
-        write("check out/chaos-tests/src/CoreTest.java", "class CoreTest {}\n");
-        // The first call of Maven takes 601 s by this clock.
+    void aSlowMachineRunsTheRequiredTestsAndNamesTheOthers() throws Exception {
+        // The first call of Maven takes 54 minutes by this clock.
         fake(
                 "bin/date",
-                "[ -e \"$HOME/calls\" ] && late=601; exec /usr/bin/date -d \"+${late:-0} seconds\" \"$@\"");
+                "[ -e \"$HOME/calls\" ] && late=3240; exec /usr/bin/date -d \"+${late:-0} seconds\" \"$@\"");
 
         StageRun ci = run(".ci/run");
 
         assertThat(ci.code()).as(ci.output()).isZero();
-        assertThat(mavenCallsWith("-Dgroups=slow"))
-                .singleElement()
-                .asString()
-                .contains("-DexcludedGroups=deferrable");
-        assertThat(ci.closingLine()).contains("Left out for lack of time: LongTest;");
-    }
-
-    private void changeModule(String module) throws IOException {
-        write(
-                "check out/.ci/thorough-tests.txt",
-                "# A comment.\nfeatures/new NewTest\ncli OtherTest\n");
-        fake("bin/git", "echo %s/src/main/java/Changed.java".formatted(module));
-    }
-
-    @Test
-    void ciRunsTheThoroughTestsOfTheChangedModuleAndNamesThoseThatBeganTooLate() throws Exception {
-        changeModule("features/new");
-        write(
-                "check out/chaos-tests/target/surefire-reports/TEST-b.xml",
-                "<skipped message=\"after the deadline: NewTest\"/>");
-
-        StageRun ci = run(".ci/run");
-
-        assertThat(ci.code()).as(ci.output()).isZero();
-        assertThat(mavenCallsWith("-Dtamada.thorough=true"))
-                .singleElement()
-                .asString()
-                .contains("-Dtest=NewTest ", "-Dtamada.deadline=");
+        assertThat(mavenCallsWith("-Dgroups=slow")).singleElement().asString().contains("CoreTest");
         assertThat(ci.closingLine())
-                .endsWith("left out for lack of time, in whole or in part: NewTest.");
-        assertThat(run(".ci/run", "-Dtamada.thorough=true").closingLine()).startsWith("CI failed:");
+                .contains("left out for lack of time: FeatureTest NewTest.")
+                .endsWith("left out for lack of time: FeatureTest.");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "features/new/src/main/New.java, slow, left out for lack of time: FeatureTest NewTest",
+        "features/new/src/test/java/Other.java, slow, left out for lack of time: NewTest",
+        "features/new/src/test/java/Other.java, thorough, the change selects none",
+        "cli/setup/Setup.java, thorough, left out for lack of time: FeatureTest",
+        "cli/setups/Other.java, slow, the change selects none",
+        "chaos-tests/src/test/Fixture.java, slow, left out for lack of time: FeatureTest",
+        "README.md, slow, the change selects none"
+    })
+    void aChangedFileSelectsItsTests(String file, String kind, String result) throws Exception {
+        fake("bin/git", "echo " + file);
+
+        assertThat(run(".ci/selected %s 0".formatted(kind)).output()).isEqualTo(result + "\n");
+        assertThat(machine.resolve("calls")).doesNotExist();
+    }
+
+    /// CI tests a new clone of the main branch, so the difference from `origin/main` is empty.
+    @Test
+    void aChangeConsistsOfAllCommitsSinceTheLastRunThatPassed() throws Exception {
+        fake(
+                "bin/git",
+                "exec /usr/bin/git -c user.name=test -c user.email=test@example.com \"$@\"");
+        String commit =
+                " && git commit -qam change && git update-ref refs/remotes/origin/main HEAD";
+        assertThat(run("git init -q && git add ." + commit + " && .ci/run").code()).isZero();
+
+        assertThat(run("echo >>docker/jvm.options" + commit + " && .ci/selected slow 0").output())
+                .contains("selects none");
+        assertThat(run("echo >>features/new/src/main/New.java" + commit).code()).isZero();
+        assertThat(run(".ci/run", "-Dgroups=slow").code()).isOne();
+        assertThat(run("echo >>docker/jvm.options" + commit + " && .ci/selected slow 0").output())
+                .contains("FeatureTest NewTest");
     }
 
     @Test
-    void withoutTimeTheThoroughTestsAreOnlyNamed() throws Exception {
-        changeModule("cli");
+    void ciNamesTheTestsThatBeganTooLate() throws Exception {
+        fake(
+                "bin/mvn",
+                """
+                mkdir -p cli/target/stage/lib chaos-tests/target/surefire-reports
+                echo '<testsuite tests="2" skipped="1"><skipped message="after the deadline: FeatureTest"/>' \\
+                    >chaos-tests/target/surefire-reports/TEST-a.xml""");
 
-        assertThat(run(".ci/thorough 0").closingLine())
-                .isEqualTo("left out for lack of time: OtherTest");
-        assertThat(machine.resolve("calls")).doesNotExist();
+        assertThat(run(".ci/selected thorough 600").closingLine())
+                .endsWith("left out for lack of time, in whole or in part: FeatureTest");
     }
 
     @ParameterizedTest
     @CsvSource({
         "test, quick, the tests",
-        "-Dgroups=slow, slow, the tests",
+        "-Dtest=CoreTest, required, the tests",
+        "'-Dtest=FeatureTest,NewTest', slow, the tests",
+        "-Dgroups=thorough, thorough, the tests",
         "spotless:check, check, the format check",
         "shellcheck, check, shellcheck"
     })
@@ -221,7 +265,13 @@ class LauncherStagesTest {
                 .as("the last stage")
                 .startsWith("[" + stage)
                 .contains("FAILED: " + part);
-        assertThat(mavenCallsWith("-Dgroups=slow")).hasSize(stage.equals("quick") ? 0 : 1);
+        assertThat(mavenCallsWith("-Dgroups=slow"))
+                .hasSize(
+                        switch (stage) {
+                            case "quick" -> 0;
+                            case "required" -> 1;
+                            default -> 2;
+                        });
     }
 
     /// In CI, the analysis runs concurrently with the later stages.

@@ -3,7 +3,6 @@ package io.tamada.chaos.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tamada.chaos.Deferrable;
 import io.tamada.chaos.Thorough;
 import io.tamada.postgres.server.Sessions;
 import io.tamada.rest.api.ApiJson;
@@ -20,7 +19,6 @@ import org.junit.jupiter.api.Test;
 
 /// Gives the example application its database on nodes that `tamada setup` has created.
 @Tag("slow")
-@Deferrable
 class ApplicationDatabaseTest {
 
     private static final Path WRITER =

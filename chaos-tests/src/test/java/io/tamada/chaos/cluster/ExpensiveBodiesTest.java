@@ -4,7 +4,6 @@ import static io.tamada.chaos.cluster.ExpensiveJson.joined;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import graphql.introspection.IntrospectionQuery;
-import io.tamada.chaos.Deferrable;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.openapi.OpenApiDocument;
 import java.net.URI;
@@ -33,7 +32,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /// the heap of a real installation. These bodies are invalid, so that no command is executed. The
 /// routes that do more with a valid body, the configuration and GraphQL, also get valid ones.
 @Tag("slow")
-@Deferrable
 class ExpensiveBodiesTest {
 
     @RegisterExtension static final Clusters CLUSTERS = new Clusters();

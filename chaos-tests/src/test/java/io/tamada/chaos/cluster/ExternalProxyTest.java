@@ -2,7 +2,6 @@ package io.tamada.chaos.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.chaos.Deferrable;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
@@ -12,7 +11,6 @@ import org.junit.jupiter.api.Test;
 /// An external HAProxy in front of a cluster of `tamada setup`, which uses TLS and a managed etcd.
 /// The proxy's commands get only an address and the CA certificate.
 @Tag("slow")
-@Deferrable
 class ExternalProxyTest {
 
     private static final String GAP = "checks db1, but not db2";

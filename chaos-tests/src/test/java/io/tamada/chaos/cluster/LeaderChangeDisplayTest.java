@@ -3,7 +3,6 @@ package io.tamada.chaos.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tamada.chaos.Deferrable;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -19,7 +18,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// What the dashboard, the commands and the events say while the leader changes.
 @Tag("slow")
-@Deferrable
 class LeaderChangeDisplayTest {
 
     @RegisterExtension static final Clusters CLUSTERS = new Clusters();

@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.standardwebhooks.Webhook;
 import com.sun.net.httpserver.HttpServer;
-import io.tamada.chaos.Deferrable;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -25,7 +24,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// One failover as Prometheus, a webhook, a stream and the commands tell it.
 @Tag("slow")
-@Deferrable
 class MonitoringTest {
 
     @RegisterExtension static final Clusters CLUSTERS = new Clusters();

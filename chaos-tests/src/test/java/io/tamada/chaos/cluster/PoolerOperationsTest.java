@@ -3,7 +3,6 @@ package io.tamada.chaos.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tamada.chaos.Deferrable;
 import io.tamada.postgres.pooler.PgBouncerRelease;
 import io.tamada.postgres.server.Sessions;
 import java.io.IOException;
@@ -34,7 +33,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// The poolers under everyday operations. The scenarios share one cluster to save time.
 @Tag("slow")
-@Deferrable
 class PoolerOperationsTest {
 
     @RegisterExtension static final Clusters CLUSTERS = new Clusters();

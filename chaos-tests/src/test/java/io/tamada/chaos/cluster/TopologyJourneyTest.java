@@ -3,7 +3,6 @@ package io.tamada.chaos.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tamada.chaos.Deferrable;
 import io.tamada.chaos.Thorough;
 import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
@@ -21,7 +20,6 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Tag("slow")
 @Isolated("HAProxy has fixed ports")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
-@Deferrable
 class TopologyJourneyTest {
 
     private static final int HAPROXY = 5000;

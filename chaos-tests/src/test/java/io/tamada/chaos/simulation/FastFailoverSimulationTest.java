@@ -7,6 +7,7 @@ import io.tamada.dcs.codec.TakeoverCodec;
 import io.tamada.dcs.kv.Bytes;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
@@ -17,6 +18,7 @@ final class FastFailoverSimulationTest {
     private static final long SECOND = 1_000_000_000;
 
     @Test
+    @Tag("slow")
     void noFaultBreaksAnInvariant() throws InterruptedException {
         Sweep sweep = Sweep.run(1, SEEDS, Simulation.Manner.USUAL.withFastFailover());
 

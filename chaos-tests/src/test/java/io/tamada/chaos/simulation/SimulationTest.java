@@ -26,6 +26,17 @@ final class SimulationTest {
     private static final long SEEDS_AT_A_TIME = 25;
 
     @Test
+    void fortyClustersKeepTheirPromisesAndHeal() throws InterruptedException {
+        Sweep sweep = Sweep.run(SEEDS + 1, 40, Simulation.Manner.USUAL);
+
+        for (Simulation.Result failure : sweep.failures()) {
+            assertThat(failure.violation()).as(() -> SimMain.describe(failure)).isNull();
+        }
+        assertThat(sweep.total().leaderChanges).isGreaterThan(80);
+    }
+
+    @Test
+    @Tag("slow")
     void twoHundredClustersKeepTheirPromisesAndHeal() throws InterruptedException {
         Sweep first = Sweep.run(1, SEEDS / 2, Simulation.Manner.USUAL);
         // Compiling takes most of a short sweep's time: the speed is that of the second half.

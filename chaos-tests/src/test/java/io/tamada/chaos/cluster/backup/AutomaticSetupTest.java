@@ -4,7 +4,6 @@ import static io.tamada.chaos.cluster.backup.BackedUpCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tamada.chaos.Deferrable;
 import io.tamada.chaos.cluster.Await;
 import io.tamada.chaos.cluster.Clusters;
 import io.tamada.chaos.cluster.Launched;
@@ -27,7 +26,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /// A cluster whose nodes name a repository in their files, from its first backup to a change of the
 /// secret and `tamada backup disable`.
 @Tag("slow")
-@Deferrable
 class AutomaticSetupTest {
 
     @RegisterExtension static final Clusters CLUSTERS = new Clusters();

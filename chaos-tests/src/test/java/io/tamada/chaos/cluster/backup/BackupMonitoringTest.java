@@ -2,7 +2,6 @@ package io.tamada.chaos.cluster.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.chaos.Deferrable;
 import io.tamada.chaos.cluster.AgentProgram;
 import io.tamada.chaos.cluster.Await;
 import io.tamada.chaos.cluster.Clusters;
@@ -20,7 +19,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /// Checks what the metrics and `tamada doctor` say about backups, before and after the repository
 /// has disappeared and the leader has changed.
 @Tag("slow")
-@Deferrable
 class BackupMonitoringTest {
 
     @RegisterExtension static final Clusters CLUSTERS = new Clusters();

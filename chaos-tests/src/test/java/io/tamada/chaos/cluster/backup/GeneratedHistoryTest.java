@@ -2,7 +2,6 @@ package io.tamada.chaos.cluster.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.chaos.Deferrable;
 import io.tamada.chaos.cluster.Await;
 import io.tamada.chaos.cluster.Clusters;
 import io.tamada.chaos.cluster.backup.CommitHistory.Target;
@@ -27,7 +26,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// return exactly the rows that the cluster had then, and any other time must be refused.
 @Tag("slow")
 @SuppressWarnings("NullAway.Init") // The test sets the fields first.
-@Deferrable
 class GeneratedHistoryTest {
 
     @RegisterExtension static final Clusters CLUSTERS = new Clusters();

@@ -3,7 +3,6 @@ package io.tamada.chaos.cluster.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tamada.chaos.Deferrable;
 import io.tamada.chaos.Thorough;
 import io.tamada.chaos.cluster.Await;
 import io.tamada.chaos.cluster.Clusters;
@@ -31,7 +30,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Restores into a temporary server on real clusters, for `restore --to-dir` and for a proof.
 @Tag("slow")
-@Deferrable
 class ScratchRestoreTest {
 
     @RegisterExtension static final Clusters CLUSTERS = new Clusters();
