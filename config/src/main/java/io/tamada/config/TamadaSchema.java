@@ -44,7 +44,7 @@ final class TamadaSchema {
                             """
                             Specifies the cluster name from which, together with the secret, the CA
                             is derived. The default is `scope`. A
-                            [follower](../how-to/dedicated-clusters.md#fork-a-cluster) uses it to share the CA of
+                            [follower](../how-to/dedicated-clusters.md#follow-a-cluster) uses it to share the CA of
                             its source. It must be the same on every node.
                             """);
 

@@ -22,6 +22,7 @@ public final class AddressProvider implements FeatureProvider {
 
     static final SettingDefinition<String> COMMAND =
             SettingDefinition.node("tamada.virtual_ip_command", SettingType.TEXT)
+                    .needsRestart()
                     .describedAs(
                             """
                             Specifies a command that [moves the virtual IP address](../how-to/one-address.md#networks-without-arp)

@@ -1,6 +1,7 @@
 package io.tamada.features.api;
 
 import io.tamada.config.AgentSettings;
+import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.port.TimeSource;
 import io.tamada.dcs.grpc.EtcdConnection;
@@ -27,6 +28,12 @@ public interface FeatureContext {
 
     /// The result of the latest cycle of the HA loop; null before the first cycle.
     @Nullable Snapshot snapshot();
+
+    /// The dynamic configuration as the HA loop has last read it; the defaults before that.
+    default ClusterConfig clusterConfig() {
+        Snapshot snapshot = snapshot();
+        return snapshot == null ? ClusterConfig.DEFAULTS : snapshot.config();
+    }
 
     /// The monotonic clock that the HA loop uses.
     TimeSource clock();

@@ -4,7 +4,6 @@ import io.tamada.command.DedicatedFiles;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.EventKind;
-import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.Member;
 import io.tamada.core.postgres.Upstream;
 import io.tamada.features.api.FeatureContext;
@@ -56,8 +55,7 @@ final class AgentPrimarySite implements PrimarySite {
     }
 
     ClusterConfig config() {
-        Snapshot snapshot = context.snapshot();
-        return snapshot == null ? ClusterConfig.DEFAULTS : snapshot.config();
+        return context.clusterConfig();
     }
 
     ClusterView view() {

@@ -97,8 +97,7 @@ public class BackupServices {
 
     /// Returns the dynamic configuration as the HA loop has last read it.
     public ClusterConfig clusterConfig() {
-        Snapshot snapshot = context.snapshot();
-        return snapshot == null ? ClusterConfig.DEFAULTS : snapshot.config();
+        return context.clusterConfig();
     }
 
     public BackupSettings settings() {
