@@ -29,7 +29,7 @@ public final class ClusterConfigCodec {
     private record ParsedConfig(String json, SettingValues values) {}
 
     /// Features read their settings from every snapshot, and the configuration seldom changes.
-    private static volatile @Nullable ParsedConfig lastParsed;
+    private static @Nullable ParsedConfig lastParsed;
 
     private final DynamicValues values;
     private final CustomValues custom;
@@ -49,14 +49,18 @@ public final class ClusterConfigCodec {
 
     /// Returns the values of a configuration, from which a feature reads its cluster settings.
     /// Invalid values are not reported here, because [#decode] has reported them.
-    public static SettingValues values(ClusterConfig config) {
+    ///
+    /// All features call this at once after a change, each on its own thread. The heap has no room
+    /// for so many trees of a large document, so only one thread parses it.
+    public static synchronized SettingValues values(ClusterConfig config) {
         ParsedConfig parsed = lastParsed;
         if (parsed == null || !parsed.json().equals(config.json())) {
             ObjectNode json = DcsJson.parseObject(Bytes.utf8(config.json()));
-            parsed =
-                    new ParsedConfig(
-                            config.json(),
-                            new DynamicValues(json == null ? DcsJson.object() : json, _ -> {}));
+            ObjectNode known =
+                    json == null
+                            ? DcsJson.object()
+                            : json.retain(ClusterSettings.schema().namesIn(""));
+            parsed = new ParsedConfig(config.json(), new DynamicValues(known, _ -> {}));
             lastParsed = parsed;
         }
         return parsed.values();
