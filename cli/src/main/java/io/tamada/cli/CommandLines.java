@@ -67,10 +67,10 @@ public final class CommandLines {
         line.setExecutionStrategy(
                 given -> {
                     refuseEmpty(given);
-                    refuseMisplacedDryRun(given);
+
                     refuseVersionOfSetup(given);
                     refuseUnusedConfigFile(given);
-                    return new CommandLine.RunLast().execute(given);
+                    return new CommandLine.RunLast().execute(withOptionsOfParent(given));
                 });
         return line;
     }
@@ -144,16 +144,40 @@ public final class CommandLines {
         }
     }
 
-    /// The subcommand would not see the option of its parent, and would change the cluster.
-    private static void refuseMisplacedDryRun(ParseResult given) {
-        for (ParseResult one = given; one.hasSubcommand(); one = one.subcommand()) {
-            if (one.hasMatchedOption("--dry-run")) {
-                throw new ParameterException(
-                        one.commandSpec().commandLine(),
-                        "--dry-run: found it before %s, expected it after that word"
-                                .formatted(one.subcommand().commandSpec().name()));
-            }
+    /// Passes the options that precede a subcommand on to it, unless it has its own values. An
+    /// argument that the subcommand cannot take is refused, because it would have no effect.
+    private static ParseResult withOptionsOfParent(ParseResult given) {
+        ParseResult parent = given.subcommand();
+        if (parent == null || !parent.hasSubcommand()) {
+            return given;
         }
+        ParseResult command = parent.subcommand();
+        List<String> passed = new ArrayList<>();
+        for (ArgSpec argument : parent.matchedArgs()) {
+            String name = name(argument);
+            // Every level accepts the options of the root, such as -c and --help.
+            if (given.commandSpec().findOption(name) != null || command.hasMatchedOption(name)) {
+                continue;
+            } else if (command.commandSpec().findOption(name) == null) {
+                throw new ParameterException(
+                        command.commandSpec().commandLine(),
+                        "%s: found it before %s, expected only options of %s there"
+                                .formatted(
+                                        name,
+                                        command.commandSpec().name(),
+                                        command.commandSpec().qualifiedName()));
+            }
+            passed.add(
+                    argument.arity().max() == 0
+                            ? name
+                            : name + "=" + argument.originalStringValues().getLast());
+        }
+        if (passed.isEmpty()) {
+            return given;
+        }
+        List<String> arguments = new ArrayList<>(given.originalArgs());
+        arguments.addAll(arguments.size() - command.expandedArgs().size(), passed);
+        return given.commandSpec().commandLine().parseArgs(arguments.toArray(String[]::new));
     }
 
     /// `cluster create --version 17` selects PostgreSQL, so users try the same with `setup`.

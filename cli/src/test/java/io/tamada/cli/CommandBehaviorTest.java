@@ -168,7 +168,6 @@ class CommandBehaviorTest {
         "cluster flush main switchover --cluster other, found the argument CLUSTER too",
         "why --cluster other, -c FILE",
         "node remove main1 --cluster other, -c FILE",
-        "rotate --dry-run secret, found it before secret",
         "expand ha --synchronous on --replication sync, found --replication too",
         "db create shop --dry-run, only with --dedicated",
         "restart --dry-run --yes, only with --rolling"
