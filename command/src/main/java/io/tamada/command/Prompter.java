@@ -18,7 +18,7 @@ public final class Prompter {
         this.in = in;
     }
 
-    /// Whether the output goes to a terminal. Colours may be used only in that case.
+    /// Whether both the input and the output are a terminal. Colors may be used only in that case.
     public static boolean isTerminal() {
         return terminal() != null;
     }
@@ -50,13 +50,47 @@ public final class Prompter {
     public String secret(String question) throws DcsOptions.CommandException {
         Console console = terminal();
         if (console == null) {
-            return prompt(question, null);
+            return stty("-echo") ? secretWithoutConsole(question) : prompt(question, null);
         }
         char[] typed = console.readPassword("%s: ", question);
         if (typed == null) {
             throw aborted();
         }
         return new String(typed);
+    }
+
+    /// Java has no console if the output is redirected, although the input is a terminal.
+    private String secretWithoutConsole(String question) throws DcsOptions.CommandException {
+        // The hook restores the echo after Ctrl-C.
+        Thread restore =
+                new Thread(
+                        () -> {
+                            var _ = stty("echo");
+                        });
+        Runtime.getRuntime().addShutdownHook(restore);
+        try {
+            System.err.print(question + ": ");
+            return line();
+        } finally {
+            var _ = stty("echo");
+            System.err.println();
+            Runtime.getRuntime().removeShutdownHook(restore);
+        }
+    }
+
+    /// Changes a mode of standard input. Returns false if that is not a terminal.
+    private static boolean stty(String mode) {
+        try {
+            return new ProcessBuilder("stty", mode)
+                            .redirectInput(ProcessBuilder.Redirect.INHERIT)
+                            .start()
+                            .onExit()
+                            .join()
+                            .exitValue()
+                    == 0;
+        } catch (IOException _) {
+            return false;
+        }
     }
 
     /// Prompts for yes or no. An empty line means no.
