@@ -4,6 +4,7 @@ import io.tamada.agent.run.Version;
 import io.tamada.cli.setup.SetupCommand;
 import io.tamada.command.CommandGroup;
 import io.tamada.command.StandardOptions;
+import io.tamada.platform.os.StandardOutput;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -243,6 +244,14 @@ public final class CommandLines {
             line.usage(System.out);
             return CommandLine.ExitCode.USAGE;
         }
-        return line.execute(arguments);
+        int code = line.execute(arguments);
+        line.getOut().flush();
+        // A reader such as head may close the pipe when it has read enough.
+        if (System.out.checkError() && !StandardOutput.hasLostReader()) {
+            System.err.println(
+                    "Error: could not write to standard output, so the output is incomplete. Any change that the command has made remains in effect.");
+            return Math.max(code, 1);
+        }
+        return code;
     }
 }

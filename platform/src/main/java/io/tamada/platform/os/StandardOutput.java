@@ -26,11 +26,12 @@ public final class StandardOutput {
     /// Whether a write has failed, or the reader of the pipe has exited. The second condition is
     /// detected without writing anything.
     public static boolean isClosed() {
-        return System.out.checkError() || hasErrorOrHangup();
+        return System.out.checkError() || hasLostReader();
     }
 
-    /// If no event is requested, `poll(2)` reports only `POLLERR`, `POLLHUP` and `POLLNVAL`.
-    private static boolean hasErrorOrHangup() {
+    /// Whether the reader of the pipe or the terminal is gone. If no event is requested, `poll(2)`
+    /// reports only `POLLERR`, `POLLHUP` and `POLLNVAL`.
+    public static boolean hasLostReader() {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment pollfd = arena.allocate(8, 4);
             pollfd.set(ValueLayout.JAVA_INT, 0, DESCRIPTOR);
