@@ -32,8 +32,9 @@ public final class DocumentFormatOption {
     }
 
     /// Returns the receiver of a command's progress, which must not disturb output for a program.
+    /// With such a format, the text appears only before a prompt, on standard error.
     public Consumer<String> progress(OperatorCommand command) {
-        return isForPeople() ? command::print : _ -> {};
+        return isForPeople() ? command::print : command::withhold;
     }
 
     /// @param document a record of the REST API, or a list of such records.

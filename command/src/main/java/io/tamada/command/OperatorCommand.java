@@ -14,6 +14,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Spec;
 
 /// The base class of the commands that act on a cluster. It reports a failure as a message on
@@ -29,6 +30,7 @@ public abstract class OperatorCommand implements Callable<Integer> {
 
     @Spec private @Nullable CommandSpec spec;
 
+    private final StringBuilder withheld = new StringBuilder();
     private @Nullable Prompter dialogue;
     private boolean hasSuggested;
 
@@ -135,11 +137,10 @@ public abstract class OperatorCommand implements Callable<Integer> {
     /// Returns the prompter for standard input. There is only one, because the input that it has
     /// buffered belongs to the next prompt.
     public Prompter dialogue() {
+        PrintWriter out = promptWriter();
+        out.print(withheld);
+        withheld.setLength(0);
         if (dialogue == null) {
-            PrintWriter out =
-                    spec == null
-                            ? new PrintWriter(System.out, false, StandardCharsets.UTF_8)
-                            : spec.commandLine().getOut();
             dialogue =
                     new Prompter(
                             out,
@@ -147,6 +148,24 @@ public abstract class OperatorCommand implements Callable<Integer> {
                                     new InputStreamReader(System.in, StandardCharsets.UTF_8)));
         }
         return dialogue;
+    }
+
+    /// Prompts go to standard output, as in patronictl, unless a program is to read that.
+    private PrintWriter promptWriter() {
+        if (spec == null) {
+            return new PrintWriter(System.out, false, StandardCharsets.UTF_8);
+        }
+        OptionSpec format = spec.findOption("--format");
+        return format == null
+                        || format.originalStringValues().stream()
+                                .allMatch("pretty"::equalsIgnoreCase)
+                ? spec.commandLine().getOut()
+                : spec.commandLine().getErr();
+    }
+
+    /// Keeps text, such as a plan, that is shown only if a prompt follows.
+    void withhold(String text) {
+        withheld.append(text);
     }
 
     /// Reads a file, or standard input if the name is `-`.

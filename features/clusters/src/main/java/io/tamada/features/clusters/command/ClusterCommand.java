@@ -321,10 +321,11 @@ public final class ClusterCommand extends DcsCommand {
             }
             String typed = confirmation;
             if (typed == null) {
-                print(ClusterText.info(info));
-                print(
-                        "To keep the CA and the passwords for a later restore, first save the output of: tamada -c %s rotate show secret\n"
-                                .formatted(name));
+                output.progress(this)
+                        .accept(
+                                ClusterText.info(info)
+                                        + "To keep the CA and the passwords for a later restore, first save the output of: tamada -c %s rotate show secret\n"
+                                                .formatted(name));
                 typed =
                         dialogue()
                                 .prompt(
