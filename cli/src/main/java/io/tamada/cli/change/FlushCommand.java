@@ -38,6 +38,9 @@ public final class FlushCommand extends ControlCommand {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
+    /// The HTTP status of a member that has no restart to cancel.
+    private static final int NO_RESTART = 404;
+
     @Parameters(
             arity = "1..*",
             paramLabel = "[CLUSTER [MEMBER...]] restart|switchover",
@@ -94,26 +97,39 @@ public final class FlushCommand extends ControlCommand {
                 memberOption.selected(arguments.subList(0, arguments.size() - 1), place.view());
         List<Member> members = members(place, role, wanted);
         confirm("flush", members);
+        boolean hasFailed = false;
         for (Member member : members) {
             if (member.scheduledRestart() == null) {
-                // Only a primary can have a restart that waits for transactions.
-                boolean cancelled =
-                        member.isTamada()
-                                && member.role().isLeading()
-                                && place.api().send(member, "DELETE", "/restart", "").isSuccess();
                 print(
-                        (cancelled
+                        (cancelsWaitingRestart(place, member)
                                         ? "Success: cancelled the waiting restart of member "
                                         : "No scheduled restart for member ")
                                 + member.name()
                                 + "\n");
             } else {
-                report(
-                        "flush scheduled restart",
-                        member,
-                        place.api().send(member, "DELETE", "/restart", ""));
+                var answer = place.api().send(member, "DELETE", "/restart", "");
+                hasFailed |=
+                        !report("flush scheduled restart", member, answer)
+                                && answer.status() != NO_RESTART;
             }
         }
+        if (hasFailed) {
+            throw new DcsOptions.CommandException(1, "flush failed on some members");
+        }
+    }
+
+    private boolean cancelsWaitingRestart(ClusterContext place, Member member) {
+        // Only a primary can have a restart that waits for transactions.
+        if (!member.isTamada() || !member.role().isLeading()) {
+            return false;
+        }
+        var answer = place.api().send(member, "DELETE", "/restart", "");
+        if (!answer.isSuccess() && answer.status() != NO_RESTART) {
+            warn(
+                    "a restart of %s may still be waiting for transactions: %s"
+                            .formatted(member.name(), answer.text()));
+        }
+        return answer.isSuccess();
     }
 
     private void switchover(ClusterContext place) throws DcsOptions.CommandException {
