@@ -80,7 +80,8 @@ final class VersionCommand extends DcsCommand {
         DcsSettings settings = store.settings();
         MemberApi api = new MemberApi(settings);
         var view =
-                DcsOptions.read(settings, arguments.isEmpty() ? null : arguments.getFirst()).view();
+                DcsOptions.readExisting(
+                        settings, arguments.isEmpty() ? null : arguments.getFirst());
         List<String> wanted = memberOption.selected(arguments, view);
         for (Member member : RoleChoice.ANY.among(view)) {
             if (wanted.isEmpty() || wanted.contains(member.name().value())) {

@@ -147,8 +147,8 @@ class CommandBehaviorTest {
     @ParameterizedTest
     @CsvSource({
         "backup list --cluster other, other1",
-        "expand --cluster empty, the cluster empty has no running member",
-        "expand --cluster empty pooling, the cluster empty has no running member"
+        "expand --cluster empty, There is no cluster named empty",
+        "expand --cluster empty pooling, There is no cluster named empty"
     })
     void aCommandWithoutTheArgumentCanActOnAnotherClusterInEtcd(String line, String message) {
         assertThat(tamada(line).err()).contains(message);

@@ -348,14 +348,27 @@ public final class DcsOptions {
     }
 
     /// Refuses a name other than the configured one if etcd has no trace of that cluster.
-    public static ClusterView readExisting(DcsSettings settings, String scope)
+    ///
+    /// @param named null for the cluster in the configuration file.
+    public static ClusterView readExisting(DcsSettings settings, @Nullable String named)
             throws CommandException {
+        String scope = scope(named, settings);
         ClusterView view = read(settings, scope).view();
         if (!scope.equals(settings.scope()) && view.config() == null && view.members().isEmpty()) {
             throw CommandException.usage(
                     "There is no cluster named %.80s. Run tamada cluster list.".formatted(scope));
         }
         return view;
+    }
+
+    /// Works like [#scope], and refuses the same names as [#readExisting].
+    public static String existingScope(@Nullable String named, DcsSettings settings)
+            throws CommandException {
+        String scope = scope(named, settings);
+        if (!scope.equals(settings.scope())) {
+            var _ = readExisting(settings, scope);
+        }
+        return scope;
     }
 
     /// Connects to the DCS, runs a request for one cluster and closes the connection.

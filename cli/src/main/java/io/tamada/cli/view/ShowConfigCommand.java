@@ -57,7 +57,7 @@ public final class ShowConfigCommand extends DcsCommand {
         DcsSettings settings = store.settings();
         String name = DcsOptions.scope(clusterArgument.name, settings);
         if (history) {
-            showHistory(settings, name);
+            showHistory(settings, DcsOptions.existingScope(name, settings));
             return;
         }
         if (format == OutputFormat.TSV) {

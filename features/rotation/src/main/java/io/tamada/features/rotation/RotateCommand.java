@@ -89,7 +89,7 @@ final class RotateCommand extends DcsCommand {
     public void run(DcsOptions options) throws CommandException {
         RotatedAccount account = name == null ? null : account(name);
         DcsSettings settings = options.settings();
-        ClusterView view = DcsOptions.read(settings, namedCluster()).view();
+        ClusterView view = DcsOptions.readExisting(settings, namedCluster());
         if (account != null) {
             PlanResult plan = RotationOperation.plan(account, view);
             if (dryRun.shows(this, output, plan)) {

@@ -113,7 +113,7 @@ final class RotateSecretCommand extends DcsSubcommand {
                     "--finish, --cancel and --status: found several, expected at most one");
         }
         DcsSettings settings = options.settings();
-        String scope = DcsOptions.scope(namedCluster(), settings);
+        String scope = DcsOptions.existingScope(namedCluster(), settings);
         if (!status) {
             SecretRotationPlan plan =
                     finish

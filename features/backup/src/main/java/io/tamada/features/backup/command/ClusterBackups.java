@@ -42,8 +42,8 @@ record ClusterBackups(DcsSettings settings, String scope, ClusterView view, Cons
     static ClusterBackups connect(DcsOptions store, @Nullable String cluster, Consumer<String> out)
             throws CommandException {
         DcsSettings settings = store.settings();
-        DcsOptions.Cluster found = DcsOptions.read(settings, cluster);
-        return new ClusterBackups(settings, found.scope(), found.view(), out);
+        String scope = DcsOptions.scope(cluster, settings);
+        return new ClusterBackups(settings, scope, DcsOptions.readExisting(settings, scope), out);
     }
 
     OperationClient operations() throws CommandException {

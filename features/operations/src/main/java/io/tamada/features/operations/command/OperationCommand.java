@@ -12,6 +12,7 @@ import io.tamada.command.OperatorIdentity;
 import io.tamada.command.OutputFormat;
 import io.tamada.command.TimeOption;
 import io.tamada.command.YesOption;
+import io.tamada.config.DcsSettings;
 import io.tamada.features.operations.model.OperationState;
 import io.tamada.features.operations.store.OperationStore;
 import io.tamada.features.operations.store.StoredOperation;
@@ -54,9 +55,16 @@ public final class OperationCommand extends DcsCommand {
         print(list(store, null, OutputFormat.PRETTY));
     }
 
+    private static OperationClient connect(
+            DcsOptions store, @Nullable String cluster, Consumer<String> progress)
+            throws CommandException {
+        DcsSettings settings = store.settings();
+        return new OperationClient(settings, DcsOptions.existingScope(cluster, settings), progress);
+    }
+
     private static String list(DcsOptions store, @Nullable String cluster, OutputFormat format)
             throws CommandException {
-        try (var client = new OperationClient(store.settings(), cluster, _ -> {})) {
+        try (var client = connect(store, cluster, _ -> {})) {
             return OperationText.list(client.request(OperationStore::list), format);
         }
     }
@@ -100,10 +108,7 @@ public final class OperationCommand extends DcsCommand {
             // Progress must not be mixed into output that a program reads.
             Consumer<String> progress = output.format().isForPeople() ? this::print : _ -> {};
             try (var client =
-                    new OperationClient(
-                            store.settings(),
-                            names.size() > 1 ? names.getFirst() : null,
-                            progress)) {
+                    connect(store, names.size() > 1 ? names.getFirst() : null, progress)) {
                 run(client, names.getLast().strip().toLowerCase(Locale.ROOT));
             }
         }

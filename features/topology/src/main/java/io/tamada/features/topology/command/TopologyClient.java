@@ -32,7 +32,7 @@ final class TopologyClient {
 
     TopologyClient(DcsOptions store, @Nullable String cluster) throws CommandException {
         this.settings = store.settings();
-        this.scope = DcsOptions.scope(cluster, settings);
+        this.scope = DcsOptions.existingScope(cluster, settings);
         this.api = new ApiClient(new MemberApi(settings, TIMEOUT));
     }
 
