@@ -23,6 +23,8 @@ run() {
     if is_service "$@" || [ ! -r "$aot" ]; then aot=$real/tamada.aot; fi
     set -- "-Dtamada.launcher=$root/tamada" -cp "$jar" io.tamada.cli.Main "$@"
     if [ -r "$aot" ]; then set -- "-XX:AOTCache=$aot" "$@"; fi
+    # If standard input is closed, Java opens one of its own files as descriptor 0, and a prompt would read that file.
+    { true 3<&0; } 2>/dev/null || exec </dev/null
     exec "$java_home/bin/java" "@$real/jvm.options" "$@"
 }
 

@@ -60,6 +60,7 @@ class LauncherTest {
                 echo "java $0"
                 echo "pid $$"
                 echo "cwd $PWD"
+                echo "input $(readlink /proc/$$/fd/0)"
                 echo "arenas $MALLOC_ARENA_MAX"
                 echo "letters $(locale charmap), of the user ${TAMADA_LC_ALL-unchanged}"
                 for argument; do echo "argument $argument"; done
@@ -107,6 +108,17 @@ class LauncherTest {
                 .contains("letters UTF-8, of the user C\n");
         assertThat(run(Map.of("JAVA_HOME", home, "LC_ALL", "C.UTF-8"), "agent", "x").output())
                 .contains("letters UTF-8, of the user unchanged\n");
+    }
+
+    @Test
+    void aClosedStandardInputIsReplacedByAnEmptyOne() throws Exception {
+        pretendToHaveBuilt();
+        Map<String, String> environment = Map.of("JAVA_HOME", java("jdk", "30").toString());
+        String launcher = checkout.resolve("tamada").toString();
+
+        assertThat(run(environment, Path.of("sh"), "-c", "exec \"$0\" list <&-", launcher).output())
+                .contains("input /dev/null\n");
+        assertThat(run(environment, "list").output()).contains("input pipe:");
     }
 
     @Test
