@@ -212,16 +212,16 @@ class CommandConventionsTest {
                 .containsExactlyInAnyOrder("setup", "events");
     }
 
+    /// A command reports something if it changes nothing, or if its help says so.
+    private static boolean reports(CommandSpec command) {
+        return command.userObject() instanceof OperatorCommand
+                && (command.userObject().getClass().isAnnotationPresent(Unaudited.class)
+                        || command.usageMessage().description()[0].matches("(Show|List) .*"));
+    }
+
     @Test
     void aCommandThatReportsSomethingHasAFormat() {
-        assertThat(
-                        named(
-                                it ->
-                                        actsOnCluster(it)
-                                                && it.userObject()
-                                                        .getClass()
-                                                        .isAnnotationPresent(Unaudited.class)
-                                                && !has(it, "--format")))
+        assertThat(named(it -> reports(it) && !has(it, "--format")))
                 .containsExactlyInAnyOrder(
                         // These write a file, or print one value for another program.
                         "setup",
@@ -229,8 +229,7 @@ class CommandConventionsTest {
                         "cluster report",
                         "cluster dsn",
                         "access ca-certificate",
-                        // These draw what `tamada list --format json` prints.
-                        "cluster topology",
+                        // This draws what `tamada list --format json` prints.
                         "cluster watch");
     }
 }

@@ -59,10 +59,13 @@ public final class AccessCommand extends DcsCommand {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
+    @Mixin private DocumentFormatOption output = new DocumentFormatOption();
+
     @Override
     public void run(DcsOptions store) throws CommandException {
         DcsSettings settings = store.settings();
-        print(table(list(settings, DcsOptions.scope(null, settings))));
+        List<TokenDocument> tokens = list(settings, DcsOptions.scope(null, settings));
+        print(output.write(tokens, table(tokens)));
     }
 
     private interface TokenWork<T> {

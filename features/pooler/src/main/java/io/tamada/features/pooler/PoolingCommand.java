@@ -3,6 +3,7 @@ package io.tamada.features.pooler;
 import com.fasterxml.jackson.databind.node.NullNode;
 import io.tamada.command.ControlCommand;
 import io.tamada.command.DcsOptions;
+import io.tamada.command.DocumentFormatOption;
 import io.tamada.command.GroupedAs;
 import io.tamada.command.MemberApi;
 import io.tamada.command.OutputFormat;
@@ -80,6 +81,20 @@ final class PoolingCommand extends ControlCommand {
             description = "Turn pooling on even if a member cannot run PgBouncer. Default: refuse.")
     private boolean skipsChecks;
 
+    @Mixin private DocumentFormatOption output = new DocumentFormatOption();
+
+    /// The output for a program.
+    record PoolingDocument(
+            boolean enabled,
+            String mode,
+            int maxClients,
+            int poolSize,
+            int reserve,
+            List<PoolerEntry> poolers) {}
+
+    /// @param status absent if the agent does not respond, or does not support poolers.
+    record PoolerEntry(String member, String pooler, @Nullable PoolStatus status) {}
+
     @Override
     public void run(DcsOptions store) throws DcsOptions.CommandException {
         Map<String, Object> changes = changes();
@@ -131,8 +146,9 @@ final class PoolingCommand extends ControlCommand {
         }
         show(now, poolers);
         if (wanted == PoolingSwitch.ON && !poolingOf(place.view()).enabled()) {
-            print(
-                    "An external HAProxy needs new ports for the poolers: generate its configuration again with `tamada config haproxy --pooling`, and reload it.\n");
+            output.progress(this)
+                    .accept(
+                            "An external HAProxy needs new ports for the poolers: generate its configuration again with `tamada config haproxy --pooling`, and reload it.\n");
         }
     }
 
@@ -195,18 +211,33 @@ final class PoolingCommand extends ControlCommand {
 
     private void show(PoolerSettings settings, List<MemberPooler> poolers)
             throws DcsOptions.CommandException {
+        var document =
+                new PoolingDocument(
+                        settings.enabled(),
+                        settings.mode().label(),
+                        settings.maxClients(),
+                        settings.poolSize(),
+                        settings.reserve(),
+                        poolers.stream()
+                                .map(
+                                        it ->
+                                                new PoolerEntry(
+                                                        it.member().name().value(),
+                                                        it.access().label(),
+                                                        it.status()))
+                                .toList());
         if (!settings.enabled()) {
-            print("Pooling is off.\n");
+            print(output.write(document, "Pooling is off.\n"));
             return;
         }
-        print(
+        String summary =
                 ("Pooling is on, in %s mode: each pooler accepts %d clients, and has %d + %d"
                                 + " server connections for each user and database.\n")
                         .formatted(
                                 settings.mode().label(),
                                 settings.maxClients(),
                                 settings.poolSize(),
-                                settings.reserve()));
+                                settings.reserve());
         List<List<Object>> rows = new ArrayList<>();
         StringJoiner troubles = new StringJoiner("\n");
         for (MemberPooler pooler : poolers) {
@@ -227,7 +258,7 @@ final class PoolingCommand extends ControlCommand {
                 troubles.add(pooler.name() + ": " + pooler.problem());
             }
         }
-        print(
+        String table =
                 OutputFormat.PRETTY.write(
                         "",
                         List.of(
@@ -241,7 +272,8 @@ final class PoolingCommand extends ControlCommand {
                                 "PgBouncer"),
                         Set.of("Port", "Clients", "Waiting"),
                         rows,
-                        false));
+                        false);
+        print(output.write(document, summary + table));
         MemberPooler.warnings(poolers).forEach(this::warn);
         if (troubles.length() > 0) {
             throw DcsOptions.CommandException.bare(1, troubles.toString());

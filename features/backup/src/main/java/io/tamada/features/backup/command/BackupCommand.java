@@ -62,10 +62,13 @@ import picocli.CommandLine.Parameters;
         footer = {"  tamada backup setup --to /mnt/backup", "  tamada backup status"})
 public final class BackupCommand extends DcsCommand {
 
+    @Mixin private DocumentFormatOption output = new DocumentFormatOption();
+
     @Override
     public void run(DcsOptions store) throws CommandException {
         ClusterBackups backups = ClusterBackups.connect(store, null, this::print);
-        print(status(backups.overview(), backups, store));
+        BackupOverview overview = backups.overview();
+        print(output.write(overview, status(overview, backups, store)));
     }
 
     private static String status(

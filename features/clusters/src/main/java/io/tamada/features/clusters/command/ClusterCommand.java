@@ -64,9 +64,12 @@ public final class ClusterCommand extends DcsCommand {
     private static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(2);
     private static final String NAME_HELP = "Name of the cluster.";
 
+    @Mixin private DocumentFormatOption output = new DocumentFormatOption();
+
     @Override
     public void run(DcsOptions options) throws CommandException {
-        print(ClusterText.list(get(options, ClusterInfo.PATH, ClusterInfo.ClusterListing.class)));
+        var listing = get(options, ClusterInfo.PATH, ClusterInfo.ClusterListing.class);
+        print(output.write(listing, ClusterText.list(listing)));
     }
 
     /// Asks the agent of this machine.

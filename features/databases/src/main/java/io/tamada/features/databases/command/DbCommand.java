@@ -53,10 +53,12 @@ public final class DbCommand extends DcsCommand {
 
     static final String NAME_HELP = "Name of the database.";
 
+    @Mixin private DocumentFormatOption output = new DocumentFormatOption();
+
     @Override
     public void run(DcsOptions options) throws CommandException {
         DatabaseList all = new DatabaseClient(options, null).list();
-        print(DatabaseText.list(all.databases()));
+        print(output.write(all.databases(), DatabaseText.list(all.databases())));
         all.problems().forEach(this::warn);
     }
 

@@ -50,9 +50,11 @@ import picocli.CommandLine.Parameters;
         footer = {"  tamada operation", "  tamada operation wait 3f9a1c07"})
 public final class OperationCommand extends DcsCommand {
 
+    @Mixin private FormatOption output = new FormatOption();
+
     @Override
     public void run(DcsOptions store) throws CommandException {
-        print(list(store, null, OutputFormat.PRETTY));
+        print(list(store, null, output.format()));
     }
 
     private static OperationClient connect(
