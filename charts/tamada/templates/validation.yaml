@@ -40,7 +40,7 @@
 {{- $pod := printf "%s-%d" $name $ordinal }}
 {{- range dig "status" "containerStatuses" list (lookup "v1" "Pod" $.Release.Namespace $pod) }}
 {{- if and .ready (eq .name "tamada") }}
-{{- fail (printf "replicas: found %d, but %s is still an etcd member. First run: kubectl exec -n %s %s -- tamada leave" (int $.Values.replicas) $pod $.Release.Namespace $pod) }}
+{{- fail (printf "replicas: found %d, but %s is still an etcd member. First run: kubectl exec -n %s %s -- tamada node remove" (int $.Values.replicas) $pod $.Release.Namespace $pod) }}
 {{- end }}
 {{- end }}
 {{- end }}

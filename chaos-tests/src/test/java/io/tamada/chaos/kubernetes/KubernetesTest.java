@@ -153,7 +153,8 @@ class KubernetesTest {
                                                 .output())
                                 .isEqualTo("2"));
 
-        assertThat(namespace.deploy("db", "replicas: 1").failed()).contains("db-2 -- tamada leave");
+        assertThat(namespace.deploy("db", "replicas: 1").failed())
+                .contains("db-2 -- tamada node remove");
         namespace.helm("rollback db 1").failed();
         assertThat(namespace.kubectl("logs job/db-scaling-check"))
                 .contains("still etcd members: db-2, db-1");

@@ -24,7 +24,7 @@ public final class RecoveryOptions {
             names = "--set",
             paramLabel = "NAME=VALUE",
             description =
-                    "Parameter of PostgreSQL for the recovering server, if the derived value does not work. With --restore-from, the new cluster keeps it. The option can be repeated.")
+                    "Parameter of PostgreSQL for the recovering server, if the derived value does not work. The option can be repeated.")
     private List<String> settings = new ArrayList<>();
 
     /// Returns the name of an option that was given, or null if none was.

@@ -24,7 +24,7 @@ public final class SetupBackupOptions implements SetupExtension {
             names = "--restore-from",
             paramLabel = "REPOSITORY",
             description =
-                    "Create the cluster from the backups in this directory or s3://BUCKET/PATH. Default: create an empty cluster.")
+                    "Create the cluster from the backups in this directory or s3://BUCKET/PATH. The cluster keeps the parameters given with --set. Default: create an empty cluster.")
     @Nullable String restoreFrom;
 
     @Mixin RestoreTargetOptions target = new RestoreTargetOptions();

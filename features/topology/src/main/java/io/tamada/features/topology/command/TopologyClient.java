@@ -103,7 +103,7 @@ final class TopologyClient {
                     case "default_pool_size" -> "--pool-size";
                     case "max_client_connections" -> "--max-clients";
                     case "reserve_pool_size" -> "--reserve";
-                    case "replication_mode" -> "--replication";
+                    case "replication_mode" -> "replication mode";
                     case "failover_seconds" -> "--failover-time";
                     case "maximum_lag_on_failover" -> "--maximum-lag";
                     case "preferred_node" -> "--failback";
