@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
         name = "remove",
         description = {
             "Delete all keys of a cluster from etcd.",
-            "Stop the agents of the cluster first. The data directories of the members are not touched. The command prompts for the name of the cluster, for a confirmation phrase and, if there is a leader, for its name."
+            "This includes its secret store, its access tokens and its audit log. Stop the agents of the cluster first. The data directories of the members are not touched. The command prompts for the name of the cluster, for a confirmation phrase and, if there is a leader, for its name."
         },
         footerHeading = "%nExamples:%n",
         footer = {"  tamada cluster remove main"})
@@ -60,6 +60,7 @@ public final class RemoveCommand extends DcsCommand {
                 .filter(it -> it.resource().kind().isDestroyedWithCluster())
                 .findFirst()
                 .ifPresent(it -> warn(it.explain("The cluster should not be removed")));
+        warn("this also deletes the secret store, the access tokens and the audit log");
         answer(
                 "Please confirm the cluster name to remove",
                 scope,

@@ -240,6 +240,9 @@ final class ExpectedDifferences {
                         "- .*",
                         "\\+ Error: nosuch cluster doesn't have any members")
                 .expect(
+                        "removing: remove (compared|gone).*",
+                        "\\+ warning: this also deletes the secret store, .*")
+                .expect(
                         "asking: query .*SELECT nonsense.*",
                         "\\+ warning: ERROR: column \"nonsense\" does not exist.*");
         row("`version`", Against.ANY, With.TAMADA)
