@@ -349,12 +349,21 @@ final class DatabaseController {
         HostDatabases all = router().open(cluster);
         String other = all == null ? null : ClusterRouter.clusterOf(all, call, name);
         if (all != null && other != null) {
+            // The other cluster would refuse the name of the host.
+            DropRequest relayed =
+                    router().own().equals(request.confirm())
+                            ? new DropRequest(request.delay(), request.backup(), null)
+                            : request;
             return feature()
                     .drops()
                     .startIfDue(
                             other,
                             name,
-                            router().relay(all, other, call, DropStatus.class),
+                            router().relay(
+                                            all,
+                                            other,
+                                            new DatabaseCall(caller, http, cluster, relayed),
+                                            DropStatus.class),
                             call.actor());
         }
         SessionWork<DropStatus> work =
@@ -369,6 +378,7 @@ final class DatabaseController {
                                 "Dropping the database %s destroys the cluster %s. Confirm this with the name of the cluster."
                                         .formatted(name, own));
                     }
+                    DropRequest.checkConfirmation(request.confirm(), name, List.of(own));
                     DatabaseReconciliation term = feature().reconciler().term();
                     if (term != null) {
                         term.postponeOverdueOnce(session);

@@ -308,13 +308,16 @@ final class UpgradeCommand extends DcsCommand {
         @Mixin private NoWaitOption noWait = new NoWaitOption();
 
         void endInPlace(DcsOptions options, String kind, PlanResult plan) throws CommandException {
+            if (plan instanceof PlanResult.Planned) {
+                checkConfirmation(scope(options));
+            }
             if (dryRun.shows(this, output, plan)) {
                 return;
             }
             try (OperationClient client = client(options)) {
                 PlanResult.Planned planned = client.present(plan);
                 if (planned != null) {
-                    requireName(scope(options));
+                    promptForName(scope(options));
                     if (planned.locks().contains(UpgradeBackups.LOCK)) {
                         client.awaitOthers(ROUTINE_OPERATIONS);
                     }
@@ -327,21 +330,26 @@ final class UpgradeCommand extends DcsCommand {
         void endChangeover(
                 DcsOptions options, String kind, Changeover.ChangeoverEnding ending, String effect)
                 throws CommandException {
+            checkConfirmation(ending.replaced());
             if (dryRun.shows(this, output, effect)) {
                 return;
             }
             output.progress(this).accept(effect + "\n");
-            requireName(ending.replaced());
+            promptForName(ending.replaced());
             runOnHost(options, kind, ending, noWait);
         }
 
-        /// Requires the operator to give the name of the cluster whose data is discarded.
-        private void requireName(String name) throws CommandException {
+        private void checkConfirmation(String name) throws CommandException {
             if (confirmation != null && !confirmation.equals(name)) {
                 throw CommandException.usage(
                         "--confirm: found '%.80s', expected the name of the cluster, %s"
                                 .formatted(confirmation, name));
-            } else if (confirmation == null
+            }
+        }
+
+        /// Prompts for the name of the cluster whose data is discarded, unless `--confirm` has it.
+        private void promptForName(String name) throws CommandException {
+            if (confirmation == null
                     && !dialogue()
                             .prompt("Type %s to continue".formatted(name), null)
                             .equals(name)) {

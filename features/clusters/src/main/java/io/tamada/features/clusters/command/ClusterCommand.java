@@ -319,11 +319,8 @@ public final class ClusterCommand extends DcsCommand {
             }
             var request = new DestroyClusterOperation.DestroyRequest(name, noBackup);
             PlanResult plan = DestroyClusterOperation.plan(request);
-            if (dryRun.shows(this, output, plan)) {
-                return;
-            }
             String typed = confirmation;
-            if (typed == null) {
+            if (typed == null && !dryRun.isGiven()) {
                 output.progress(this)
                         .accept(
                                 ClusterText.info(info)
@@ -335,10 +332,12 @@ public final class ClusterCommand extends DcsCommand {
                                         "This deletes all data of the cluster. To continue, type its name",
                                         null);
             }
-            if (!typed.strip().equals(name)) {
+            if (typed != null && !typed.strip().equals(name)) {
                 throw CommandException.usage(
                         "confirmation: found other text, expected the name of the cluster, %s. Nothing was changed."
                                 .formatted(name));
+            } else if (dryRun.shows(this, output, plan)) {
+                return;
             }
             operate(options, DestroyClusterOperation.KIND, request, plan, noWait);
             if (noWait.waits() && !output.isForPeople()) {

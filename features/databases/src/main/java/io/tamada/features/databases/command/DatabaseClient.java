@@ -71,6 +71,11 @@ final class DatabaseClient {
                                         .recordCopy()));
     }
 
+    /// Returns the cluster that receives the requests.
+    String scope() {
+        return scope;
+    }
+
     /// Lists the databases of the named cluster, or else those of all clusters of the host.
     DatabaseSummary.DatabaseList list() throws CommandException {
         return get(

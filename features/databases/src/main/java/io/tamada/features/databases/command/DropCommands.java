@@ -14,6 +14,7 @@ import io.tamada.features.operations.command.NoWaitOption;
 import io.tamada.rest.api.Problem;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -52,9 +53,9 @@ final class DropCommands {
 
         @Option(
                 names = "--confirm",
-                paramLabel = "CLUSTER",
+                paramLabel = "NAME",
                 description =
-                        "Name of the cluster, if the drop destroys a dedicated cluster. Default: prompt for it.")
+                        "Name of the database or of its cluster, to confirm the drop in a script. If the drop destroys a dedicated cluster, only the name of that cluster is accepted. Default: prompt.")
         private @Nullable String confirmation;
 
         @Mixin private DryRunOption dryRun = new DryRunOption();
@@ -64,6 +65,15 @@ final class DropCommands {
         @Override
         void run(DatabaseClient client, DcsOptions options) throws CommandException {
             String path = DatabaseClient.path(name, "/drop");
+            // An agent of an earlier release accepts any text, and a dry run sends no request to
+            // drop.
+            if (confirmation != null && !confirmation.equals(name)) {
+                String cluster = details(client).database().cluster();
+                DropRequest.checkConfirmation(
+                        confirmation,
+                        name,
+                        List.of(cluster.isEmpty() ? client.scope() : cluster, client.scope()));
+            }
             if (dryRun.isGiven() && dryRun.shows(this, output, effect(client))) {
                 return;
             }
@@ -116,9 +126,12 @@ final class DropCommands {
             print(output.write(status, describe(status)));
         }
 
+        private DatabaseDetails details(DatabaseClient client) throws CommandException {
+            return client.get(DatabaseClient.path(name, ""), DatabaseDetails.class);
+        }
+
         private String effect(DatabaseClient client) throws CommandException {
-            DatabaseSummary database =
-                    client.get(DatabaseClient.path(name, ""), DatabaseDetails.class).database();
+            DatabaseSummary database = details(client).database();
             return "Disable the database %s, %sand drop it %s.%s"
                     .formatted(
                             name,
