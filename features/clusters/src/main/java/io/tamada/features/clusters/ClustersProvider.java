@@ -4,8 +4,8 @@ import io.tamada.features.api.Feature;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.api.FeatureProvider;
 import io.tamada.features.clusters.command.ClusterCommand;
-import io.tamada.features.clusters.inventory.DedicatedSettings;
 import io.tamada.features.clusters.shared.ChangeoverSettings;
+import io.tamada.features.clusters.shared.DedicatedSettings;
 import io.tamada.platform.settings.SettingDefinition;
 import java.util.List;
 

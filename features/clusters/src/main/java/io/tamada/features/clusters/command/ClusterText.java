@@ -4,7 +4,7 @@ import io.tamada.command.ReadableUnits;
 import io.tamada.command.TextTable;
 import io.tamada.features.clusters.inventory.ClusterInfo;
 import io.tamada.features.clusters.inventory.ClusterInfo.ClusterMemberInfo;
-import io.tamada.features.clusters.inventory.ResourcePlan;
+import io.tamada.features.clusters.shared.ResourcePlan;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;

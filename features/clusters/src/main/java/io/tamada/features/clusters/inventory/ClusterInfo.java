@@ -1,5 +1,6 @@
 package io.tamada.features.clusters.inventory;
 
+import io.tamada.features.clusters.shared.ResourcePlan;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

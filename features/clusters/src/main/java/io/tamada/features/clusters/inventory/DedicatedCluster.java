@@ -4,6 +4,7 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 import io.tamada.command.PortBlock;
 import io.tamada.config.NewCluster;
 import io.tamada.features.clusters.shared.FollowerSlots;
+import io.tamada.features.clusters.shared.ResourcePlan;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

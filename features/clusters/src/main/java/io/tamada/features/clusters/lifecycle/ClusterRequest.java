@@ -1,12 +1,11 @@
 package io.tamada.features.clusters.lifecycle;
 
 import io.tamada.command.DedicatedFiles;
-import io.tamada.command.ServiceRequest;
 import io.tamada.config.NewCluster;
 import io.tamada.features.backup.shared.RestoreTargetSyntax;
 import io.tamada.features.clusters.host.HostReport;
-import io.tamada.features.clusters.inventory.DedicatedSettings;
-import io.tamada.features.clusters.inventory.ResourcePlan;
+import io.tamada.features.clusters.shared.DedicatedSettings;
+import io.tamada.features.clusters.shared.ResourcePlan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -46,8 +45,6 @@ public record ClusterRequest(
     }
 
     private static final int DEFAULT_NODES = 3;
-    private static final int OLDEST_VERSION = 13;
-    private static final int NEWEST_VERSION = 99;
 
     /// The result of choosing the machines.
     public sealed interface Placement {
@@ -74,21 +71,11 @@ public record ClusterRequest(
     public @Nullable String problem(DedicatedSettings settings) {
         if (nameProblem(name) != null) {
             return nameProblem(name);
-        } else if (planIn(settings) == null) {
-            return "plan: found %s, expected one of %s"
-                    .formatted(quoted(plan), String.join(", ", settings.plans().keySet()));
-        } else if (version != null && (version < OLDEST_VERSION || version > NEWEST_VERSION)) {
-            return "version: found %d, expected a major version of PostgreSQL from %d"
-                    .formatted(version, OLDEST_VERSION);
-        } else if (nodes != null
-                && (nodes < 1 || nodes > ServiceRequest.NodeParameters.MAX_HOSTS)) {
-            return "nodes: found %d, expected 1 to %d"
-                    .formatted(nodes, ServiceRequest.NodeParameters.MAX_HOSTS);
         } else if (synchronous != null && !synchronous.matches("(?i)off|on|strict|quorum")) {
             return "synchronous: found %s, expected off, on, strict or quorum"
                     .formatted(quoted(synchronous));
         }
-        return null;
+        return settings.problem(plan, version, nodes);
     }
 
     /// Returns what is wrong with the fields that depend on the kind of operation, or null.
@@ -117,8 +104,7 @@ public record ClusterRequest(
     }
 
     public @Nullable ResourcePlan planIn(DedicatedSettings settings) {
-        return settings.plans()
-                .get(plan == null ? ResourcePlan.DEFAULT : plan.toLowerCase(Locale.ROOT));
+        return settings.plan(plan);
     }
 
     NewCluster.SyncPreset preset() {

@@ -9,7 +9,7 @@ import io.tamada.features.clusters.host.HostMachine;
 import io.tamada.features.clusters.host.HostReport;
 import io.tamada.features.clusters.inventory.ClusterInfo;
 import io.tamada.features.clusters.inventory.DedicatedCluster;
-import io.tamada.features.clusters.inventory.DedicatedSettings;
+import io.tamada.features.clusters.shared.DedicatedSettings;
 import io.tamada.features.clusters.step.ClusterOperationKind;
 import io.tamada.features.clusters.step.ClusterSteps;
 import io.tamada.features.operations.model.DurableOperation;

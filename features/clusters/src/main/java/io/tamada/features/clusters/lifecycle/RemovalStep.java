@@ -10,7 +10,7 @@ import io.tamada.features.clusters.host.SourceIdentity;
 import io.tamada.features.clusters.host.SourceSlot;
 import io.tamada.features.clusters.inventory.ClusterInventory;
 import io.tamada.features.clusters.inventory.DedicatedCluster;
-import io.tamada.features.clusters.inventory.DedicatedSettings;
+import io.tamada.features.clusters.shared.DedicatedSettings;
 import io.tamada.features.clusters.shared.FollowerSlots;
 import io.tamada.features.clusters.step.ClusterSteps;
 import io.tamada.features.operations.model.DurableOperation;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.config.NewCluster;
+import io.tamada.features.clusters.shared.ResourcePlan;
 import io.tamada.rest.api.ApiJson;
 import java.time.Duration;
 import java.time.Instant;

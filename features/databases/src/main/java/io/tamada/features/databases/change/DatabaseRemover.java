@@ -38,19 +38,7 @@ public final class DatabaseRemover {
     public ManagedDatabase disable(String name, Duration delay, boolean wantsBackup)
             throws SqlFailure {
         ManagedDatabase database = session.catalog().get(name);
-        if (!database.attachments().isEmpty()) {
-            throw new ProblemException(
-                    409,
-                    "database_attached",
-                    "Applications are attached to the database %1$s: %2$s. Detach them first, with tamada db detach %1$s --app APPLICATION."
-                            .formatted(name, String.join(", ", database.applications())));
-        } else if (session.site().settings().declares(name)) {
-            throw new ProblemException(
-                    409,
-                    "database_declared",
-                    "The database %s is listed in tamada.databases, so the leader would create it again. Remove it from that list first, with tamada config edit."
-                            .formatted(name));
-        }
+        requireUnused(name, database.applications(), session.site().settings().declares(name));
         boolean removesCluster = removesCluster(database);
         if (removesCluster && wantsBackup && !session.site().hasBackups()) {
             throw new ProblemException(
@@ -85,6 +73,23 @@ public final class DatabaseRemover {
             announceDrop(name, drop);
         }
         return database;
+    }
+
+    /// Refuses the drop of a database that has applications, or that `tamada.databases` lists.
+    public static void requireUnused(String name, List<String> applications, boolean isDeclared) {
+        if (!applications.isEmpty()) {
+            throw new ProblemException(
+                    409,
+                    "database_attached",
+                    "Applications are attached to the database %1$s: %2$s. Detach them first, with tamada db detach %1$s --app APPLICATION."
+                            .formatted(name, String.join(", ", applications)));
+        } else if (isDeclared) {
+            throw new ProblemException(
+                    409,
+                    "database_declared",
+                    "The database %s is listed in tamada.databases, so the leader would create it again. Remove it from that list first, with tamada config edit."
+                            .formatted(name));
+        }
     }
 
     /// Whether the cluster was created for this database, and has no other.

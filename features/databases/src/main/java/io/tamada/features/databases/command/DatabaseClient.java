@@ -60,7 +60,7 @@ final class DatabaseClient {
 
     /// Whether the name is that of the agent's cluster, or of one of its dedicated clusters. Any
     /// other name is that of a cluster that shares etcd with it.
-    private static boolean isOfHost(DcsOptions options, AgentSettings agent, String cluster) {
+    static boolean isOfHost(DcsOptions options, AgentSettings agent, String cluster) {
         Path file = options.place();
         return cluster.equals(agent.scope())
                 || (file != null

@@ -6,6 +6,9 @@ import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.DedicatedFiles;
 import io.tamada.command.DocumentFormatOption;
+import io.tamada.config.AgentSettings;
+import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.features.clusters.shared.DedicatedSettings;
 import io.tamada.features.clusters.shared.HostedClusters;
 import io.tamada.features.databases.model.DatabaseRequest;
 import io.tamada.features.databases.report.DatabaseSummary;
@@ -13,6 +16,7 @@ import io.tamada.features.operations.command.DryRunOption;
 import io.tamada.features.operations.command.OperationDocument;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.Problem;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -23,6 +27,9 @@ import picocli.CommandLine.Option;
 
 /// The options with which `tamada db create` creates a cluster for the database.
 final class DedicatedOptions {
+
+    private static final String NOT_A_HOST =
+            "Only a cluster that tamada setup or tamada demo --clusters has created can have dedicated databases, and a dedicated cluster cannot have any.";
 
     @Option(
             names = "--dedicated",
@@ -63,6 +70,23 @@ final class DedicatedOptions {
                     "--dry-run: found it alone, expected it only with --dedicated");
         }
         return dedicated;
+    }
+
+    /// Makes those checks of the host's agent that need no reports from the machines.
+    private void check(DcsOptions options, String cluster) throws CommandException {
+        Path file = options.place();
+        if (file != null && DedicatedFiles.isMarked(file)) {
+            throw new CommandException(1, NOT_A_HOST);
+        }
+        ClusterConfig config = DcsOptions.read(options.settings(), null).view().config();
+        String problem = DedicatedSettings.of(config).problem(plan, version, nodes);
+        if (problem != null) {
+            throw CommandException.usage(problem);
+        }
+        AgentSettings agent = options.agent();
+        if (agent != null && DatabaseClient.isOfHost(options, agent, cluster)) {
+            throw new CommandException(1, "A cluster named %s already exists.".formatted(cluster));
+        }
     }
 
     /// Creates the cluster and the database, unless an earlier command has done so.
@@ -108,6 +132,9 @@ final class DedicatedOptions {
         String effect =
                 "Create the dedicated cluster %s, and the database %s in it."
                         .formatted(cluster, request.name());
+        if (dryRun.isGiven()) {
+            check(options, cluster);
+        }
         if (dryRun.shows(command, output, effect)) {
             return null;
         }
@@ -133,9 +160,7 @@ final class DedicatedOptions {
                         OperationDocument.class);
         if (started instanceof ApiResult.Rejected(Problem problem)
                 && problem.detail().startsWith("kind:")) {
-            throw new CommandException(
-                    1,
-                    "Only a cluster that tamada setup or tamada demo --clusters has created can have dedicated databases, and a dedicated cluster cannot have any.");
+            throw new CommandException(1, NOT_A_HOST);
         }
         String id = DatabaseClient.value(started).id();
         progress.accept(

@@ -5,6 +5,7 @@ import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.DocumentFormatOption;
 import io.tamada.command.YesOption;
+import io.tamada.features.databases.change.DatabaseRemover;
 import io.tamada.features.databases.report.DatabaseDetails;
 import io.tamada.features.databases.report.DatabaseDetails.DropStatus;
 import io.tamada.features.databases.report.DatabaseSummary;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -130,8 +132,13 @@ final class DropCommands {
             return client.get(DatabaseClient.path(name, ""), DatabaseDetails.class);
         }
 
+        /// Describes the drop, or refuses it as the leader would.
         private String effect(DatabaseClient client) throws CommandException {
-            DatabaseSummary database = details(client).database();
+            DatabaseDetails details = details(client);
+            DatabaseSummary database = details.database();
+            var applications = new TreeSet<>(database.applications());
+            database.otherAttachments().forEach(it -> applications.add(it.application()));
+            DatabaseRemover.requireUnused(name, List.copyOf(applications), details.declared());
             return "Disable the database %s, %sand drop it %s.%s"
                     .formatted(
                             name,

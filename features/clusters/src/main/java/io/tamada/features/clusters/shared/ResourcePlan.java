@@ -1,4 +1,4 @@
-package io.tamada.features.clusters.inventory;
+package io.tamada.features.clusters.shared;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.command.DedicatedFiles;

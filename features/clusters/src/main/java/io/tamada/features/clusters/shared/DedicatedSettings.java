@@ -1,7 +1,9 @@
-package io.tamada.features.clusters.inventory;
+package io.tamada.features.clusters.shared;
 
 import io.tamada.command.PortBlock;
+import io.tamada.command.ServiceRequest;
 import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.core.text.Quoting;
 import io.tamada.dcs.codec.ClusterConfigCodec;
 import io.tamada.platform.settings.RetentionSetting;
 import io.tamada.platform.settings.SettingDefinition;
@@ -10,6 +12,7 @@ import io.tamada.platform.settings.SettingValues;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +53,9 @@ public record DedicatedSettings(
 
     public static final RetentionSetting RETENTION_RULE = new RetentionSetting(BACKUP_RETENTION);
 
+    private static final int OLDEST_VERSION = 13;
+    private static final int NEWEST_VERSION = 99;
+
     public static DedicatedSettings of(@Nullable ClusterConfig config) {
         SettingValues values =
                 ClusterConfigCodec.values(
@@ -67,5 +73,27 @@ public record DedicatedSettings(
                 RETENTION_RULE.problem(values) == null
                         ? values.get(BACKUP_RETENTION)
                         : BACKUP_RETENTION.requireDefault());
+    }
+
+    /// @param name null for the default plan.
+    public @Nullable ResourcePlan plan(@Nullable String name) {
+        return plans.get(name == null ? ResourcePlan.DEFAULT : name.toLowerCase(Locale.ROOT));
+    }
+
+    /// Returns what is wrong with these choices for a new cluster, or null.
+    public @Nullable String problem(
+            @Nullable String plan, @Nullable Integer version, @Nullable Integer nodes) {
+        if (plan != null && plan(plan) == null) {
+            return "plan: found '%.40s', expected one of %s"
+                    .formatted(Quoting.printable(plan), String.join(", ", plans.keySet()));
+        } else if (version != null && (version < OLDEST_VERSION || version > NEWEST_VERSION)) {
+            return "version: found %d, expected a major version of PostgreSQL from %d"
+                    .formatted(version, OLDEST_VERSION);
+        } else if (nodes != null
+                && (nodes < 1 || nodes > ServiceRequest.NodeParameters.MAX_HOSTS)) {
+            return "nodes: found %d, expected 1 to %d"
+                    .formatted(nodes, ServiceRequest.NodeParameters.MAX_HOSTS);
+        }
+        return null;
     }
 }
