@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.cli.change.ReinitCommand;
 import io.tamada.command.MemberApi;
 import java.io.ByteArrayOutputStream;
+import java.io.FileOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -128,6 +129,44 @@ class CommandLinesTest {
         assertThat(ran.code()).isEqualTo(2);
         assertThat(ran.err()).contains("use --bin-dir");
         assertThat(run("setup", "--version").code()).isZero();
+    }
+
+    @Test
+    void outputThatCannotBeWrittenIsAFailure() throws Exception {
+        PrintStream realOut = System.out;
+        PrintStream realErr = System.err;
+        var err = new ByteArrayOutputStream();
+        try (var full =
+                new PrintStream(new FileOutputStream("/dev/full"), false, StandardCharsets.UTF_8)) {
+            System.setOut(full);
+            System.setErr(new PrintStream(err, true, StandardCharsets.UTF_8));
+
+            assertThat(CommandLines.run("version")).isEqualTo(1);
+        } finally {
+            System.setOut(realOut);
+            System.setErr(realErr);
+        }
+        assertThat(err.toString(StandardCharsets.UTF_8))
+                .contains("could not write to standard output");
+    }
+
+    @Test
+    void aClosedPipeIsNoFailure() throws Exception {
+        Process process =
+                new ProcessBuilder(
+                                System.getProperty("java.home") + "/bin/java",
+                                "-XX:TieredStopAtLevel=1",
+                                "--enable-native-access=ALL-UNNAMED",
+                                "-cp",
+                                System.getProperty("java.class.path"),
+                                Main.class.getName(),
+                                "version")
+                        .start();
+        process.getInputStream().close();
+
+        assertThat(new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8))
+                .doesNotContain("Error");
+        assertThat(process.waitFor()).isZero();
     }
 
     @Test
