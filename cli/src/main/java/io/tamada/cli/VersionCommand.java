@@ -80,8 +80,7 @@ final class VersionCommand extends DcsCommand {
         DcsSettings settings = store.settings();
         MemberApi api = new MemberApi(settings);
         var view =
-                DcsOptions.readExisting(
-                        settings, arguments.isEmpty() ? null : arguments.getFirst());
+                DcsOptions.read(settings, arguments.isEmpty() ? null : arguments.getFirst()).view();
         List<String> wanted = memberOption.selected(arguments, view);
         for (Member member : RoleChoice.ANY.among(view)) {
             if (wanted.isEmpty() || wanted.contains(member.name().value())) {

@@ -206,10 +206,7 @@ class CommandSafeguardsTest {
                 "operation show tpyo 3f9a1c07",
                 "backup disable --cluster tpyo",
                 "expand --cluster tpyo",
-                "config show tpyo --history",
-                "cluster history tpyo",
-                "cluster query tpyo --command SELECT",
-                "version tpyo"
+                "config show tpyo --history"
             })
     void aClusterThatDoesNotExistIsRefused(String line) {
         CommandStreams result = tamada(line);

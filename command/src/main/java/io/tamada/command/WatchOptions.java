@@ -28,21 +28,17 @@ public final class WatchOptions {
         return interval != null ? interval.toMillis() / 1000.0 : usual ? DEFAULT_INTERVAL : 0;
     }
 
-    public boolean repeats() {
-        return pause() > 0;
-    }
-
     /// Returns the sequence that clears the screen before each repetition, or an empty string if
     /// the output is not repeated on a terminal.
     public String clear() {
-        return repeats() && Prompter.isTerminal() ? CLEAR : "";
+        return pause() > 0 && Prompter.isTerminal() ? CLEAR : "";
     }
 
     /// Waits for the next repetition.
     ///
     /// @return whether the command should print again.
     public boolean again() {
-        return repeats() && awaitNextOutput(pause());
+        return pause() > 0 && awaitNextOutput(pause());
     }
 
     /// Waits before a command prints again.

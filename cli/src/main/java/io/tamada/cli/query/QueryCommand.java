@@ -142,11 +142,7 @@ public final class QueryCommand extends OperatorCommand {
                         database,
                         System.getenv());
         DcsSettings settings = store.settings();
-        // A repeated query may wait for a cluster that is being created.
-        String name =
-                watch.repeats()
-                        ? DcsOptions.scope(clusterArgument.name, settings)
-                        : DcsOptions.existingScope(clusterArgument.name, settings);
+        String name = DcsOptions.scope(clusterArgument.name, settings);
         do {
             Member asked = RoleChoice.pick(DcsOptions.read(settings, name).view(), role, member);
             show(asked, login, sql);

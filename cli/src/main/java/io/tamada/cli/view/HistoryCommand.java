@@ -33,7 +33,7 @@ public final class HistoryCommand extends DcsCommand {
 
     @Override
     public void run(DcsOptions store) throws DcsOptions.CommandException {
-        ClusterView view = DcsOptions.readExisting(store.settings(), clusterArgument.name);
+        ClusterView view = DcsOptions.read(store.settings(), clusterArgument.name).view();
         List<List<Object>> rows = new ArrayList<>();
         for (TimelineHistory.Entry entry : view.history().entries()) {
             rows.add(
