@@ -190,6 +190,12 @@ final class ExpectedDifferences {
                         "type application/json -> text/html",
                         "- \\..*",
                         "\\+ postgresql\\.parameters\\.work_mem: PostgreSQL would not start .*");
+        row("A failover to the leader")
+                .expect(
+                        "leaders: node1 POST /failover \\{\"candidate\":\"node1\"}",
+                        "status 503 -> 412",
+                        "- Failover failed",
+                        "\\+ failover is not possible: no good candidates have been found");
         row("Protected settings")
                 .expect(
                         ".* PATCH /config .*archive_command.*",
