@@ -22,7 +22,7 @@ class FailsafeClusterTest {
         TestCluster cluster =
                 CLUSTERS.healthy(
                         ClusterPlan.threeNodes()
-                                .withTimes(9, 1, 4)
+                                .withTimes(21, 1, 10)
                                 .withDcs("failsafe_mode", "true"));
         TestNode primary = cluster.awaitOnePrimaryAndStreaming(3, BACK);
         awaitFailsafeKey(cluster);
