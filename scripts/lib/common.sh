@@ -3,8 +3,9 @@
 # The scripts write only below .build and the target directories, except when they install something,
 # and except for the following file.
 
-# The last commit for which .ci/run has passed. It is kept outside the checkout, because CI uses a new one for each run.
-passed_commit=${XDG_CACHE_HOME:-${HOME:-}/.cache}/tamada/ci-passed
+# Prints the file with the last commit for which .ci/run has passed. It is outside the checkout, because CI uses a new
+# one for each run.
+passed_commit_file() { echo "${XDG_CACHE_HOME:-${HOME:-}/.cache}/tamada/ci-passed"; }
 
 # A symbolic link to the current build, target/dist-STAMP.
 dist=$root/target/dist
