@@ -102,7 +102,8 @@ class WhyTest {
     @Test
     @Thorough
     void theDoctorFindsNothingOnAHealthyClusterAndNamesWhatIsBroken() throws Exception {
-        TestCluster cluster = CLUSTERS.healthy(ClusterPlan.threeNodes());
+        // The member key of the killed agent must still exist when the command reads it.
+        TestCluster cluster = CLUSTERS.healthy(ClusterPlan.threeNodes().withTimes(20, 1, 5));
         TestNode primary = cluster.awaitOnePrimaryAndStreaming(3, BACK);
         TestNode standby = cluster.others(primary).getFirst();
 
