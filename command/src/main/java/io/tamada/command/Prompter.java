@@ -1,5 +1,6 @@
 package io.tamada.command;
 
+import io.tamada.platform.process.TerminalEcho;
 import java.io.BufferedReader;
 import java.io.Console;
 import java.io.IOException;
@@ -50,7 +51,9 @@ public final class Prompter {
     public String secret(String question) throws DcsOptions.CommandException {
         Console console = terminal();
         if (console == null) {
-            return stty("-echo") ? secretWithoutConsole(question) : prompt(question, null);
+            return TerminalEcho.set(false)
+                    ? secretWithoutConsole(question)
+                    : prompt(question, null);
         }
         char[] typed = console.readPassword("%s: ", question);
         if (typed == null) {
@@ -65,31 +68,16 @@ public final class Prompter {
         Thread restore =
                 new Thread(
                         () -> {
-                            var _ = stty("echo");
+                            var _ = TerminalEcho.set(true);
                         });
         Runtime.getRuntime().addShutdownHook(restore);
         try {
             System.err.print(question + ": ");
             return line();
         } finally {
-            var _ = stty("echo");
+            var _ = TerminalEcho.set(true);
             System.err.println();
             Runtime.getRuntime().removeShutdownHook(restore);
-        }
-    }
-
-    /// Changes a mode of standard input. Returns false if that is not a terminal.
-    private static boolean stty(String mode) {
-        try {
-            return new ProcessBuilder("stty", mode)
-                            .redirectInput(ProcessBuilder.Redirect.INHERIT)
-                            .start()
-                            .onExit()
-                            .join()
-                            .exitValue()
-                    == 0;
-        } catch (IOException _) {
-            return false;
         }
     }
 
