@@ -229,7 +229,7 @@ class CommandBehaviorTest {
                 """
                         .replace(
                                 "DB",
-                                "{\"name\": \"shop\", \"cluster\": \"shop\", \"dedicated\": true}")
+                                "{\"name\": \"shop\", \"cluster\": \"shop\", \"dedicated\": true, \"applications\": []}")
                         .getBytes(UTF_8);
         List<String> methods = new CopyOnWriteArrayList<>();
         HttpServer api =
