@@ -211,7 +211,8 @@ class LauncherStagesTest {
     void aChangedFileSelectsItsTests(String file, String kind, String result) throws Exception {
         fake("bin/git", "echo " + file);
 
-        assertThat(run(".ci/selected %s 0".formatted(kind)).output()).isEqualTo(result + "\n");
+        assertThat(run("TAMADA_CI_BASE=base .ci/selected %s 0".formatted(kind)).output())
+                .isEqualTo(result + "\n");
         assertThat(machine.resolve("calls")).doesNotExist();
     }
 
