@@ -240,10 +240,13 @@ class LauncherStagesTest {
                 "bin/mvn",
                 """
                 mkdir -p cli/target/stage/lib chaos-tests/target/surefire-reports
-                echo '<testsuite tests="2" skipped="1"><skipped message="after the deadline: FeatureTest"/>' \\
+                echo '<testsuite tests="1" skipped="1"><skipped message="after the deadline: FeatureTest"/>' \\
                     >chaos-tests/target/surefire-reports/TEST-a.xml""");
 
-        assertThat(run(".ci/selected thorough 600").closingLine())
+        StageRun stage = run(".ci/selected thorough 600");
+
+        assertThat(stage.code()).as(stage.output()).isZero();
+        assertThat(stage.closingLine())
                 .endsWith("left out for lack of time, in whole or in part: FeatureTest");
     }
 
