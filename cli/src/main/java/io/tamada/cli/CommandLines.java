@@ -68,7 +68,6 @@ public final class CommandLines {
         line.setExecutionStrategy(
                 given -> {
                     refuseEmpty(given);
-
                     refuseVersionOfSetup(given);
                     refuseUnusedConfigFile(given);
                     return new CommandLine.RunLast().execute(withOptionsOfParent(given));
