@@ -40,7 +40,9 @@ run_tests() {
         totals=$(count_tests) || true
         note_failed "the tests, see above"
     elif ! totals=$(count_tests); then
-        case $totals in
+        case $totals+$* in
+        # With a deadline, every test may have been due after it.
+        *", 0 failed, "[1-9]*+*-Dtamada.deadline=*) ;;
         *", 0 failed,"*) note_failed "no test has run: none has this name, or all were skipped" ;;
         *) note_failed "the tests, see above" ;;
         esac
