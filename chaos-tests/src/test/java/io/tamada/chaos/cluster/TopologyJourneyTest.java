@@ -230,10 +230,9 @@ class TopologyJourneyTest {
                                 .asText())
                 .isEqualTo("invalid_request");
         AddressWriter pooled = cluster.writer("pooled", nodes.pooler);
-        assertThat(
-                        graphql(switchover.formatted("db2"), "{}")
-                                .findPath("postgresSwitchover")
-                                .toString())
+        JsonNode switched = graphql(switchover.formatted("db2"), "{}");
+        assertThat(switched.findPath("postgresSwitchover").toString())
+                .as(switched::toString)
                 .isEqualTo("{\"success\":true,\"previousLeader\":\"db1\",\"newLeader\":\"db2\"}");
         Await.until(
                 "the failback",
