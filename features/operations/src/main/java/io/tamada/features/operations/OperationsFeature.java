@@ -18,7 +18,6 @@ import io.tamada.features.operations.restart.RollingRestart;
 import io.tamada.features.operations.restart.RollingRestartPlanner;
 import io.tamada.features.operations.runner.OperationDispatcher;
 import io.tamada.features.operations.store.OperationStore;
-import io.tamada.features.operations.store.OperationStoreException;
 import io.tamada.features.operations.store.StoredOperation;
 import io.tamada.platform.audit.AuditCategory;
 import io.tamada.platform.audit.AuditDetails;
@@ -47,6 +46,10 @@ import org.jspecify.annotations.Nullable;
 public final class OperationsFeature implements Feature {
 
     private record Connected(OperationStore store, OperationDispatcher dispatcher) {}
+
+    private interface EtcdRequest<T extends @Nullable Object> {
+        T send() throws UnavailableException;
+    }
 
     private final FeatureContext context;
     private final Map<OperationState, AtomicLong> finished =
@@ -152,50 +155,43 @@ public final class OperationsFeature implements Feature {
     /// @param parameters a JSON object, or the record that it represents.
     /// @throws ProblemException if the operation is refused, or etcd is unreachable.
     public String submit(String kindName, Object parameters, String actor) {
-        try {
-            return startOperation(kindName, ApiJson.MAPPER.valueToTree(parameters), actor).id();
-        } catch (UnavailableException failure) {
-            throw ProblemException.unavailable(failure.getMessage());
-        }
+        JsonNode json = ApiJson.MAPPER.valueToTree(parameters);
+        return request(() -> startOperation(kindName, json, actor)).id();
     }
 
     /// Returns an operation for another feature, or null if there is none with this ID.
     ///
     /// @throws ProblemException if etcd is unreachable.
     public @Nullable DurableOperation find(String id) {
-        try {
-            StoredOperation stored = store().find(id);
-            return stored == null ? null : stored.operation();
-        } catch (OperationStoreException failure) {
-            throw ProblemException.unavailable(failure.getMessage());
-        }
+        StoredOperation stored = request(() -> store().find(id));
+        return stored == null ? null : stored.operation();
     }
 
     /// Returns the active and the recently finished operations of one kind, the oldest first.
     ///
     /// @throws ProblemException if etcd is unreachable.
     public List<DurableOperation> listOfKind(String kind) {
-        try {
-            return store().list().stream()
-                    .map(StoredOperation::operation)
-                    .filter(operation -> operation.kind().equals(kind))
-                    .toList();
-        } catch (OperationStoreException failure) {
-            throw ProblemException.unavailable(failure.getMessage());
-        }
+        return request(store()::list).stream()
+                .map(StoredOperation::operation)
+                .filter(operation -> operation.kind().equals(kind))
+                .toList();
     }
 
     /// Returns the ID of the active operation that holds the lock, or null if none does.
     ///
     /// @throws ProblemException if etcd is unreachable.
     public @Nullable String lockHolder(String lock) {
+        return request(store()::active).stream()
+                .filter(stored -> stored.locks().contains(lock))
+                .map(StoredOperation::id)
+                .findFirst()
+                .orElse(null);
+    }
+
+    private static <T extends @Nullable Object> T request(EtcdRequest<T> request) {
         try {
-            return store().active().stream()
-                    .filter(stored -> stored.locks().contains(lock))
-                    .map(StoredOperation::id)
-                    .findFirst()
-                    .orElse(null);
-        } catch (OperationStoreException failure) {
+            return request.send();
+        } catch (UnavailableException failure) {
             throw ProblemException.unavailable(failure.getMessage());
         }
     }

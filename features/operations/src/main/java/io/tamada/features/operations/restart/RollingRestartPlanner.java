@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /// Plans a rolling restart from the members' records in etcd.
 ///
@@ -54,7 +53,7 @@ public final class RollingRestartPlanner {
                         "members: found %s, expected one of %s"
                                 .formatted(
                                         RollingRestartOptions.abbreviated(name),
-                                        names(cluster.members())));
+                                        String.join(", ", cluster.memberNames(_ -> true))));
             }
         }
         List<Member> members =
@@ -208,11 +207,5 @@ public final class RollingRestartPlanner {
                 .filter(name -> !name.isEmpty())
                 .distinct()
                 .toList();
-    }
-
-    private static String names(List<Member> members) {
-        return members.stream()
-                .map(member -> member.name().value())
-                .collect(Collectors.joining(", "));
     }
 }
