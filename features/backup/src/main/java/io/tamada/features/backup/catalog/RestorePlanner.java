@@ -4,6 +4,7 @@ import io.tamada.core.wal.Lsn;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,15 @@ public final class RestorePlanner {
 
         /// @param reason whole sentences, which include what can be restored instead.
         record Unreachable(String reason) implements RestoreChoice {}
+
+        /// Returns the plan, or throws the exception that `refusal` creates from the reason.
+        default <E extends Exception> RestorePlan orElseThrow(Function<String, E> refusal)
+                throws E {
+            return switch (this) {
+                case Reachable(RestorePlan plan) -> plan;
+                case Unreachable(String reason) -> throw refusal.apply(reason);
+            };
+        }
     }
 
     private RestorePlanner() {}

@@ -245,13 +245,9 @@ final class TemporaryRestore {
             wanted = new RestoreTarget.AtTime(marker.time());
         }
         int current = marker == null ? catalog.newestTimeline() : marker.segment().timeline();
-        return switch (RestorePlanner.startingFrom(
-                RestorePlanner.plan(catalog, wanted, current, timeline, marker),
-                choices.baseBackup())) {
-            case RestorePlanner.RestoreChoice.Reachable(RestorePlan plan) -> plan;
-            case RestorePlanner.RestoreChoice.Unreachable(String reason) ->
-                    throw CommandException.usage(reason);
-        };
+        var choice = RestorePlanner.plan(catalog, wanted, current, timeline, marker);
+        return RestorePlanner.startingFrom(choice, choices.baseBackup())
+                .orElseThrow(CommandException::usage);
     }
 
     private void showProgress(long totalBytes) {

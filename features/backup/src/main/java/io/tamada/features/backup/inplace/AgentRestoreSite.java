@@ -14,7 +14,6 @@ import io.tamada.features.api.StoppedServer;
 import io.tamada.features.backup.catalog.BackupEntry;
 import io.tamada.features.backup.catalog.Catalog;
 import io.tamada.features.backup.catalog.RestorePlan;
-import io.tamada.features.backup.catalog.RestorePlanner;
 import io.tamada.features.backup.catalog.WalMarker;
 import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.report.MemberReadiness;
@@ -98,11 +97,8 @@ final class AgentRestoreSite implements RestoreSite {
         WalMarker marker = hasPrimary ? wal.archiveUpToNow() : null;
         Catalog catalog = services.catalogs().require(Duration.ofSeconds(5));
         RestorePlan plan =
-                switch (request.plan(catalog, services.currentTimeline(catalog), marker)) {
-                    case RestorePlanner.RestoreChoice.Reachable(RestorePlan reachable) -> reachable;
-                    case RestorePlanner.RestoreChoice.Unreachable(String reason) ->
-                            throw new BackupException(reason);
-                };
+                request.plan(catalog, services.currentTimeline(catalog), marker)
+                        .orElseThrow(BackupException::new);
         String full = whyNoSpace(plan.backup());
         if (full != null) {
             throw new BackupException(full);

@@ -78,11 +78,8 @@ record NodeRestore(
         RestorePlan plan(Catalog catalog) throws CommandException {
             var choice =
                     RestorePlanner.plan(catalog, target, catalog.newestTimeline(), timeline, null);
-            return switch (RestorePlanner.startingFrom(choice, choices.baseBackup())) {
-                case RestorePlanner.RestoreChoice.Reachable(RestorePlan plan) -> plan;
-                case RestorePlanner.RestoreChoice.Unreachable(String reason) ->
-                        throw CommandException.usage(reason);
-            };
+            return RestorePlanner.startingFrom(choice, choices.baseBackup())
+                    .orElseThrow(CommandException::usage);
         }
     }
 

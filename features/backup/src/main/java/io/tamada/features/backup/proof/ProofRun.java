@@ -92,15 +92,11 @@ final class ProofRun {
     String run(ProofSite site, Lsn marker, int timeline)
             throws BackupException, InterruptedException {
         Catalog catalog = services.catalogs().require(Duration.ZERO);
-        RestorePlan plan =
-                switch (RestorePlanner.startingFrom(
-                        choose(catalog, marker, timeline), choices.baseBackup())) {
-                    // An earlier backup must not hide that this one is damaged.
-                    case RestorePlanner.RestoreChoice.Reachable(RestorePlan any) ->
-                            any.only(any.backup());
-                    case RestorePlanner.RestoreChoice.Unreachable(String reason) ->
-                            throw new BackupException(reason);
-                };
+        RestorePlan any =
+                RestorePlanner.startingFrom(choose(catalog, marker, timeline), choices.baseBackup())
+                        .orElseThrow(BackupException::new);
+        // An earlier backup must not hide that this one is damaged.
+        RestorePlan plan = any.only(any.backup());
         notes.put(ProofWorkStep.BACKUP, plan.backup().label());
         Path details = services.localRepository().directory().resolve("proof.log");
         DIRECTORY_LOCK.lockInterruptibly();

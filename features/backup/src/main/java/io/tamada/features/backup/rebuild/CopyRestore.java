@@ -49,31 +49,28 @@ public record CopyRestore(InstanceSettings member, Path data, Path log) {
                 marker = null;
             }
             int timeline = marker == null ? catalog.newestTimeline() : marker.segment().timeline();
-            switch (RestorePlanner.inPresentVersion(
-                    RestorePlanner.plan(catalog, target, timeline, null, marker), catalog)) {
-                case RestorePlanner.RestoreChoice.Unreachable(String reason) ->
-                        throw new BackupException(reason);
-                case RestorePlanner.RestoreChoice.Reachable(RestorePlan plan) -> {
-                    var site =
-                            RecoverySite.nextTo(
-                                    member,
-                                    RecoveryPurpose.FORK,
-                                    source.pgBackRest(),
-                                    catalog.postgresMajor(),
-                                    log.resolveSibling("tablespaces"),
-                                    log,
-                                    RebuildSource.processes());
-                    try (var recovery =
-                            new RecoveryEngine(
-                                    site,
-                                    plan,
-                                    Map.of(),
-                                    Map.of(),
-                                    LoggerFactory.getLogger(CopyRestore.class)::info)) {
-                        var _ = recovery.run();
-                        var _ = recovery.handOver();
-                    }
-                }
+            var choice = RestorePlanner.plan(catalog, target, timeline, null, marker);
+            RestorePlan plan =
+                    RestorePlanner.inPresentVersion(choice, catalog)
+                            .orElseThrow(BackupException::new);
+            var site =
+                    RecoverySite.nextTo(
+                            member,
+                            RecoveryPurpose.FORK,
+                            source.pgBackRest(),
+                            catalog.postgresMajor(),
+                            log.resolveSibling("tablespaces"),
+                            log,
+                            RebuildSource.processes());
+            try (var recovery =
+                    new RecoveryEngine(
+                            site,
+                            plan,
+                            Map.of(),
+                            Map.of(),
+                            LoggerFactory.getLogger(CopyRestore.class)::info)) {
+                var _ = recovery.run();
+                var _ = recovery.handOver();
             }
         }
     }
