@@ -1,5 +1,6 @@
 package io.tamada.features.backup.catalog;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// @param segmentSize the size of a WAL segment in bytes.
 /// @param archiveDirectory the path of this version's WAL in the repository.
 /// @param former the versions before the latest upgrade that still have a backup, oldest first.
+@RecordBuilder
 public record Catalog(
         String systemId,
         int postgresMajor,
@@ -23,7 +25,8 @@ public record Catalog(
         long segmentSize,
         WalTimes times,
         String archiveDirectory,
-        List<Catalog> former) {
+        List<Catalog> former)
+        implements CatalogBuilder.With {
 
     public Catalog {
         backups = List.copyOf(backups);
@@ -36,19 +39,6 @@ public record Catalog(
         return Stream.concat(former.stream(), Stream.of(this)).toList();
     }
 
-    public Catalog withTimes(WalTimes other) {
-        return new Catalog(
-                systemId,
-                postgresMajor,
-                backups,
-                archive,
-                histories,
-                segmentSize,
-                other,
-                archiveDirectory,
-                former);
-    }
-
     /// Returns the timeline that the cluster was on when a rollback began the given one, or null if
     /// the archive no longer has WAL from before the rollback.
     public @Nullable Integer abandonedFor(int timeline) {
@@ -59,19 +49,13 @@ public record Catalog(
         return backups.stream().filter(it -> it.label().equals(label)).findFirst().orElse(null);
     }
 
+    public List<BackupEntry> fullBackups() {
+        return backups.stream().filter(BackupEntry::isFull).toList();
+    }
+
     /// Returns the catalog as it would be after the deletion of these backups.
     public Catalog without(Predicate<BackupEntry> isDeleted) {
-        List<BackupEntry> remaining = backups.stream().filter(isDeleted.negate()).toList();
-        return new Catalog(
-                systemId,
-                postgresMajor,
-                remaining,
-                archive,
-                histories,
-                segmentSize,
-                times,
-                archiveDirectory,
-                former);
+        return withBackups(backups.stream().filter(isDeleted.negate()).toList());
     }
 
     /// Returns the history of a timeline. Without a history file, as for the timeline on which

@@ -31,8 +31,7 @@ public record Retention(List<String> expired, Map<String, WalSegment> walEnds) {
         Map<String, WalSegment> walEnds = new HashMap<>();
         boolean isCovered = false;
         for (Catalog version : catalog.all().reversed()) {
-            List<BackupEntry> full =
-                    version.backups().stream().filter(BackupEntry::isFull).toList();
+            List<BackupEntry> full = version.fullBackups();
             int along = version.equals(catalog) ? timeline : version.newestTimeline();
             int oldestNeeded =
                     isCovered ? full.size() : oldestNeeded(version, full, along, periodStart);

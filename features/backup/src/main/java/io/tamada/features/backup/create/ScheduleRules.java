@@ -27,11 +27,7 @@ public final class ScheduleRules {
         }
         Ancestry ancestry = catalog.ancestry(timeline);
         List<BackupEntry> usable = catalog.backups().stream().filter(ancestry::includes).toList();
-        Instant nextFull =
-                next(
-                        settings.fullSchedule(),
-                        settings,
-                        catalog.backups().stream().filter(BackupEntry::isFull).toList());
+        Instant nextFull = next(settings.fullSchedule(), settings, catalog.fullBackups());
         if (nextFull != null && !nextFull.isAfter(now)) {
             return new DueBackup(true, "the schedule calls for a full backup");
         }
@@ -47,8 +43,7 @@ public final class ScheduleRules {
     /// Returns the time of the next scheduled backup, which is in the past if it is overdue, or
     /// null if both schedules are off or there is no backup yet.
     public static @Nullable Instant nextBackup(BackupSettings settings, Catalog catalog) {
-        List<BackupEntry> full = catalog.backups().stream().filter(BackupEntry::isFull).toList();
-        Instant nextFull = next(settings.fullSchedule(), settings, full);
+        Instant nextFull = next(settings.fullSchedule(), settings, catalog.fullBackups());
         Instant next = next(settings.schedule(), settings, catalog.backups());
         return next == null || (nextFull != null && nextFull.isBefore(next)) ? nextFull : next;
     }

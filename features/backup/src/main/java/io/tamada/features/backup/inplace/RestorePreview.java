@@ -9,11 +9,9 @@ import io.tamada.features.backup.catalog.RestorePlanner;
 import io.tamada.features.backup.catalog.WalMarker;
 import io.tamada.features.backup.catalog.WalSegment;
 import io.tamada.features.backup.member.BackupServices;
-import io.tamada.features.backup.member.CatalogCache;
 import io.tamada.features.backup.repository.BackupException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Describes what an in-place restore on this member would do.
@@ -37,13 +35,10 @@ public record RestorePreview(
     /// @param request must be valid.
     public static RestorePreview of(BackupServices services, InPlaceRestoreRequest request)
             throws BackupException, InterruptedException {
-        CatalogCache.CachedCatalog cached = services.catalogs().get(MAX_AGE, READ_TIMEOUT);
-        Catalog catalog = cached.catalog();
-        if (catalog == null || cached.problem() != null || !cached.isCurrent()) {
-            throw new BackupException(
-                    Objects.requireNonNullElse(
-                            cached.problem(), "The repository is still being read. Try again."));
-        }
+        Catalog catalog =
+                services.catalogs()
+                        .get(MAX_AGE, READ_TIMEOUT)
+                        .require("The repository is still being read. Try again.");
         int timeline = services.currentTimeline(catalog);
         WalMarker marker =
                 services.cluster().isPrimaryLeader() ? expectedMarker(catalog, timeline) : null;

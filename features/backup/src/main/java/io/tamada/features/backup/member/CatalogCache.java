@@ -25,7 +25,18 @@ public final class CatalogCache {
             @Nullable Catalog catalog,
             @Nullable Instant readAt,
             @Nullable String problem,
-            boolean isCurrent) {}
+            boolean isCurrent) {
+
+        /// Returns the catalog if the latest read is current and has succeeded.
+        ///
+        /// @param outdated the error message if no read has failed.
+        public Catalog require(String outdated) throws BackupException {
+            if (catalog == null || problem != null || !isCurrent) {
+                throw new BackupException(Objects.requireNonNullElse(problem, outdated));
+            }
+            return catalog;
+        }
+    }
 
     /// Provides pgBackRest for the present repository.
     interface RepositorySource {
@@ -77,14 +88,7 @@ public final class CatalogCache {
 
     /// Returns a catalog whose read has begun within `maxAge`.
     public Catalog require(Duration maxAge) throws BackupException, InterruptedException {
-        CachedCatalog result = get(maxAge, READ_TIMEOUT);
-        Catalog catalog = result.catalog();
-        if (catalog == null || result.problem() != null || !result.isCurrent()) {
-            throw new BackupException(
-                    Objects.requireNonNullElse(
-                            result.problem(), "The repository is not responding."));
-        }
-        return catalog;
+        return get(maxAge, READ_TIMEOUT).require("The repository is not responding.");
     }
 
     private void read() throws InterruptedException {

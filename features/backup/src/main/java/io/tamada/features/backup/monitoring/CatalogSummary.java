@@ -54,7 +54,7 @@ record CatalogSummary(
                 Objects.requireNonNull(settings.repository()).location(),
                 readAt,
                 last(catalog.backups()),
-                last(catalog.backups().stream().filter(BackupEntry::isFull).toList()),
+                last(catalog.fullBackups()),
                 ScheduleRules.nextBackup(settings, catalog),
                 ranges.isEmpty() ? null : ranges.getFirst().from(),
                 ranges.isEmpty() ? null : ranges.getLast().to(),
