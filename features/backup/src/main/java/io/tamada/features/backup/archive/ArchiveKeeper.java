@@ -1,6 +1,5 @@
 package io.tamada.features.backup.archive;
 
-import io.tamada.core.loop.Snapshot;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.features.api.FeatureThreads;
 import io.tamada.features.backup.archive.ArchiveSession.ArchiveObservation;
@@ -66,18 +65,13 @@ public final class ArchiveKeeper {
     /// Returns null if the role, the timeline or the repository has changed since the observation.
     private @Nullable PrimaryArchiver current() {
         PrimaryArchiver archiver = primary;
-        ServerStatus server = serverStatus();
+        ServerStatus server = services.serverStatus();
         return archiver != null
                         && server != null
                         && !server.inRecovery()
                         && archiver.isFor(server.timeline().id(), services.settings().repository())
                 ? archiver
                 : null;
-    }
-
-    private @Nullable ServerStatus serverStatus() {
-        Snapshot snapshot = services.context().snapshot();
-        return snapshot == null ? null : snapshot.postgres().status();
     }
 
     private void repair() throws InterruptedException {
@@ -89,7 +83,7 @@ public final class ArchiveKeeper {
 
     private void observe(StandbyRetention standby) {
         Repository repository = services.settings().repository();
-        if (serverStatus() == null || (repository == null && isSlotDropped)) {
+        if (services.serverStatus() == null || (repository == null && isSlotDropped)) {
             session.close();
             return;
         }

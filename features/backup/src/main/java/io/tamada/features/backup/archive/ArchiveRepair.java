@@ -65,7 +65,7 @@ final class ArchiveRepair {
         this.services = services;
         this.events = events;
         this.ancestry = ancestry;
-        this.retryAt = services.context().clock().now();
+        this.retryAt = services.now();
     }
 
     void archiverWorks(ArchiveObservation observation) {
@@ -107,7 +107,7 @@ final class ArchiveRepair {
     }
 
     void tick() throws InterruptedException {
-        if (services.context().clock().now().isBefore(retryAt)) {
+        if (services.now().isBefore(retryAt)) {
             return;
         }
         try {
@@ -122,7 +122,7 @@ final class ArchiveRepair {
 
     private void fail(String reason) {
         failure = reason;
-        retryAt = services.context().clock().now().plus(RETRY_INTERVAL);
+        retryAt = services.now().plus(RETRY_INTERVAL);
     }
 
     private void advance() throws BackupException, IOException, SqlFailure, InterruptedException {

@@ -76,7 +76,7 @@ final class ArchiveSession {
     }
 
     ArchiveObservation observe() throws SqlFailure {
-        InstanceSettings settings = services.context().server().settings();
+        InstanceSettings settings = services.serverSettings();
         try {
             SqlRow row = connection().row(STATE);
             String slot = row.textOrNull(9);

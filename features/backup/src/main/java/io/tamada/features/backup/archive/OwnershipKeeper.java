@@ -49,7 +49,7 @@ final class OwnershipKeeper {
         this.services = services;
         this.ownership = services.ownership();
         this.profile = new ProfileWriter(services);
-        this.checkAt = now();
+        this.checkAt = services.now();
     }
 
     /// Returns why the latest check has found that this cluster may not write, or else null.
@@ -81,7 +81,7 @@ final class OwnershipKeeper {
     private void begin(@Nullable LeadingState next) {
         if (!Objects.equals(term, next)) {
             term = next;
-            checkAt = now();
+            checkAt = services.now();
             isOwner = false;
             pending = null;
             refusal = null;
@@ -90,8 +90,8 @@ final class OwnershipKeeper {
     }
 
     private void lead(PgBackRest pgBackRest) throws BackupException, InterruptedException {
-        if (now().isAtOrAfter(checkAt)) {
-            checkAt = now().plus(RETRY_INTERVAL);
+        if (services.now().isAtOrAfter(checkAt)) {
+            checkAt = services.now().plus(RETRY_INTERVAL);
             isOwner = false;
             refusal = ownership.refusal(pgBackRest);
             if (refusal == null) {
@@ -99,8 +99,8 @@ final class OwnershipKeeper {
                 pending = null;
                 isOwner = true;
             }
-            checkAt = now().plus(RENEWAL_INTERVAL);
-        } else if (isOwner && now().plus(NOTICE).isAtOrAfter(checkAt)) {
+            checkAt = services.now().plus(RENEWAL_INTERVAL);
+        } else if (isOwner && services.now().plus(NOTICE).isAtOrAfter(checkAt)) {
             var _ = nextToken(pgBackRest);
         }
         if (isOwner) {
@@ -113,9 +113,5 @@ final class OwnershipKeeper {
             pending = ownership.tokens().issue(pgBackRest.config().repository().location(), false);
         }
         return pending;
-    }
-
-    private Monotonic now() {
-        return services.context().clock().now();
     }
 }

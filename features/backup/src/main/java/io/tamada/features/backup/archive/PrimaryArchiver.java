@@ -60,7 +60,7 @@ final class PrimaryArchiver {
                         (kind, text) -> services.event(kind, text, ""),
                         services.cluster());
         this.repair = new ArchiveRepair(services, events, ancestry);
-        this.progressAt = services.context().clock().now();
+        this.progressAt = services.now();
     }
 
     boolean isFor(int timeline, @Nullable Repository other) {
@@ -127,7 +127,7 @@ final class PrimaryArchiver {
             ArchiveObservation server, List<String> waiting, Duration lag, ArchiveSettings settings)
             throws IOException {
         if (waiting.isEmpty() || !Objects.equals(lastArchivedAt, server.lastArchivedAt())) {
-            progressAt = services.context().clock().now();
+            progressAt = services.now();
         }
         lastArchivedAt = server.lastArchivedAt();
         String failure = server.misconfiguration();
@@ -154,7 +154,7 @@ final class PrimaryArchiver {
         if (error != null) {
             return "archive_command has failed: " + error;
         }
-        Duration idle = progressAt.until(services.context().clock().now());
+        Duration idle = progressAt.until(services.now());
         return idle.compareTo(PROGRESS_TIMEOUT) > 0 || idle.compareTo(settings.alertDelay()) > 0
                 ? "archive_command has not archived a file for %s. The repository %s may be unreachable."
                         .formatted(ReadableUnits.duration(idle), repository.location())
@@ -218,7 +218,7 @@ final class PrimaryArchiver {
     }
 
     private void report(@Nullable String problem, ArchiveSettings settings) {
-        Monotonic now = services.context().clock().now();
+        Monotonic now = services.now();
         if (problem == null) {
             failingSince = null;
             if (repair.isOver()) {

@@ -37,7 +37,7 @@ final class ProfileWriter {
 
     ProfileWriter(BackupServices services) {
         this.services = services;
-        this.examineAt = services.context().clock().now();
+        this.examineAt = services.now();
     }
 
     /// Another leader may have replaced the file.
@@ -48,7 +48,7 @@ final class ProfileWriter {
 
     void update(PgBackRest pgBackRest) throws BackupException, InterruptedException {
         ClusterConfig config = services.cluster().lastView().config();
-        Monotonic now = services.context().clock().now();
+        Monotonic now = services.now();
         if (config == null || (config.json().equals(examinedConfig) && now.isBefore(examineAt))) {
             return;
         }
@@ -62,7 +62,7 @@ final class ProfileWriter {
     }
 
     private ClusterProfile profile(ClusterConfig config) throws BackupException {
-        InstanceSettings server = services.context().server().settings();
+        InstanceSettings server = services.serverSettings();
         try (SqlSession connection = services.connect(Duration.ofSeconds(5))) {
             Map<String, String> verifiers = new HashMap<>();
             for (SqlRow row :

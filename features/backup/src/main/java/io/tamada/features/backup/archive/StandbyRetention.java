@@ -32,7 +32,7 @@ final class StandbyRetention {
     StandbyRetention(BackupServices services, ArchiveSession session) {
         this.services = services;
         this.session = session;
-        this.pollAt = services.context().clock().now();
+        this.pollAt = services.now();
     }
 
     void update(ArchiveObservation server, ArchiveSettings settings) throws IOException {
@@ -41,7 +41,7 @@ final class StandbyRetention {
             session.maintainSlot(server, null);
             return;
         }
-        Monotonic now = services.context().clock().now();
+        Monotonic now = services.now();
         // No WAL is given up before the leader has been queried again.
         if (now.isBefore(pollAt) && whyGiveUp(server, slot, settings, true) == null) {
             return;

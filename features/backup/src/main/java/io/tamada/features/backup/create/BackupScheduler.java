@@ -37,7 +37,7 @@ public final class BackupScheduler {
     public BackupScheduler(BackupServices services, BooleanSupplier isArchiveComplete) {
         this.services = services;
         this.isArchiveComplete = isArchiveComplete;
-        this.notBefore = services.context().clock().now();
+        this.notBefore = services.now();
     }
 
     public void tick() throws InterruptedException {
@@ -45,7 +45,7 @@ public final class BackupScheduler {
         if (settings.repository() == null || !services.cluster().isPrimaryLeader()) {
             return;
         }
-        Monotonic now = services.context().clock().now();
+        Monotonic now = services.now();
         try {
             boolean hasFailed = services.catalogs().latest().problem() != null;
             if (due(settings, hasFailed ? UNREADABLE_RETRY_INTERVAL : CATALOG_MAX_AGE) == null) {

@@ -118,6 +118,6 @@ record CopyPreparation(BackupServices services, RestoreDirectory directory) {
     }
 
     private InstanceSettings member() {
-        return services.context().server().settings();
+        return services.serverSettings();
     }
 }

@@ -13,7 +13,6 @@ import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.member.WalMarkers;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.postgres.files.ControlFile;
-import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlSession;
 import java.io.IOException;
@@ -48,10 +47,10 @@ record PresentWal(BackupServices services) {
     /// Writes a marker, and waits until the state at that marker can be restored.
     WalMarker archiveUpToNow() throws BackupException, InterruptedException {
         WalMarker marker = mark();
-        Monotonic deadline = services.context().clock().now().plus(ARCHIVE_TIMEOUT);
+        Monotonic deadline = services.now().plus(ARCHIVE_TIMEOUT);
         Catalog catalog = services.catalogs().require(Duration.ZERO);
         while (!catalog.archive().contains(marker.segment())) {
-            if (services.context().clock().now().isAtOrAfter(deadline)) {
+            if (services.now().isAtOrAfter(deadline)) {
                 throw new BackupException(
                         "The primary has not archived the WAL segment %s within %d s. Run tamada backup status."
                                 .formatted(marker.segment(), ARCHIVE_TIMEOUT.toSeconds()));
@@ -90,7 +89,7 @@ record PresentWal(BackupServices services) {
 
     /// Returns null unless the primary has closed its last segment and was shut down cleanly.
     RestoreSite.@Nullable WalEnd end() throws IOException, InterruptedException {
-        if (!(new ControlFile(settings()).read()
+        if (!(new ControlFile(services.serverSettings()).read()
                         instanceof ControlFile.Parsed(ControlData control, _, String segment))
                 || segment == null
                 || control.state() != ControlState.SHUT_DOWN) {
@@ -140,11 +139,7 @@ record PresentWal(BackupServices services) {
                 instanceof RestorePlanner.RestoreChoice.Reachable;
     }
 
-    private InstanceSettings settings() {
-        return services.context().server().settings();
-    }
-
     private Path wal() {
-        return settings().dataDirectory().resolve("pg_wal");
+        return services.serverSettings().dataDirectory().resolve("pg_wal");
     }
 }

@@ -6,6 +6,7 @@ import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.Member;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.postgres.Upstream;
+import io.tamada.core.time.Monotonic;
 import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
 import io.tamada.dcs.kv.Bytes;
@@ -38,6 +39,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -95,6 +97,14 @@ public class BackupServices {
         return context.settings().name().value();
     }
 
+    public Monotonic now() {
+        return context.clock().now();
+    }
+
+    public InstanceSettings serverSettings() {
+        return context.server().settings();
+    }
+
     /// Returns the dynamic configuration as the HA loop has last read it.
     public ClusterConfig clusterConfig() {
         return context.clusterConfig();
@@ -104,10 +114,15 @@ public class BackupServices {
         return BackupSettings.of(clusterConfig());
     }
 
+    /// Returns the status of the local server as the HA loop has last read it, or null.
+    public @Nullable ServerStatus serverStatus() {
+        Snapshot snapshot = context.snapshot();
+        return snapshot == null ? null : snapshot.postgres().status();
+    }
+
     /// Returns the timeline of the primary or, without one, the newest timeline in the archive.
     public int currentTimeline(Catalog catalog) {
-        Snapshot snapshot = context.snapshot();
-        ServerStatus status = snapshot == null ? null : snapshot.postgres().status();
+        ServerStatus status = serverStatus();
         if (status != null && !status.inRecovery()) {
             return status.timeline().id();
         }
@@ -136,7 +151,7 @@ public class BackupServices {
     public String runConnected(PgBackRest pgBackRest, Duration timeout, List<String> arguments)
             throws BackupException, InterruptedException {
         Sessions sessions = context.server().sessions();
-        InstanceSettings.DatabaseRole role = context.server().settings().roles().superuser();
+        InstanceSettings.DatabaseRole role = serverSettings().roles().superuser();
         Upstream server = sessions.localPlace();
         Map<String, String> variables = new HashMap<>();
         LIBPQ_VARIABLES.forEach(
@@ -188,7 +203,7 @@ public class BackupServices {
 
     /// Describes the local server, which must be a primary.
     protected OwnerRules.Applicant applicant(boolean hasWritten) throws BackupException {
-        Path wal = context.server().settings().dataDirectory().resolve("pg_wal");
+        Path wal = serverSettings().dataDirectory().resolve("pg_wal");
         try (SqlSession connection = connect(Duration.ofSeconds(5))) {
             SqlRow row = connection.row(POSITION);
             int timeline = Integer.parseUnsignedInt(row.text(3), 0, 8, 16);

@@ -71,8 +71,7 @@ public final class ReadinessProbe {
     private String classify(String command) {
         String managed =
                 ManagedArchiveCommand.resolve(
-                        ManagedArchiveCommand.ARCHIVE,
-                        services.context().server().settings().stateDirectory());
+                        ManagedArchiveCommand.ARCHIVE, services.serverSettings().stateDirectory());
         if (command.equals(managed)) {
             return MemberReadiness.MANAGED_COMMAND;
         }

@@ -100,7 +100,7 @@ public final class BackupMeters {
     }
 
     private void syncRecords() throws BackupException {
-        Monotonic now = services.context().clock().now();
+        Monotonic now = services.now();
         if (!services.cluster().isPrimaryLeader()) {
             records.forget();
         } else if (records.isDue(now)) {

@@ -50,7 +50,7 @@ final class ProofRestoreStep extends ProofWorkStep {
     }
 
     private boolean isOverdue(DurableOperation operation) {
-        Monotonic now = services.context().clock().now();
+        Monotonic now = services.now();
         UnclaimedStep known = unclaimed;
         if (known == null
                 || !known.operation().equals(operation.id())

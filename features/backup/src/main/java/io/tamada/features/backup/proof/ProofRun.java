@@ -149,7 +149,7 @@ final class ProofRun {
     String restoreAndCheck(RestorePlan plan) throws BackupException, InterruptedException {
         var site =
                 RecoverySite.nextTo(
-                        services.context().server().settings(),
+                        services.serverSettings(),
                         RecoveryPurpose.TEST,
                         directory.pgBackRest(services.pgBackRest().config()),
                         plan.catalog().postgresMajor(),

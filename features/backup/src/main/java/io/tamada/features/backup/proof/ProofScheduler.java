@@ -44,7 +44,7 @@ public final class ProofScheduler {
         }
         try {
             ProofRules.ProofReason reason = due();
-            Monotonic now = services.context().clock().now();
+            Monotonic now = services.now();
             if (reason == null) {
                 archiveDeadline = null;
                 return;

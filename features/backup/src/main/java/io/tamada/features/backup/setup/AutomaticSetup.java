@@ -112,14 +112,14 @@ public final class AutomaticSetup {
 
     /// Returns false if the setup is no longer wanted.
     private boolean awaitMembers(InitialBackupSettings initial) throws InterruptedException {
-        Monotonic quietUntil = now().plus(QUIET_PERIOD);
+        Monotonic quietUntil = services.now().plus(QUIET_PERIOD);
         String logged = "";
         while (isWanted(initial)) {
             String obstacle = obstacle(initial);
             if (obstacle == null) {
                 return true;
             }
-            if (!obstacle.equals(logged) && !now().isBefore(quietUntil)) {
+            if (!obstacle.equals(logged) && !services.now().isBefore(quietUntil)) {
                 LOG.warn(
                         "Backups to {} are not set up yet. {}",
                         initial.repository().location(),
@@ -183,17 +183,13 @@ public final class AutomaticSetup {
 
     private void sleepUnlessReloaded(InitialBackupSettings initial, Duration delay)
             throws InterruptedException {
-        Monotonic end = now().plus(delay);
-        while (now().isBefore(end) && initial.equals(initial())) {
+        Monotonic end = services.now().plus(delay);
+        while (services.now().isBefore(end) && initial.equals(initial())) {
             Thread.sleep(POLL_INTERVAL);
         }
     }
 
     private OperationsFeature operations() {
         return services.context().features().get(OperationsFeature.class);
-    }
-
-    private Monotonic now() {
-        return services.context().clock().now();
     }
 }
