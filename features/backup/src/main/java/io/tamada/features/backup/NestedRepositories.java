@@ -40,14 +40,7 @@ final class NestedRepositories {
     SetupInvocation prepareSetup(String location) throws IOException {
         List<String> arguments = new ArrayList<>(List.of("backup", "setup", "--to=" + location));
         if (own.isS3()) {
-            arguments.add("--s3-region=" + own.s3Region());
-            arguments.add("--s3-uri-style=" + own.s3UriStyle());
-            if (!own.s3Endpoint().isEmpty()) {
-                arguments.add("--s3-endpoint=" + own.s3Endpoint());
-            }
-            if (!own.s3CaFile().isEmpty()) {
-                arguments.add("--s3-ca-file=" + own.s3CaFile());
-            }
+            arguments.addAll(own.s3Arguments());
         } else if (Files.isDirectory(Path.of(own.location(), "archive"))) {
             // Without that directory, the file system is probably not mounted.
             Files.createDirectories(Path.of(location));

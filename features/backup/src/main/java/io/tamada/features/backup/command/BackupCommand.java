@@ -78,8 +78,7 @@ public final class BackupCommand extends DcsCommand {
                 overview,
                 Stream.of(
                                 BackupSettings.retentionProblem(config),
-                                RepositoryPlacement.problem(
-                                        BackupSettings.of(config).repository(), store.agent()))
+                                RepositoryPlacement.problem(backups.repository(), store.agent()))
                         .filter(Objects::nonNull)
                         .toList());
     }
@@ -249,7 +248,7 @@ public final class BackupCommand extends DcsCommand {
 
         @Override
         void run(ClusterBackups backups, DcsOptions store) throws CommandException {
-            Repository repository = BackupSettings.of(backups.view().config()).repository();
+            Repository repository = backups.repository();
             if (repository == null) {
                 print("The cluster has no backup repository.\n");
                 return;

@@ -16,6 +16,8 @@ import io.tamada.features.backup.member.LocalRepository;
 import io.tamada.features.backup.proof.ProofOperation;
 import io.tamada.features.backup.report.ArchiverStatus;
 import io.tamada.features.backup.report.BackupOverview;
+import io.tamada.features.backup.repository.Repository;
+import io.tamada.features.backup.settings.BackupSettings;
 import io.tamada.features.operations.command.NoWaitOption;
 import io.tamada.features.operations.command.OperationClient;
 import io.tamada.features.operations.model.PlanResult;
@@ -52,6 +54,11 @@ record ClusterBackups(DcsSettings settings, String scope, ClusterView view, Cons
 
     ApiClient api() throws CommandException {
         return new ApiClient(new MemberApi(settings));
+    }
+
+    /// Returns null if the cluster has no backup repository.
+    @Nullable Repository repository() {
+        return BackupSettings.of(view.config()).repository();
     }
 
     DynamicConfigEditor configEditor(EtcdConnection etcd) {

@@ -60,10 +60,10 @@ final class DirectoryRestore {
             if (!remove) {
                 restore(command, store, target, scratch);
             } else if (target.given() != null || readOnly) {
-                throw CommandException.usage(
-                        "--remove: found %s, expected only --to-dir DIR"
-                                .formatted(
-                                        Objects.requireNonNullElse(target.given(), "--read-only")));
+                throw CommandException.invalid(
+                        "--remove",
+                        Objects.requireNonNullElse(target.given(), "--read-only"),
+                        "only --to-dir DIR");
             } else {
                 remove(command, scratch);
             }
@@ -152,6 +152,6 @@ final class DirectoryRestore {
     }
 
     private static CommandException refusal(Object found, String expected) {
-        return CommandException.usage("--to-dir: found %s, expected %s".formatted(found, expected));
+        return CommandException.invalid("--to-dir", found, expected);
     }
 }

@@ -12,7 +12,6 @@ import io.tamada.features.api.SecretStores;
 import io.tamada.features.backup.member.LocalRepository;
 import io.tamada.features.backup.repository.Repository;
 import io.tamada.features.backup.repository.RepositorySecrets;
-import io.tamada.features.backup.settings.BackupSettings;
 import io.tamada.features.backup.sheet.RecoverySheet;
 import io.tamada.node.NodeSecret;
 import io.tamada.rest.api.RevealsPassword;
@@ -48,7 +47,7 @@ final class RecoverySheetCommand extends BackupSubcommand {
 
     @Override
     void run(ClusterBackups backups, DcsOptions store) throws CommandException {
-        Repository repository = BackupSettings.of(backups.view().config()).repository();
+        Repository repository = backups.repository();
         if (repository == null) {
             throw new CommandException(1, LocalRepository.NOT_CONFIGURED);
         }

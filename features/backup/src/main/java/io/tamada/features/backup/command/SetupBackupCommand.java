@@ -20,14 +20,12 @@ import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.Repository;
 import io.tamada.features.backup.repository.RepositoryPlacement;
 import io.tamada.features.backup.repository.RepositorySecrets;
-import io.tamada.features.backup.settings.BackupSettings;
 import io.tamada.features.backup.setup.BackupSetupOperation;
 import io.tamada.features.backup.setup.BackupSetupRequest;
 import io.tamada.features.backup.setup.RepositoryCredentials;
 import io.tamada.features.backup.setup.SetupRules;
 import io.tamada.features.operations.command.DryRunOption;
 import io.tamada.features.operations.command.NoWaitOption;
-import io.tamada.features.operations.command.OperationClient;
 import io.tamada.features.operations.model.PlanResult;
 import io.tamada.postgres.config.ManagedArchiveCommand;
 import io.tamada.rest.api.ApiJson;
@@ -127,7 +125,7 @@ final class SetupBackupCommand extends BackupSubcommand {
         if (!obstacles.isEmpty()) {
             throw new CommandException(1, String.join("\n", obstacles));
         }
-        Repository present = BackupSettings.of(backups.view().config()).repository();
+        Repository present = backups.repository();
         String move =
                 present == null || present.location().equals(repository.location())
                         ? null
@@ -209,9 +207,7 @@ final class SetupBackupCommand extends BackupSubcommand {
         AgentSettings agent = store.requireAgent();
         try (EtcdConnection etcd = DcsOptions.open(backups.settings())) {
             return RepositoryCredentials.store(
-                    SecretStores.ofCommand(agent, etcd),
-                    secrets,
-                    BackupSettings.of(backups.view().config()).repository());
+                    SecretStores.ofCommand(agent, etcd), secrets, backups.repository());
         } catch (SecretStoreException failure) {
             throw new CommandException(1, String.valueOf(failure.getMessage()));
         }
@@ -236,7 +232,7 @@ final class SetupBackupCommand extends BackupSubcommand {
         } catch (BackupException failure) {
             throw new CommandException(1, failure.reason());
         }
-        try (var client = new OperationClient(backups.settings(), backups.scope(), this::print)) {
+        try (var client = backups.operations()) {
             client.restartPendingMembers(awaitPendingRestart(backups, names));
         }
     }

@@ -46,16 +46,7 @@ record RepositoryAccess(Repository repository, RepositorySecrets secrets, boolea
     List<String> setupArguments() {
         List<String> words = new ArrayList<>(List.of("backup", "setup", "--to"));
         words.add(repository.location());
-        if (repository.isS3()) {
-            words.add("--s3-region=" + repository.s3Region());
-            words.add("--s3-uri-style=" + repository.s3UriStyle());
-        }
-        if (!repository.s3Endpoint().isEmpty()) {
-            words.add("--s3-endpoint=" + repository.s3Endpoint());
-        }
-        if (!repository.s3CaFile().isEmpty()) {
-            words.add("--s3-ca-file=" + repository.s3CaFile());
-        }
+        words.addAll(repository.s3Arguments());
         if (!secrets.passphrase().isEmpty()) {
             words.add("--encrypt");
         }

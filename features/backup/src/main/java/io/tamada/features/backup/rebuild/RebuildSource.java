@@ -53,7 +53,7 @@ public final class RebuildSource implements AutoCloseable {
 
     /// Returns pgBackRest's names of the clusters in the repository.
     public List<String> clusters() throws BackupException, InterruptedException {
-        return pgBackRest.run(PgBackRest.SHORT_TIMEOUT, "repo-ls", "backup").lines().toList();
+        return pgBackRest.list("backup");
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.tamada.features.backup.recovery;
 
+import io.tamada.command.PathCheck;
 import io.tamada.command.ShellWord;
 import io.tamada.core.wal.Timeline;
 import io.tamada.features.backup.catalog.Ancestry;
@@ -9,7 +10,6 @@ import io.tamada.features.backup.recovery.RecoveryParameters.Adjustment;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.os.UnixUser;
-import io.tamada.platform.process.ShortCommand;
 import io.tamada.postgres.config.ParameterFiles;
 import io.tamada.postgres.files.ControlFile;
 import io.tamada.postgres.files.SkippedTimelines;
@@ -261,14 +261,7 @@ final class RecoveryConfiguration {
 
     /// Runs a check of `test` as the user of the server, because this process may run as root.
     private boolean ownerPasses(String check, Path path) {
-        try {
-            var _ =
-                    ShortCommand.run(
-                            ShortCommand.as(site.owner(), "test", check, path.toString()), "");
-            return true;
-        } catch (IOException _) {
-            return false;
-        }
+        return PathCheck.permits(site.owner(), check, path);
     }
 
     /// Puts the restored files back, without the original's archive and with the adjusted values.

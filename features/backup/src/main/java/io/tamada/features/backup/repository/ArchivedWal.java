@@ -39,7 +39,7 @@ public final class ArchivedWal {
         String name = segment.toString();
         String parent = directory + "/" + name.substring(0, 16);
         if (!parent.equals(listed)) {
-            files = pgBackRest.run(PgBackRest.SHORT_TIMEOUT, "repo-ls", parent).lines().toList();
+            files = pgBackRest.list(parent);
             listed = parent;
         }
         for (String file : files) {

@@ -186,6 +186,11 @@ public final class PgBackRest {
         }
     }
 
+    /// Returns the names of the entries in a directory of the repository.
+    public List<String> list(String directory) throws BackupException, InterruptedException {
+        return run(SHORT_TIMEOUT, "repo-ls", directory).lines().toList();
+    }
+
     int launch(List<String> arguments, Path output, Duration timeout)
             throws BackupException, IOException, InterruptedException {
         Tool tool = Tool.start(commandLine(arguments), environment(), workDirectory, output);

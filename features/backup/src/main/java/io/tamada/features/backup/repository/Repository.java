@@ -1,5 +1,6 @@
 package io.tamada.features.backup.repository;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -91,6 +92,22 @@ public record Repository(
         return text.length() <= MAX_LENGTH
                 && text.equals(text.strip())
                 && text.chars().noneMatch(Character::isISOControl);
+    }
+
+    /// Returns the S3 options with which `tamada backup setup` chooses this repository.
+    public List<String> s3Arguments() {
+        List<String> arguments = new ArrayList<>();
+        if (isS3()) {
+            arguments.add("--s3-region=" + s3Region);
+            arguments.add("--s3-uri-style=" + s3UriStyle);
+        }
+        if (!s3Endpoint.isEmpty()) {
+            arguments.add("--s3-endpoint=" + s3Endpoint);
+        }
+        if (!s3CaFile.isEmpty()) {
+            arguments.add("--s3-ca-file=" + s3CaFile);
+        }
+        return arguments;
     }
 
     /// Returns the options of pgBackRest that locate the repository.

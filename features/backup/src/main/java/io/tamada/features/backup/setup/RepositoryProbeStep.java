@@ -55,15 +55,7 @@ record RepositoryProbeStep(BackupServices services) implements StepAction {
         try {
             files =
                     CandidateRepository.use(
-                            services,
-                            operation,
-                            it ->
-                                    it.run(
-                                                    PgBackRest.SHORT_TIMEOUT,
-                                                    "repo-ls",
-                                                    directory(operation))
-                                            .lines()
-                                            .toList());
+                            services, operation, it -> it.list(directory(operation)));
         } catch (BackupException failure) {
             return StepCheck.fail(failure.reason());
         }
