@@ -16,21 +16,9 @@ import java.util.Map;
 import java.util.Set;
 
 /// The operation `backup`, which takes a backup and then applies the retention period.
-public final class BackupOperation implements OperationKind {
+public record BackupOperation(BackupServices services) implements OperationKind {
 
     public static final String KIND = "backup";
-
-    private final Map<String, StepAction> actions;
-
-    public BackupOperation(BackupServices services) {
-        actions =
-                Map.of(
-                        TakeBackupStep.ACTION,
-                        new TakeBackupStep(
-                                services, it -> OperationParameters.of(it, BackupRequest.class)),
-                        ExpireStep.ACTION,
-                        new ExpireStep(services));
-    }
 
     public static PlanResult plan(BackupRequest request, ClusterView cluster) {
         String problem = request.problem();
@@ -66,7 +54,11 @@ public final class BackupOperation implements OperationKind {
 
     @Override
     public Map<String, StepAction> actions() {
-        return actions;
+        return Map.of(
+                TakeBackupStep.ACTION,
+                new TakeBackupStep(services, it -> OperationParameters.of(it, BackupRequest.class)),
+                ExpireStep.ACTION,
+                new ExpireStep(services));
     }
 
     @Override

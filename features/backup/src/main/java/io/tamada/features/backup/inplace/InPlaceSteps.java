@@ -97,7 +97,7 @@ record InPlaceSteps(ClusterAccess cluster, RestoreSite site) {
     }
 
     private StepCheck checkBegun(DurableOperation operation, OperationStep step)
-            throws BackupException, UnavailableException {
+            throws UnavailableException {
         String obstacle = obstacle(operation, cluster.view());
         return obstacle != null
                 ? StepCheck.fail(obstacle)
@@ -194,14 +194,13 @@ record InPlaceSteps(ClusterAccess cluster, RestoreSite site) {
                 : StepCheck.execute("Archiving the remaining WAL.");
     }
 
-    private StepCheck whileRunning(DurableOperation operation)
-            throws BackupException, UnavailableException {
+    private StepCheck whileRunning(DurableOperation operation) throws UnavailableException {
         return StopAllServers.holdsBarrier(operation, cluster.view())
                 ? StepCheck.waiting("Waiting for the server to stop.")
                 : StepCheck.fail(StopAllServers.BARRIER_LOST);
     }
 
-    private void archive() throws BackupException, UnavailableException, InterruptedException {
+    private void archive() throws BackupException, InterruptedException {
         RestoreSite.WalEnd end = site.walEnd();
         if (end != null) {
             site.archive(end);
@@ -249,8 +248,7 @@ record InPlaceSteps(ClusterAccess cluster, RestoreSite site) {
                 : StepCheck.fail("The server has run again after its WAL was archived.");
     }
 
-    private void switchTimeline(DurableOperation operation)
-            throws BackupException, UnavailableException {
+    private void switchTimeline(DurableOperation operation) throws UnavailableException {
         ClusterView view = cluster.view();
         if (StopAllServers.holdsBarrier(operation, view)) {
             var member = new MemberName(operation.steps().getFirst().target());
@@ -261,7 +259,7 @@ record InPlaceSteps(ClusterAccess cluster, RestoreSite site) {
     }
 
     private StepCheck checkStarted(DurableOperation operation, OperationStep step)
-            throws BackupException, UnavailableException {
+            throws UnavailableException {
         ClusterView view = cluster.view();
         Member primary = view.runningPrimary();
         if (site.hasFiles(operation.id())) {
@@ -283,8 +281,7 @@ record InPlaceSteps(ClusterAccess cluster, RestoreSite site) {
                         : "Waiting for the primary to start.");
     }
 
-    private void start(DurableOperation operation)
-            throws BackupException, UnavailableException, InterruptedException {
+    private void start(DurableOperation operation) throws BackupException, InterruptedException {
         if (site.hasFiles(operation.id())) {
             site.install(operation.id());
         } else {
@@ -292,7 +289,7 @@ record InPlaceSteps(ClusterAccess cluster, RestoreSite site) {
         }
     }
 
-    private StepCheck checkRejoined() throws BackupException, UnavailableException {
+    private StepCheck checkRejoined() throws UnavailableException {
         ClusterView view = cluster.view();
         if (view.leader() == null) {
             return StepCheck.skip(

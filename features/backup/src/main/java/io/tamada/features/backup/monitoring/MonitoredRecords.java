@@ -44,20 +44,16 @@ final class MonitoredRecords {
     /// @param own the summary of this member's latest read of the repository.
     void sync(ClusterAccess cluster, Monotonic now, @Nullable CatalogSummary own) {
         try {
+            var summaries =
+                    BackupServices.record(cluster, CatalogSummary.RECORD, CatalogSummary.class);
             StoredRecords known = stored;
-            CatalogSummary summary =
-                    known == null
-                            ? BackupServices.record(
-                                            cluster, CatalogSummary.RECORD, CatalogSummary.class)
-                                    .find()
-                            : known.summary();
+            CatalogSummary summary = known == null ? summaries.find() : known.summary();
             ProofResult proof =
                     BackupServices.record(cluster, ProofResult.RECORD, ProofResult.class).find();
             stored = new StoredRecords(summary, proof);
             CatalogSummary newest = CatalogSummary.newer(own, summary);
             if (newest != null && !newest.equals(summary)) {
-                BackupServices.record(cluster, CatalogSummary.RECORD, CatalogSummary.class)
-                        .write(newest);
+                summaries.write(newest);
                 stored = new StoredRecords(newest, proof);
             }
             nextSync = now.plus(SYNC_INTERVAL);

@@ -25,33 +25,13 @@ import java.util.Set;
 
 /// The operation `backup-setup`. It checks the members and the repository, enables archiving, and
 /// takes the first backup. If a step fails, the cluster returns to its previous configuration.
-public final class BackupSetupOperation implements OperationKind {
+public record BackupSetupOperation(BackupServices services) implements OperationKind {
 
     public static final String KIND = "backup-setup";
 
     private static final String CHECK_MEMBERS = "check-members";
     private static final String AWAIT_ARCHIVING = "await-archiving";
     private static final Duration STEP_TIMEOUT = Duration.ofMinutes(3);
-
-    private final Map<String, StepAction> actions;
-
-    public BackupSetupOperation(BackupServices services) {
-        actions =
-                Map.of(
-                        CHECK_MEMBERS,
-                        new CheckMembersStep(services),
-                        RepositoryProbeStep.ACTION,
-                        RepositoryProbeStep.action(services),
-                        CreateStanzaStep.ACTION,
-                        new CreateStanzaStep(services, services.ownership()),
-                        EnableArchivingStep.ACTION,
-                        new EnableArchivingStep(services),
-                        AWAIT_ARCHIVING,
-                        new AwaitArchivingStep(services),
-                        // pgBackRest takes a full backup if the repository has none.
-                        TakeBackupStep.ACTION,
-                        new TakeBackupStep(services, _ -> new BackupRequest(false, false, null)));
-    }
 
     public static PlanResult plan(BackupSetupRequest request, ClusterView cluster) {
         String problem = request.target().problem();
@@ -92,7 +72,20 @@ public final class BackupSetupOperation implements OperationKind {
 
     @Override
     public Map<String, StepAction> actions() {
-        return actions;
+        return Map.of(
+                CHECK_MEMBERS,
+                new CheckMembersStep(services),
+                RepositoryProbeStep.ACTION,
+                RepositoryProbeStep.action(services),
+                CreateStanzaStep.ACTION,
+                new CreateStanzaStep(services, services.ownership()),
+                EnableArchivingStep.ACTION,
+                new EnableArchivingStep(services),
+                AWAIT_ARCHIVING,
+                new AwaitArchivingStep(services),
+                // pgBackRest takes a full backup if the repository has none.
+                TakeBackupStep.ACTION,
+                new TakeBackupStep(services, _ -> new BackupRequest(false, false, null)));
     }
 
     @Override
