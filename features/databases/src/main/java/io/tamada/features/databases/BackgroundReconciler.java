@@ -90,20 +90,13 @@ final class BackgroundReconciler {
         if (current == null || site.config().pause() || site.changeover().target() != null) {
             return null;
         }
-        DatabaseReconciliation.ChangeRunner runner =
-                new DatabaseReconciliation.ChangeRunner() {
-                    @Override
-                    public <T> T change(ChangeSession.SessionWork<T> work) {
-                        return service.change("", work);
-                    }
-                };
         try {
-            DatabaseReconciliation.PassResult result = current.run(site, runner);
+            DatabaseReconciliation.PassResult result = current.run(site, this::change);
             isUsed = result.next() != null;
             report(result.problems());
             if (isUsed) {
                 sharedOwners =
-                        runner.change(
+                        change(
                                 session -> {
                                     if (site.isDedicatedOriginal()) {
                                         new CredentialChanges(session).claimUnmarked();
@@ -123,6 +116,10 @@ final class BackgroundReconciler {
             }
             return RETRY_INTERVAL;
         }
+    }
+
+    private <T> T change(ChangeSession.SessionWork<T> work) {
+        return service.change("", work);
     }
 
     private void report(Map<String, String> found) {

@@ -91,22 +91,13 @@ final class RoleChanges {
         String stem = stem(database, credential.application());
         LoginPair writer = credential.writer();
         LoginPair reader = credential.reader();
-        var rotated =
-                new Credential(
-                        credential.application(),
-                        credential.prefix(),
-                        writer == null
-                                ? null
-                                : activate(
-                                        database,
-                                        spare(writer, stem, "_b"),
-                                        true,
-                                        writer.current()),
-                        activate(database, spare(reader, stem, "_ro_b"), false, reader.current()),
-                        null,
-                        credential.cluster(),
-                        credential.tcpTimeouts());
-        return expirePrevious(rotated, validUntil);
+        LoginPair nextWriter =
+                writer == null
+                        ? null
+                        : activate(database, spare(writer, stem, "_b"), true, writer.current());
+        LoginPair nextReader =
+                activate(database, spare(reader, stem, "_ro_b"), false, reader.current());
+        return expirePrevious(credential.withWriter(nextWriter).withReader(nextReader), validUntil);
     }
 
     /// PostgreSQL enforces the expiry itself, so it needs no agent and survives a failover.

@@ -12,6 +12,7 @@ import io.tamada.config.DcsSettings;
 import io.tamada.core.member.Member;
 import io.tamada.features.databases.model.NameRule;
 import io.tamada.features.databases.model.QueryString;
+import io.tamada.features.databases.report.DatabaseDetails;
 import io.tamada.features.databases.report.DatabaseSummary;
 import io.tamada.features.operations.command.OperationClient;
 import io.tamada.rest.api.Problem;
@@ -81,6 +82,10 @@ final class DatabaseClient {
         return get(
                 QueryString.with(DatabaseSummary.PATH, "cluster", routedTo == null ? "*" : null),
                 DatabaseSummary.DatabaseList.class);
+    }
+
+    DatabaseDetails details(String database) throws CommandException {
+        return get(path(database, ""), DatabaseDetails.class);
     }
 
     /// Waits for an operation of the cluster that receives the requests.

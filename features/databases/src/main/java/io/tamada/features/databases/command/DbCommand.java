@@ -157,8 +157,7 @@ public final class DbCommand extends DcsCommand {
 
         @Override
         void run(DatabaseClient client, DcsOptions options) throws CommandException {
-            DatabaseDetails details =
-                    client.get(DatabaseClient.path(name, ""), DatabaseDetails.class);
+            DatabaseDetails details = client.details(name);
             print(output.write(details, DatabaseText.show(details)));
         }
     }

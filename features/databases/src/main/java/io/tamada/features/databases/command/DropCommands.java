@@ -70,7 +70,7 @@ final class DropCommands {
             // An agent of an earlier release accepts any text, and a dry run sends no request to
             // drop.
             if (confirmation != null && !confirmation.equals(name)) {
-                String cluster = details(client).database().cluster();
+                String cluster = client.details(name).database().cluster();
                 DropRequest.checkConfirmation(
                         confirmation,
                         name,
@@ -128,13 +128,9 @@ final class DropCommands {
             print(output.write(status, describe(status)));
         }
 
-        private DatabaseDetails details(DatabaseClient client) throws CommandException {
-            return client.get(DatabaseClient.path(name, ""), DatabaseDetails.class);
-        }
-
         /// Describes the drop, or refuses it as the leader would.
         private String effect(DatabaseClient client) throws CommandException {
-            DatabaseDetails details = details(client);
+            DatabaseDetails details = client.details(name);
             DatabaseSummary database = details.database();
             var applications = new TreeSet<>(database.applications());
             database.otherAttachments().forEach(it -> applications.add(it.application()));
