@@ -211,7 +211,7 @@ final class ClusterUpkeep {
         if (!machines.contains(host.name())) {
             return;
         }
-        List<String> running = host.view().members().stream().map(it -> it.name().value()).toList();
+        List<String> running = host.view().memberNames(_ -> true);
         machines.addAll(running);
         for (DedicatedCluster cluster : inventory.clusters()) {
             if (!cluster.placedOn(machines, running).equals(cluster)) {
@@ -233,9 +233,7 @@ final class ClusterUpkeep {
         // The request fails on a former primary that has missed the upgrade.
         int major = host.nodeAt(config).get("/primary").path("server_version").asInt() / 10_000;
         if (major > 0) {
-            var _ =
-                    host.updateInventory(
-                            all -> all.changed(cluster.id(), it -> it.withVersion(major)));
+            host.updateCluster(cluster.id(), it -> it.withVersion(major));
         }
     }
 

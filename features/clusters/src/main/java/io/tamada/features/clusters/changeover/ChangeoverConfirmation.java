@@ -26,7 +26,6 @@ import io.tamada.rest.document.ClusterMember;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -164,19 +163,12 @@ public final class ChangeoverConfirmation implements ClusterOperationKind {
                 operation -> local.mayHaveNodeOf(request(operation).replacement());
         Predicate<DurableOperation> hasBoth =
                 hasReplacement.and(operation -> local.mayHaveNodeOf(request(operation).replaced()));
-        Map<String, StepAction> actions = new HashMap<>();
-        new DestroyClusterOperation(host, local)
-                .actions()
-                .forEach(
-                        (name, action) ->
-                                actions.put(
-                                        name,
-                                        new BorrowedStep(
-                                                action,
-                                                operation ->
-                                                        new DestroyClusterOperation.DestroyRequest(
-                                                                request(operation).replaced(),
-                                                                /* noBackup= */ false))));
+        Map<String, StepAction> actions =
+                BorrowedStep.allOf(
+                        new DestroyClusterOperation(host, local).actions(),
+                        operation ->
+                                new DestroyClusterOperation.DestroyRequest(
+                                        request(operation).replaced(), /* noBackup= */ false));
         actions.put(CHECK, ClusterSteps.rule(hasBoth, this::check));
         actions.put(
                 MOVE_DECLARATIONS,

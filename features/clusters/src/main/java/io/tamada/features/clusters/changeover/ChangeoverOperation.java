@@ -26,7 +26,6 @@ import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -152,23 +151,12 @@ public final class ChangeoverOperation implements ClusterOperationKind {
                 operation -> sites.get().mayHaveNodeOf(request(operation).source());
         Predicate<DurableOperation> hasBoth =
                 hasOld.and(operation -> sites.get().mayHaveNodeOf(request(operation).newName()));
-        Map<String, StepAction> actions = new HashMap<>();
-        sites.get()
-                .creationActions()
-                .forEach(
-                        (name, action) ->
-                                actions.put(
-                                        name,
-                                        new BorrowedStep(action, ChangeoverOperation::creation)));
+        Map<String, StepAction> actions =
+                BorrowedStep.allOf(sites.get().creationActions(), ChangeoverOperation::creation);
         actions.put(ASSESS, step(hasOld, ChangeoverOperation::assess));
         actions.put(
                 RESERVE,
-                ClusterSteps.rule(
-                                hasOld,
-                                ChangeoverSite.using(
-                                        sites,
-                                        (operation, site) ->
-                                                site.transfer(request(operation)).reserve()))
+                step(hasOld, (operation, site) -> site.transfer(request(operation)).reserve())
                         .undoneBy(
                                 step(hasOld, (operation, site) -> release(old(operation, site)))));
         actions.put(
@@ -191,10 +179,7 @@ public final class ChangeoverOperation implements ClusterOperationKind {
                                 (operation, site) -> site.transfer(request(operation)).verify())));
         actions.put(
                 SHUT_OUT,
-                ClusterSteps.rule(
-                                hasBoth,
-                                ChangeoverSite.using(
-                                        sites, whileReplicating(ChangeoverOperation::shutOut)))
+                step(hasBoth, whileReplicating(ChangeoverOperation::shutOut))
                         .undoneBy(step(hasOld, (operation, site) -> unlock(old(operation, site)))));
         actions.put(OPEN, step(hasBoth, ChangeoverOperation::open));
         actions.put(FINISH, step(hasBoth, ChangeoverOperation::finish));

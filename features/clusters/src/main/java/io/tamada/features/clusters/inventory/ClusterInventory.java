@@ -1,5 +1,6 @@
 package io.tamada.features.clusters.inventory;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.tamada.command.PortBlock;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,11 +22,13 @@ import org.jspecify.annotations.Nullable;
 /// @param format the version of this document, which is derived from its contents. A release that
 ///     knows only version 1 would forget the origins of the clusters, and refuses version 2.
 /// @param releasedSlots the slots of former followers that their sources have yet to remove.
+@RecordBuilder
 public record ClusterInventory(
         int format,
         List<DedicatedCluster> clusters,
         List<DestroyedCluster> destroyed,
-        List<ReleasedSlot> releasedSlots) {
+        List<ReleasedSlot> releasedSlots)
+        implements ClusterInventoryBuilder.With {
 
     public static final int FORMAT = 2;
     public static final int MAX_CLUSTERS = 100;
@@ -42,7 +45,12 @@ public record ClusterInventory(
             String id,
             Instant destroyedAt,
             String backupLocation,
-            Instant backupsUntil) {}
+            Instant backupsUntil) {
+
+        private DestroyedCluster withoutBackups() {
+            return new DestroyedCluster(name, id, destroyedAt, "", backupsUntil);
+        }
+    }
 
     public record ReleasedSlot(String source, String slot) {}
 
@@ -77,19 +85,12 @@ public record ClusterInventory(
                         || isDestroyed(cluster.id())
                         || reserves(cluster.ports())
                 ? this
-                : new ClusterInventory(
-                        format,
-                        Stream.concat(clusters.stream(), Stream.of(cluster)).toList(),
-                        destroyed,
-                        releasedSlots);
+                : withClusters(Stream.concat(clusters.stream(), Stream.of(cluster)).toList());
     }
 
     public ClusterInventory changed(String id, UnaryOperator<DedicatedCluster> change) {
-        return new ClusterInventory(
-                format,
-                clusters.stream().map(it -> it.id().equals(id) ? change.apply(it) : it).toList(),
-                destroyed,
-                releasedSlots);
+        return withClusters(
+                clusters.stream().map(it -> it.id().equals(id) ? change.apply(it) : it).toList());
     }
 
     /// Replaces the machines of one cluster that have left the host, preferring idle machines.
@@ -122,27 +123,14 @@ public record ClusterInventory(
     /// Adds the destroyed clusters that this inventory does not know.
     public ClusterInventory remembering(List<DestroyedCluster> known) {
         Stream<DestroyedCluster> lost = known.stream().filter(it -> !isDestroyed(it.id()));
-        return new ClusterInventory(
-                format, clusters, Stream.concat(lost, destroyed.stream()).toList(), releasedSlots);
+        return withDestroyed(Stream.concat(lost, destroyed.stream()).toList());
     }
 
     public ClusterInventory withoutBackupsOf(String id) {
-        return new ClusterInventory(
-                format,
-                clusters,
+        return withDestroyed(
                 destroyed.stream()
-                        .map(
-                                it ->
-                                        it.id().equals(id)
-                                                ? new DestroyedCluster(
-                                                        it.name(),
-                                                        id,
-                                                        it.destroyedAt(),
-                                                        "",
-                                                        it.backupsUntil())
-                                                : it)
-                        .toList(),
-                releasedSlots);
+                        .map(it -> it.id().equals(id) ? it.withoutBackups() : it)
+                        .toList());
     }
 
     /// Returns the names of the clusters that follow the source, or are being copied from it.
@@ -162,7 +150,7 @@ public record ClusterInventory(
                                 it.followed() == null
                                         ? it
                                         : it.withOrigin(ClusterOrigin::unfollowed));
-        return new ClusterInventory(format, after.clusters, destroyed, releasing(id));
+        return after.withReleasedSlots(releasing(id));
     }
 
     /// Returns the released slots, including that of this cluster if it is a follower.
@@ -178,11 +166,7 @@ public record ClusterInventory(
     }
 
     public ClusterInventory without(ReleasedSlot removed) {
-        return new ClusterInventory(
-                format,
-                clusters,
-                destroyed,
-                releasedSlots.stream().filter(it -> !it.equals(removed)).toList());
+        return withReleasedSlots(releasedSlots.stream().filter(it -> !it.equals(removed)).toList());
     }
 
     /// Sorts machines so that those with the fewest clusters come first.

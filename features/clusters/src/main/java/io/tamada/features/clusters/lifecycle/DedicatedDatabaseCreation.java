@@ -15,6 +15,7 @@ import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.PlanResult;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
+import io.tamada.features.operations.model.StepDefinition;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -89,7 +90,10 @@ public final class DedicatedDatabaseCreation implements ClusterOperationKind {
     @Override
     public Map<String, StepAction> actions() {
         Map<String, StepAction> actions = new HashMap<>(creation.actions());
-        actions.put(CREATE, new DatabaseCreationStep());
+        actions.put(
+                CREATE,
+                StepDefinition.of(
+                        (operation, _) -> checkDatabase(operation), this::createDatabase));
         return actions;
     }
 
@@ -98,38 +102,33 @@ public final class DedicatedDatabaseCreation implements ClusterOperationKind {
         return creation.summary(operation);
     }
 
-    private final class DatabaseCreationStep implements StepAction {
+    /// The cluster marks the database as dedicated last, after it has installed the extensions.
+    private StepCheck checkDatabase(DurableOperation operation) {
+        String database = operation.parameters().path("database").asText();
+        JsonNode list =
+                relay.send(
+                        ClusterSteps.nameOf(operation),
+                        HostedClusters.RelayedRequest.get("/v1/databases"));
+        return list.path("databases")
+                        .valueStream()
+                        .anyMatch(
+                                it ->
+                                        it.path("name").asText().equals(database)
+                                                && it.path("dedicated").asBoolean())
+                ? StepCheck.done("The database %s is ready.".formatted(database))
+                : StepCheck.execute("Creating the database %s.".formatted(database));
+    }
 
-        /// The cluster marks the database as dedicated last, after it has installed the extensions.
-        @Override
-        public StepCheck check(DurableOperation operation, OperationStep step) {
-            String database = operation.parameters().path("database").asText();
-            JsonNode list =
-                    relay.send(
-                            ClusterSteps.nameOf(operation),
-                            HostedClusters.RelayedRequest.get("/v1/databases"));
-            return list.path("databases")
-                            .valueStream()
-                            .anyMatch(
-                                    it ->
-                                            it.path("name").asText().equals(database)
-                                                    && it.path("dedicated").asBoolean())
-                    ? StepCheck.done("The database %s is ready.".formatted(database))
-                    : StepCheck.execute("Creating the database %s.".formatted(database));
-        }
-
-        @Override
-        public void execute(DurableOperation operation, OperationStep step) {
-            ObjectNode body = operation.parameters().deepCopy();
-            body.set("name", body.path("database"));
-            var _ =
-                    relay.send(
-                            ClusterSteps.nameOf(operation),
-                            new HostedClusters.RelayedRequest(
-                                    "POST",
-                                    "/v1/databases?dedicated=true",
-                                    body.retain("name", "owner", "extensions"),
-                                    operation.actor()));
-        }
+    private void createDatabase(DurableOperation operation) {
+        ObjectNode body = operation.parameters().deepCopy();
+        body.set("name", body.path("database"));
+        var _ =
+                relay.send(
+                        ClusterSteps.nameOf(operation),
+                        new HostedClusters.RelayedRequest(
+                                "POST",
+                                "/v1/databases?dedicated=true",
+                                body.retain("name", "owner", "extensions"),
+                                operation.actor()));
     }
 }

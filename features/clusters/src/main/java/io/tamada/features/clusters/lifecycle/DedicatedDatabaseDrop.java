@@ -15,6 +15,7 @@ import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.PlanResult;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
+import io.tamada.features.operations.model.StepDefinition;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -76,7 +77,7 @@ public final class DedicatedDatabaseDrop implements ClusterOperationKind {
     @Override
     public Map<String, StepAction> actions() {
         Map<String, StepAction> actions = new HashMap<>(destruction.actions());
-        actions.put(COMMIT, new DropCommitStep(true));
+        actions.put(COMMIT, commitStep(true).undoneBy(commitStep(false)));
         return actions;
     }
 
@@ -86,47 +87,38 @@ public final class DedicatedDatabaseDrop implements ClusterOperationKind {
     }
 
     /// Records the operation in the database's catalog, after which `db undrop` is refused.
-    private final class DropCommitStep implements StepAction {
+    ///
+    /// @param commits false to withdraw the record.
+    private StepDefinition commitStep(boolean commits) {
+        return StepDefinition.of(
+                (operation, _) -> checkRecord(operation, commits),
+                operation -> updateRecord(operation, commits));
+    }
 
-        private final boolean commits;
+    private static String path(DurableOperation operation) {
+        return "/v1/databases/" + operation.parameters().path("database").asText();
+    }
 
-        /// @param commits false to withdraw the record.
-        DropCommitStep(boolean commits) {
-            this.commits = commits;
+    private StepCheck checkRecord(DurableOperation operation, boolean commits) {
+        JsonNode details =
+                relay.send(
+                        ClusterSteps.nameOf(operation),
+                        HostedClusters.RelayedRequest.get(path(operation)));
+        if (details.at("/drop/removal_operation").asText().equals(operation.id()) != commits) {
+            return StepCheck.execute("Updating the record of the database.");
         }
+        return StepCheck.done(
+                commits ? "The drop can no longer be canceled." : "The drop can be canceled.");
+    }
 
-        private static String path(DurableOperation operation) {
-            return "/v1/databases/" + operation.parameters().path("database").asText();
-        }
-
-        @Override
-        public StepCheck check(DurableOperation operation, OperationStep step) {
-            JsonNode details =
-                    relay.send(
-                            ClusterSteps.nameOf(operation),
-                            HostedClusters.RelayedRequest.get(path(operation)));
-            if (details.at("/drop/removal_operation").asText().equals(operation.id()) != commits) {
-                return StepCheck.execute("Updating the record of the database.");
-            }
-            return StepCheck.done(
-                    commits ? "The drop can no longer be canceled." : "The drop can be canceled.");
-        }
-
-        @Override
-        public void execute(DurableOperation operation, OperationStep step) {
-            var _ =
-                    relay.send(
-                            ClusterSteps.nameOf(operation),
-                            HostedClusters.RelayedRequest.of(
-                                    "POST",
-                                    path(operation) + "/removal",
-                                    commits ? Map.of("operation", operation.id()) : Map.of(),
-                                    operation.actor()));
-        }
-
-        @Override
-        public StepAction undo() {
-            return new DropCommitStep(false);
-        }
+    private void updateRecord(DurableOperation operation, boolean commits) {
+        var _ =
+                relay.send(
+                        ClusterSteps.nameOf(operation),
+                        HostedClusters.RelayedRequest.of(
+                                "POST",
+                                path(operation) + "/removal",
+                                commits ? Map.of("operation", operation.id()) : Map.of(),
+                                operation.actor()));
     }
 }

@@ -132,23 +132,19 @@ public record DestroyClusterOperation(HostMachine host, LocalClusters local)
 
         @Override
         public StepCheck check(DurableOperation operation, OperationStep step) throws IOException {
+            String name = ClusterSteps.nameOf(operation);
             ClusterInventory inventory = host.inventory();
-            if (inventory.find(ClusterSteps.nameOf(operation)) == null) {
-                return StepCheck.fail(
-                        "There is no dedicated cluster named %s."
-                                .formatted(ClusterSteps.nameOf(operation)));
+            if (inventory.find(name) == null) {
+                return StepCheck.fail("There is no dedicated cluster named %s.".formatted(name));
             }
-            String obstacle =
-                    RemovalStep.obstacle(
-                            ClusterSteps.nameOf(operation),
-                            inventory.dependentsOf(ClusterSteps.nameOf(operation)));
+            String obstacle = RemovalStep.obstacle(name, inventory.dependentsOf(name));
             if (obstacle != null) {
                 return StepCheck.fail(obstacle);
             }
             NodeAccess node;
             ClusterConfig config;
             try {
-                node = host.node(ClusterSteps.nameOf(operation));
+                node = host.node(name);
                 config = node.config();
             } catch (IOException failure) {
                 return refusal(String.valueOf(failure.getMessage()).replaceFirst("\\.?$", "."));
