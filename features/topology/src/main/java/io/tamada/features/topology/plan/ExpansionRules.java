@@ -29,14 +29,12 @@ record ExpansionRules(ClusterShape shape, String leader, TopologyRequest request
                         .set("tamada.pooling.default_pool_size", request.defaultPoolSize())
                         .set("tamada.pooling.max_client_conn", request.maxClientConnections())
                         .set("tamada.pooling.reserve_pool_size", request.reservePoolSize());
-        return TopologyChangeBuilder.builder(
-                        TopologyChange.titled(
-                                shape.footprint().poolers().isEmpty()
-                                        ? "Add connection pooling"
-                                        : "Change the settings of the poolers"))
-                .last(settings)
-                .expands(true)
-                .build();
+        return TopologyChange.titled(
+                        shape.footprint().poolers().isEmpty()
+                                ? "Add connection pooling"
+                                : "Change the settings of the poolers")
+                .withLast(settings)
+                .withExpands(true);
     }
 
     TopologyChange replicas() throws PlanRefusal {
@@ -56,27 +54,25 @@ record ExpansionRules(ClusterShape shape, String leader, TopologyRequest request
                             : settings.set(TopologySettings.ROUTING_NODES.key(), List.of(leader));
         }
         boolean isFirst = present == 0;
-        return TopologyChangeBuilder.builder(
-                        TopologyChange.titled(
-                                switch (added.size()) {
-                                    case 0 -> "Change the settings of the replicas";
-                                    case 1 -> "Add a read replica";
-                                    default -> "Add %d read replicas".formatted(added.size());
-                                }))
+        return TopologyChange.titled(
+                        switch (added.size()) {
+                            case 0 -> "Change the settings of the replicas";
+                            case 1 -> "Add a read replica";
+                            default -> "Add %d read replicas".formatted(added.size());
+                        })
                 // A cluster that has standbys already may rely on automatic failover.
-                .first(
+                .withFirst(
                         isFirst
                                 ? SettingsEdit.NONE.set(AUTOMATIC_FAILOVER, false)
                                 : SettingsEdit.NONE)
-                .added(added)
-                .last(settings)
-                .expands(true)
-                .warnings(
+                .withAdded(added)
+                .withLast(settings)
+                .withExpands(true)
+                .withWarnings(
                         isFirst
                                 ? List.of(
                                         "A read replica does not take over automatically if the primary fails. For that, enable high availability.")
-                                : List.of())
-                .build();
+                                : List.of());
     }
 
     TopologyChange highAvailability() throws PlanRefusal {
@@ -103,20 +99,18 @@ record ExpansionRules(ClusterShape shape, String leader, TopologyRequest request
         } else if (lag != null) {
             settings = settings.set("maximum_lag_on_failover", lag < 0 ? UNLIMITED_LAG : lag);
         }
-        return TopologyChangeBuilder.builder(
-                        TopologyChange.titled(
-                                shape.footprint().stage() == 3
-                                        ? "Change the settings of high availability"
-                                        : "Enable high availability"))
-                .added(added)
-                .last(settings)
-                .expands(true)
-                .warnings(
+        return TopologyChange.titled(
+                        shape.footprint().stage() == 3
+                                ? "Change the settings of high availability"
+                                : "Enable high availability")
+                .withAdded(added)
+                .withLast(settings)
+                .withExpands(true)
+                .withWarnings(
                         isSynchronous
                                 ? List.of()
                                 : List.of(
-                                        "Replication is asynchronous, so a failover can lose the most recent commits. Synchronous replication prevents that."))
-                .build();
+                                        "Replication is asynchronous, so a failover can lose the most recent commits. Synchronous replication prevents that."));
     }
 
     private boolean wantsProxy() {

@@ -80,14 +80,13 @@ record ShrinkRules(ClusterShape shape, String leader, TopologyRequest request, I
             last = last.and(poolingEnd());
             warnings.add(POOLING_WARNING);
         }
-        return TopologyChangeBuilder.builder(TopologyChange.titled(title(before.stage(), stage)))
-                .newLeader(primary.equals(leader) ? null : primary)
-                .first(first)
+        return TopologyChange.titled(title(before.stage(), stage))
+                .withNewLeader(primary.equals(leader) ? null : primary)
+                .withFirst(first)
                 // A node that is down leaves first, because it counts against etcd's majority.
-                .removed(List.copyOf(ranked.subList(replicas + 1, ranked.size()).reversed()))
-                .last(last)
-                .warnings(warnings)
-                .build();
+                .withRemoved(List.copyOf(ranked.subList(replicas + 1, ranked.size()).reversed()))
+                .withLast(last)
+                .withWarnings(warnings);
     }
 
     /// Removing only some replicas keeps high availability while enough nodes remain.
@@ -183,10 +182,9 @@ record ShrinkRules(ClusterShape shape, String leader, TopologyRequest request, I
         if (!shape.config().pooling().enabled() || (isEnding && request.graceSeconds() == null)) {
             throw PlanRefusal.needless("Pooling is off, or its grace period has begun.");
         }
-        return TopologyChangeBuilder.builder(TopologyChange.titled("Remove connection pooling"))
-                .last(poolingEnd())
-                .warnings(List.of(POOLING_WARNING))
-                .build();
+        return TopologyChange.titled("Remove connection pooling")
+                .withLast(poolingEnd())
+                .withWarnings(List.of(POOLING_WARNING));
     }
 
     private SettingsEdit poolingEnd() {
@@ -214,16 +212,14 @@ record ShrinkRules(ClusterShape shape, String leader, TopologyRequest request, I
             throw PlanRefusal.impossible(
                     "The cluster has none of the nodes that it had before the expansion.");
         }
-        return TopologyChangeBuilder.builder(
-                        TopologyChange.titled("Roll back to stage " + checkpoint.stage()))
-                .newLeader(kept.contains(leader) ? null : kept.getFirst())
-                .first(checkpoint.last())
-                .removed(removed)
-                .keepsData(true)
-                .last(checkpoint.first())
-                .warnings(
+        return TopologyChange.titled("Roll back to stage " + checkpoint.stage())
+                .withNewLeader(kept.contains(leader) ? null : kept.getFirst())
+                .withFirst(checkpoint.last())
+                .withRemoved(removed)
+                .withKeepsData(true)
+                .withLast(checkpoint.first())
+                .withWarnings(
                         List.of(
-                                "Clients of the addresses that the expansion has added are disconnected. No data is deleted."))
-                .build();
+                                "Clients of the addresses that the expansion has added are disconnected. No data is deleted."));
     }
 }

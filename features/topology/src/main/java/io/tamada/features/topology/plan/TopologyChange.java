@@ -23,7 +23,8 @@ public record TopologyChange(
         boolean keepsData,
         SettingsEdit last,
         List<String> warnings,
-        boolean expands) {
+        boolean expands)
+        implements TopologyChangeBuilder.With {
 
     static TopologyChange titled(String title) {
         return new TopologyChange(

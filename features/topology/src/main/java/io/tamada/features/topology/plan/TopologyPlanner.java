@@ -82,10 +82,7 @@ public final class TopologyPlanner {
             TopologyChange change, ClusterShape shape) {
         SettingsEdit first = change.first().pendingIn(ApiJson.parse(shape.config().json()));
         JsonNode between = ApiJson.parse(first.appliedTo(shape.config()).json());
-        return TopologyChangeBuilder.builder(change)
-                .first(first)
-                .last(change.last().pendingIn(between))
-                .build();
+        return change.withFirst(first).withLast(change.last().pendingIn(between));
     }
 
     private static void checkServing(String node, ClusterShape shape) throws PlanRefusal {
