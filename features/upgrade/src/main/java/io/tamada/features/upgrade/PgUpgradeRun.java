@@ -22,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -199,13 +200,7 @@ final class PgUpgradeRun {
         Path standIn = Files.createTempDirectory(TEMPORARY_PREFIX);
         Path socketLink = standIn.resolve("sockets");
         try {
-            // libpq would split the path of a socket directory at a comma.
-            String host =
-                    server.host().startsWith("/")
-                            ? Files.createSymbolicLink(socketLink, Path.of(server.host()))
-                                    .toString()
-                            : server.host();
-            describeRunningServer(standIn, host);
+            describeRunningServer(standIn, hostForTools(server, socketLink));
             return pgUpgrade(
                     standIn,
                     List.of(
@@ -217,6 +212,14 @@ final class PgUpgradeRun {
             Files.deleteIfExists(socketLink);
             DurableFiles.deleteTree(standIn);
         }
+    }
+
+    /// Returns the host of a server. A socket directory is replaced by a new symbolic link, because
+    /// libpq would split its path at a comma.
+    static String hostForTools(Upstream server, Path link) throws IOException {
+        return server.host().startsWith("/")
+                ? Files.createSymbolicLink(link, Path.of(server.host())).toString()
+                : server.host();
     }
 
     /// Returns the variables that override an application's settings for its database, such as
@@ -397,8 +400,14 @@ final class PgUpgradeRun {
         // pg_upgrade writes scripts to its working directory.
         Path place = Files.exists(directory.fresh()) ? directory.fresh() : directory.root();
         Tool tool = Tool.start(command, environment, place, log(program));
+        return awaitResult(program, tool, UpgradeRules.LONG_TIMEOUT);
+    }
+
+    /// Waits for a program to exit. After a timeout or an interrupt, the program is killed.
+    static Tool.ToolResult awaitResult(String program, Tool tool, Duration timeout)
+            throws IOException, InterruptedException {
         try {
-            if (!tool.await(UpgradeRules.LONG_TIMEOUT)) {
+            if (!tool.await(timeout)) {
                 throw new IOException(program + " has not finished in time.");
             }
             return tool.result();

@@ -168,20 +168,9 @@ final class RehearsalServer implements AutoCloseable {
             throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(binaries.resolve(program).toString()));
         command.addAll(List.of(arguments));
-        Tool tool =
-                Tool.start(
-                        command,
-                        CleanEnvironment.forServer(),
-                        root,
-                        root.resolve(program + ".log"));
-        try {
-            if (!tool.await(TIMEOUT)) {
-                throw new IOException(program + " has not finished in time.");
-            }
-            return tool.result();
-        } finally {
-            tool.kill();
-        }
+        Path log = root.resolve(program + ".log");
+        Tool tool = Tool.start(command, CleanEnvironment.forServer(), root, log);
+        return PgUpgradeRun.awaitResult(program, tool, TIMEOUT);
     }
 
     /// An immediate shutdown releases the shared memory, which SIGKILL would leave allocated.

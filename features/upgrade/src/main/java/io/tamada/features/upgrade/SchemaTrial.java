@@ -46,13 +46,7 @@ record SchemaTrial(UpgradeSite site, PgUpgradeRun programs) {
         Path links = Files.createTempDirectory(PgUpgradeRun.TEMPORARY_PREFIX);
         try (NewClusterServer server = programs.newServer()) {
             Upstream source = site.context().server().sessions().localPlace();
-            // libpq would split the path of a socket directory at a comma.
-            String host =
-                    source.host().startsWith("/")
-                            ? Files.createSymbolicLink(
-                                            links.resolve("source"), Path.of(source.host()))
-                                    .toString()
-                            : source.host();
+            String host = PgUpgradeRun.hostForTools(source, links.resolve("source"));
             Map<String, String> variables =
                     new HashMap<>(PgUpgradeRun.ownSettings(site.directory().data()));
             variables.putAll(programs.password());
