@@ -5,7 +5,6 @@ import io.tamada.config.AgentSettings;
 import io.tamada.core.cluster.EventKind;
 import io.tamada.core.cluster.LeaderTerm;
 import io.tamada.core.loop.Snapshot;
-import io.tamada.dcs.ClusterKeys;
 import io.tamada.dcs.PatroniControlStore;
 import io.tamada.dcs.grpc.EtcdConnection;
 import io.tamada.features.api.AgentEvent;
@@ -93,8 +92,7 @@ public final class Observability implements Feature, ClusterEventRecorder, Event
                         incidents::whyGone,
                         context.clock());
         publisher = connected;
-        ClusterKeys keys = new ClusterKeys(settings.namespace(), settings.scope());
-        context.onKeyChange(keys.eventsChanged, events::changed);
+        context.onKeyChange(context.cluster().keys().eventsChanged, events::changed);
         whenWoken(
                 "history",
                 historyWaker,

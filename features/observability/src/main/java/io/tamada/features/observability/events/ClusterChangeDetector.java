@@ -1,5 +1,6 @@
 package io.tamada.features.observability.events;
 
+import io.tamada.command.LeaderHistory;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.ConfigChange;
 import io.tamada.core.cluster.EventKind;
@@ -196,9 +197,7 @@ final class ClusterChangeDetector {
                                     before
                                             + " stopped answering heartbeats, and did not veto the takeover");
                 } else if (end != null) {
-                    reason =
-                            end.message()
-                                    + (end.because().isEmpty() ? "" : " (" + end.because() + ")");
+                    reason = LeaderHistory.reason(end);
                 }
                 events.add(
                         ClusterEvent.of(
