@@ -10,9 +10,7 @@ import io.tamada.config.YamlText;
 import io.tamada.rest.control.ConfigPatch;
 import io.tamada.rest.control.JsonBody;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Applies the changes that options or a file describe to a dynamic configuration.
@@ -106,26 +104,6 @@ final class ConfigEdit {
 
     /// Formats the document as `show-config` does.
     static String text(ObjectNode document) {
-        return YamlText.block(plain(document));
-    }
-
-    private static @Nullable Object plain(JsonNode node) {
-        if (node instanceof ObjectNode object) {
-            Map<String, @Nullable Object> map = new LinkedHashMap<>();
-            object.properties().forEach(entry -> map.put(entry.getKey(), plain(entry.getValue())));
-            return map;
-        }
-        if (node.isArray()) {
-            List<@Nullable Object> list = new ArrayList<>();
-            node.forEach(item -> list.add(plain(item)));
-            return list;
-        }
-        if (node.isNumber()) {
-            return node.numberValue();
-        }
-        if (node.isBoolean()) {
-            return node.booleanValue();
-        }
-        return node.isNull() ? null : node.asText();
+        return YamlText.block(MAPPER.convertValue(document, Object.class));
     }
 }

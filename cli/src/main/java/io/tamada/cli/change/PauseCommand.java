@@ -30,7 +30,6 @@ import picocli.CommandLine.Option;
 public abstract class PauseCommand extends ControlCommand {
 
     private static final Duration PROPAGATION_TIMEOUT = Duration.ofSeconds(60);
-    private static final int USAGE = 2;
 
     @Mixin private ClusterArgument clusterArgument = new ClusterArgument();
 
@@ -123,17 +122,17 @@ public abstract class PauseCommand extends ControlCommand {
         if (length != null) {
             Duration lasts = Durations.parse(length);
             if (lasts == null || lasts.compareTo(Duration.ofSeconds(1)) < 0) {
-                throw new DcsOptions.CommandException(
-                        USAGE,
-                        "--for: found '%s', expected a duration of at least 1s, such as 90min or 2h"
-                                .formatted(length));
+                throw DcsOptions.CommandException.invalid(
+                        "--for",
+                        "'" + length + "'",
+                        "a duration of at least 1s, such as 90min or 2h");
             }
             return TimeArgument.written(now.plus(lasts).truncatedTo(ChronoUnit.SECONDS));
         }
         String at = TimeArgument.parse(until, ZoneId.systemDefault());
         if (at == null || !OffsetDateTime.parse(at).isAfter(now)) {
-            throw new DcsOptions.CommandException(
-                    USAGE, "--until: found '%s', expected a time in the future".formatted(until));
+            throw DcsOptions.CommandException.invalid(
+                    "--until", "'" + until + "'", "a time in the future");
         }
         return at;
     }
@@ -200,10 +199,7 @@ public abstract class PauseCommand extends ControlCommand {
         long end = System.nanoTime() + PROPAGATION_TIMEOUT.toNanos();
         while (System.nanoTime() - end < 0) {
             ClusterView view = place.refresh();
-            boolean all = true;
-            for (Member member : view.members()) {
-                all &= member.pause() == paused;
-            }
+            boolean all = view.members().stream().allMatch(member -> member.pause() == paused);
             // A short pause may end before every member has applied it.
             boolean isOver = view.config() != null && view.config().pause() != paused;
             if (all || isOver) {

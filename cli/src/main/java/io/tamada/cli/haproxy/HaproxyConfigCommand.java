@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -444,10 +445,7 @@ public final class HaproxyConfigCommand implements Callable<Integer> {
     }
 
     private CommandLine command() {
-        if (spec == null) {
-            throw new IllegalStateException("not run by picocli");
-        }
-        return spec.commandLine();
+        return Objects.requireNonNull(spec).commandLine();
     }
 
     private static String message(IllegalArgumentException wrong) {

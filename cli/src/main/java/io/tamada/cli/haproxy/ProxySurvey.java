@@ -38,13 +38,9 @@ public final class ProxySurvey {
     public static List<ProxyCoverage.Gap> gaps(DcsSettings settings, ClusterView view)
             throws DcsOptions.CommandException {
         List<String> possibleLeaders =
-                view.members().stream()
-                        .filter(
-                                member ->
-                                        !member.tags().neverLeads()
-                                                || member.equals(view.leaderMember()))
-                        .map(member -> member.name().value())
-                        .toList();
+                view.memberNames(
+                        member ->
+                                !member.tags().neverLeads() || member.equals(view.leaderMember()));
         return gaps(settings, view, possibleLeaders, FIRST_CHECK_TIMEOUT);
     }
 
@@ -56,13 +52,10 @@ public final class ProxySurvey {
             throws DcsOptions.CommandException {
         List<String> candidates =
                 candidate.isEmpty()
-                        ? view.members().stream()
-                                .filter(
-                                        member ->
-                                                !member.tags().neverLeads()
-                                                        && !member.equals(view.leaderMember()))
-                                .map(member -> member.name().value())
-                                .toList()
+                        ? view.memberNames(
+                                member ->
+                                        !member.tags().neverLeads()
+                                                && !member.equals(view.leaderMember()))
                         : List.of(candidate);
         warn(gaps(settings, view, candidates, Duration.ZERO), warnings);
     }

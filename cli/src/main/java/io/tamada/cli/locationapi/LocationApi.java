@@ -1,7 +1,5 @@
 package io.tamada.cli.locationapi;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -41,7 +39,7 @@ public final class LocationApi implements AutoCloseable {
     private final InstantSource clock;
     private final HttpServer server;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-    private final ObjectMapper json = new ObjectMapper();
+
     private volatile ResponseFault lie = ResponseFault.NONE;
     private volatile List<String> remembered = List.of();
 
@@ -153,16 +151,16 @@ public final class LocationApi implements AutoCloseable {
         return rows;
     }
 
-    private String success(ArrayNode rows) throws JsonProcessingException {
+    private String success(ArrayNode rows) {
         ObjectNode body = JsonNodeFactory.instance.objectNode().put("status", "success");
         body.set("data", rows);
-        return json.writeValueAsString(body);
+        return body.toString();
     }
 
-    private String errorInside() throws JsonProcessingException {
+    private String errorInside() {
         ObjectNode body = JsonNodeFactory.instance.objectNode().put("status", "error");
         body.putObject("data").put("code", FAILED).put("name", "Error").put("message", "no");
-        return json.writeValueAsString(body);
+        return body.toString();
     }
 
     private static void send(HttpExchange exchange, int status, String body) throws IOException {

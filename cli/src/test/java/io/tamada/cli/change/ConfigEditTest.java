@@ -72,4 +72,27 @@ class ConfigEditTest {
         assertThatThrownBy(() -> ConfigEdit.read("- 1\n", "f.yml"))
                 .hasMessageContaining("expected a mapping");
     }
+
+    @Test
+    void theTextKeepsTheDigitsOfNumbersAndEveryKindOfValue() {
+        String json =
+                """
+                {"a": 0.90, "b": 12345678901234567890123, "c": 0.1234567890123456789012,
+                 "d": null, "e": [true, "1", 5000000000], "f": {}}
+                """;
+
+        assertThat(ConfigEdit.text(document(json)))
+                .isEqualTo(
+                        """
+                        a: 0.90
+                        b: 12345678901234567890123
+                        c: 0.1234567890123456789012
+                        d: null
+                        e:
+                        - true
+                        - '1'
+                        - 5000000000
+                        f: {}
+                        """);
+    }
 }
