@@ -36,7 +36,7 @@ public record CreateClusterOperation(CreationKind kind, HostMachine host, LocalC
     private static final String PLACE = "place";
     private static final String RESERVE = "reserve-slot";
     private static final String COPY = "copy";
-    private static final String START = "start";
+    private static final String START = ClusterSteps.START_NODES;
     private static final String WITHOUT_LIMITS = "without_limits";
 
     /// Plans the operation `create-cluster`.

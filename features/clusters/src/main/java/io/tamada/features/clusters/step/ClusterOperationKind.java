@@ -11,7 +11,6 @@ public interface ClusterOperationKind extends OperationKind {
     /// Their agents need several seconds of processor time before the first of them responds.
     @Override
     default Duration checkInterval(OperationStep step) {
-        return Duration.ofMillis(
-                step.message().matches("Waiting for the (primary|leader) .*") ? 1250 : 550);
+        return Duration.ofMillis(step.action().equals(ClusterSteps.START_NODES) ? 1250 : 550);
     }
 }

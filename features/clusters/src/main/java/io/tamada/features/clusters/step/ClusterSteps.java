@@ -10,6 +10,10 @@ import org.jspecify.annotations.Nullable;
 
 /// What the steps of all operations on dedicated clusters have in common.
 public final class ClusterSteps {
+
+    /// The action that starts the nodes of a new cluster. Several kinds of operation have it.
+    public static final String START_NODES = "start";
+
     private ClusterSteps() {}
 
     public static String nameOf(DurableOperation operation) {
