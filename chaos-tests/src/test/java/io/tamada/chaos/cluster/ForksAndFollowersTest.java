@@ -187,8 +187,7 @@ class ForksAndFollowersTest {
     void aForkHasTheDataOfItsSourceAtThePresentOrAtATimeAndNothingElse() throws IOException {
         nodes.first("");
         nodes.allowClusters(1);
-        nodes.assertRefused(
-                1, "cluster fork main past --at yesterday", 2, "--at: found 'yesterday'");
+        nodes.assertRefused(1, "cluster fork main past --at someday", 2, "--at: found 'someday'");
         nodes.assertRefused(1, "cluster fork absent past", 2, "no cluster named absent");
         nodes.assertRefused(1, "cluster fork main past --at '1m ago'", 1, "no backup repository");
         nodes.tamada(1, "db create orders");
@@ -316,6 +315,8 @@ class ForksAndFollowersTest {
         query(target, nodes.postgres, password, "INSERT INTO notes VALUES (2)");
         awaitValue(1, nodes.firstClusterPort(), password, "SELECT count(*) FROM notes", "2");
 
+        // Until the new leader has a synchronous standby, no other member may be promoted.
+        nodes.await("tamada -c db1.yml list | grep -E 'Sync Standby|Quorum Standby'", TIMEOUT);
         nodes.destroy(target);
         int survivor = 5 - target;
         for (int node : List.of(1, survivor)) {
