@@ -131,6 +131,14 @@ class RequestOptionsTest {
     }
 
     @Test
+    void aSwitchoverThatFailsForAReasonThatHasEndedNamesTheLeader() throws IOException {
+        world.store.thenShows(world.view());
+
+        assertThat(post("/switchover", "{\"leader\":\"node-a\"}", "Tamada-Operator: ann").body())
+                .startsWith("Switchover failed\nnode-a is still the leader.");
+    }
+
+    @Test
     void theOptionsOfASwitchoverAreStored() throws IOException {
         world.store.thenShows(ledByB());
 

@@ -39,12 +39,13 @@ public record Caller(
                 account.verification() == Account.Verification.TOKEN
                         ? account.name()
                         : Objects.requireNonNullElse(operator, "").strip();
-        return name.isEmpty()
-                ? address.getHostAddress()
-                : "%s (%s)"
-                        .formatted(
-                                name.substring(0, Math.min(name.length(), MAX_NAME_LENGTH)),
-                                address.getHostAddress());
+        if (name.isEmpty()) {
+            return address.getHostAddress();
+        }
+        String shortened = name.substring(0, Math.min(name.length(), MAX_NAME_LENGTH));
+        String origin = " (" + address.getHostAddress() + ")";
+        // A member that relays the request of a local command has already added this address.
+        return shortened.endsWith(origin) ? shortened : shortened + origin;
     }
 
     /// The OpenAPI generator knows that a [Principal] parameter is not part of the request.

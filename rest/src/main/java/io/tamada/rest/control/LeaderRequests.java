@@ -296,9 +296,13 @@ final class LeaderRequests {
             return "\n" + text(refusal, wanted);
         }
         Duration wait = wanted.options().stop().waitTime();
-        return wait.isPositive()
-                ? "\nThe request was cancelled, or its wait of %d s has expired."
-                        .formatted(wait.toSeconds())
+        if (wait.isPositive()) {
+            return "\nThe request was cancelled, or its wait of %d s has expired."
+                    .formatted(wait.toSeconds());
+        }
+        return wanted.explain() && view.leader() != null
+                ? "\n%s is still the leader. The request was cancelled, or was refused for a reason that has since ended, such as an unreachable candidate. The leader's log has the reason."
+                        .formatted(view.leader().name())
                 : "";
     }
 
