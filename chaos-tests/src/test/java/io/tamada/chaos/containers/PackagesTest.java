@@ -31,6 +31,11 @@ class PackagesTest {
             assertThat(machine.install(deb)).contains("no service has been started");
             line = Machines.setUp(machine, line) + " chosen";
         }
+        // A slim image of Debian does not install documentation, so the package is unpacked.
+        first.run(
+                """
+                dpkg-deb -x /tamada.deb /tmp/unpacked && cd /tmp/unpacked/usr/share/doc/tamada &&
+                links=$(grep -rhoP '\\]\\(\\.\\./\\.\\./\\K[^)#]+' --exclude-dir=internals docs) && ls $links""");
         first.await("tamada doctor", ALL_VOTE);
         assertThat(first.run("systemctl show --property RequiresMountsFor tamada"))
                 .contains("/var/lib/postgresql/tamada/shop");
