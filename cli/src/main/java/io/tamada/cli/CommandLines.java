@@ -5,6 +5,7 @@ import io.tamada.cli.setup.SetupCommand;
 import io.tamada.command.CommandGroup;
 import io.tamada.command.StandardOptions;
 import io.tamada.platform.os.StandardOutput;
+import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -65,6 +66,7 @@ public final class CommandLines {
         if (setup != null) {
             setup.setOverwrittenOptionsAllowed(true);
         }
+        line.setParameterExceptionHandler((invalid, _) -> reportUsageError(invalid));
         line.setExecutionStrategy(
                 given -> {
                     refuseEmpty(given);
@@ -73,6 +75,16 @@ public final class CommandLines {
                     return new CommandLine.RunLast().execute(withOptionsOfParent(given));
                 });
         return line;
+    }
+
+    /// Refers to the help instead of printing it, because it would scroll the error off the screen.
+    private static int reportUsageError(ParameterException invalid) {
+        CommandLine command = invalid.getCommandLine();
+        PrintWriter err = command.getErr();
+        err.println(invalid.getMessage());
+        var _ = CommandLine.UnmatchedArgumentException.printSuggestions(invalid, err);
+        err.printf("For usage, run: %s --help%n", command.getCommandSpec().qualifiedName());
+        return CommandLine.ExitCode.USAGE;
     }
 
     /// Adds the options that a command and its subcommands have without declaring them.

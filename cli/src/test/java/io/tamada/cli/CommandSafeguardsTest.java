@@ -146,6 +146,17 @@ class CommandSafeguardsTest {
         }
     }
 
+    @Test
+    void aUsageErrorIsNotBuriedUnderTheHelp() {
+        CommandStreams result = tamada("config edit --dry-run");
+
+        assertThat(result.code()).isEqualTo(2);
+        assertThat(result.err())
+                .hasLineCount(2)
+                .startsWith("Unknown option: '--dry-run'")
+                .endsWith("For usage, run: tamada config edit --help\n");
+    }
+
     private static String field(CommandStreams result, String pointer) throws IOException {
         assertThat(result.code()).as(result.err()).isZero();
         return new ObjectMapper().readTree(result.out()).at(pointer).asText();

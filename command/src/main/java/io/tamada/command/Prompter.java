@@ -123,6 +123,8 @@ public final class Prompter {
     }
 
     private static DcsOptions.CommandException aborted() {
-        return DcsOptions.CommandException.bare(1, "Aborted!");
+        return DcsOptions.CommandException.bare(
+                1,
+                "Aborted!\nThe input ended before the prompt was answered. A script can answer with options, such as --yes or --confirm; see --help.");
     }
 }

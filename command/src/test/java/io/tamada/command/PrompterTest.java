@@ -100,6 +100,8 @@ class PrompterTest {
 
     @Test
     void theEndOfTheInputAborts() {
-        assertThatThrownBy(() -> typing("").confirm("Sure?")).hasMessage("Aborted!");
+        assertThatThrownBy(() -> typing("").confirm("Sure?"))
+                .hasMessageStartingWith("Aborted!\n")
+                .hasMessageContaining("--yes");
     }
 }

@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
                     + " are described in docs/reference/variables.md."
         },
         footerHeading = "%nExamples:%n",
-        footer = {"  tamada node list", "  tamada node remove db2", "  tamada node"})
+        footer = {"  tamada node list", "  tamada node remove db2"})
 public final class NodeCommand implements Callable<Integer> {
 
     @Option(

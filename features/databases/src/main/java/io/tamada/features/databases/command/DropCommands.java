@@ -57,7 +57,7 @@ final class DropCommands {
                 names = "--confirm",
                 paramLabel = "NAME",
                 description =
-                        "Name of the database or of its cluster, to confirm the drop in a script. If the drop destroys a dedicated cluster, only the name of that cluster is accepted. Default: prompt.")
+                        "Name of the database or of its cluster, to confirm the drop in a script. If the drop destroys a dedicated cluster, only the name of that cluster is accepted. Default: prompt; without a terminal, only if the drop is immediate or destroys a cluster.")
         private @Nullable String confirmation;
 
         @Mixin private DryRunOption dryRun = new DryRunOption();

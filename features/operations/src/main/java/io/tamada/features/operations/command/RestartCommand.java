@@ -88,7 +88,7 @@ public final class RestartCommand extends MembersCommand {
     @Option(
             names = {"--rolling"},
             description =
-                    "Restart the standbys one at a time, switch over, and restart the former leader. The agents run this as a durable operation, which continues if this command is interrupted.")
+                    "Restart the standbys one at a time, switch over, and restart the former leader. The agents run this as a durable operation, which continues if this command is interrupted. --dry-run and --no-wait require this option.")
     private boolean rolling;
 
     @Mixin private StopOptionsMixin stop = new StopOptionsMixin();
