@@ -139,16 +139,21 @@ class GrowingComposeTest {
         assertThat(volumes()).containsExactly("node1", "node2", "node3");
     }
 
-    /// The first node leaves too, and must not come back with the next `up`.
-    private void shrink() {
-        List<String> plan = growing("exec -T node3 tamada shrink --keep node3 --dry-run");
+    private void awaitAccepted(String arguments) {
+        List<String> plan = growing("exec -T node3 tamada %s --dry-run".formatted(arguments));
         Await.until(
-                "the restarted cluster to accept a shrink",
+                "the restarted cluster to accept " + arguments,
                 TIMEOUT,
                 () -> !Compose.peek(() -> run(plan)).startsWith("error: "),
                 () -> Compose.peek(() -> run(plan)) + logs());
+    }
+
+    /// The first node leaves too, and must not come back with the next `up`.
+    private void shrink() {
         // In synchronous mode, only the synchronous standby could become the primary.
+        awaitAccepted("expand ha --replication async");
         change("node3", "expand ha --replication async", 3);
+        awaitAccepted("shrink --keep node3");
         change("node3", "shrink --keep node3", 2);
         change("node3", "shrink", 1);
         change("node3", "shrink --grace 0s", 0);
