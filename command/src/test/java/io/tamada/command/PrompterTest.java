@@ -101,7 +101,7 @@ class PrompterTest {
     @Test
     void theEndOfTheInputAborts() {
         assertThatThrownBy(() -> typing("").confirm("Sure?"))
-                .hasMessageStartingWith("Aborted!\n")
-                .hasMessageContaining("--yes");
+                .hasMessage(
+                        "Aborted!\nThe input ended before the prompt was answered. A script can answer with options, such as --yes or --confirm; see --help.");
     }
 }
