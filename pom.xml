@@ -36,6 +36,7 @@
     <module>features/operations</module>
     <module>features/backup</module>
     <module>features/databases</module>
+    <module>features/imports</module>
     <module>features/rotation</module>
     <module>features/access</module>
     <module>features/address</module>
@@ -162,6 +163,11 @@
       <dependency>
         <groupId>io.tamada</groupId>
         <artifactId>tamada-databases</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tamada</groupId>
+        <artifactId>tamada-imports</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -155,12 +155,20 @@ public abstract class OperatorCommand implements Callable<Integer> {
         if (spec == null) {
             return new PrintWriter(System.out, false, StandardCharsets.UTF_8);
         }
+        if (printsVariables()) {
+            return spec.commandLine().getErr();
+        }
         OptionSpec format = spec.findOption("--format");
         return format == null
                         || format.originalStringValues().stream()
                                 .allMatch("pretty"::equalsIgnoreCase)
                 ? spec.commandLine().getOut()
                 : spec.commandLine().getErr();
+    }
+
+    /// Whether the standard output is meant for a file or a shell in every format.
+    protected boolean printsVariables() {
+        return false;
     }
 
     /// Keeps text, such as a plan, that is shown only if a prompt follows.

@@ -42,7 +42,9 @@ public enum EventKind {
     CLUSTER_CREATED,
     CLUSTER_DESTROYED,
     TOPOLOGY_CHANGED,
-    TOPOLOGY_ROLLED_BACK;
+    TOPOLOGY_ROLLED_BACK,
+    IMPORT_AT_RISK,
+    IMPORT_FAILED;
 
     public String label() {
         return name().toLowerCase(Locale.ROOT);
@@ -61,6 +63,8 @@ public enum EventKind {
                     RESTORE_STARTED,
                     RESTORE_FAILED,
                     DATABASE_DISABLED,
+                    IMPORT_AT_RISK,
+                    IMPORT_FAILED,
                     TOPOLOGY_ROLLED_BACK ->
                     "warning";
             default -> "info";

@@ -109,7 +109,7 @@ public final class ConnInfo {
     }
 
     /// The words of a connection string in keyword form; what cannot be read is left out.
-    static Map<String, String> parse(String conninfo) {
+    public static Map<String, String> parse(String conninfo) {
         Map<String, String> words = new LinkedHashMap<>();
         int i = 0;
         while (i < conninfo.length()) {

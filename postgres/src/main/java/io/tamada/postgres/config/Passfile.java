@@ -23,7 +23,7 @@ public final class Passfile {
         return role.password() == null ? "" : line(role.name(), role.password());
     }
 
-    private static String line(String user, String password) {
+    public static String line(String user, String password) {
         return "*:*:*:" + field(user) + ":" + field(password) + "\n";
     }
 

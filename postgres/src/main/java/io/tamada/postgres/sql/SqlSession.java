@@ -4,6 +4,7 @@ import io.tamada.core.postgres.Upstream;
 import io.tamada.core.text.Quoting;
 import io.tamada.postgres.config.RewindPrivileges;
 import io.tamada.postgres.operation.RoleProvision;
+import io.tamada.postgres.server.ClientLogin;
 import io.tamada.postgres.server.Sessions;
 import io.tamada.postgres.settings.InstanceSettings;
 import java.nio.file.Path;
@@ -87,6 +88,16 @@ public final class SqlSession implements AutoCloseable {
                                 server, role, Sessions.SessionKind.ORDINARY, timeout, database));
     }
 
+    /// Connects as an ordinary client.
+    public static SqlSession of(ClientLogin login, Duration timeout) throws SqlFailure {
+        return new SqlSession(() -> login.open(timeout, /* isReplication= */ false));
+    }
+
+    /// Opens a session that also accepts the commands for logical replication.
+    public static SqlSession forReplication(ClientLogin login, Duration timeout) throws SqlFailure {
+        return new SqlSession(() -> login.open(timeout, /* isReplication= */ true));
+    }
+
     /// Connects to a temporary server that trusts the clients of its Unix socket.
     ///
     /// @param options the settings of the session, such as `-c statement_timeout=0`.
@@ -157,12 +168,19 @@ public final class SqlSession implements AutoCloseable {
     ///
     /// @return the first column of the first row; null if there is none.
     public @Nullable String runInterruptibly(String sql) throws SqlFailure, InterruptedException {
+        return runInterruptibly(sql, 1);
+    }
+
+    /// Works like [#runInterruptibly(String)], but returns another column.
+    public @Nullable String runInterruptibly(String sql, int column)
+            throws SqlFailure, InterruptedException {
         FutureTask<Optional<String>> task =
                 new FutureTask<>(
                         () -> {
                             try (Statement statement = connection.createStatement()) {
                                 return statement.execute(sql) && statement.getResultSet().next()
-                                        ? Optional.ofNullable(statement.getResultSet().getString(1))
+                                        ? Optional.ofNullable(
+                                                statement.getResultSet().getString(column))
                                         : Optional.empty();
                             }
                         });

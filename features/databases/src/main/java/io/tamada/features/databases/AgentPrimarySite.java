@@ -14,6 +14,7 @@ import io.tamada.features.databases.catalog.SqlRunner;
 import io.tamada.features.databases.change.PrimarySite;
 import io.tamada.features.databases.model.CatalogSite;
 import io.tamada.features.databases.model.DatabaseSettings;
+import io.tamada.features.databases.shared.ImportTargets;
 import io.tamada.features.operations.OperationsFeature;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationState;
@@ -154,6 +155,11 @@ final class AgentPrimarySite implements PrimarySite {
     @Override
     public ChangeoverSettings changeover() {
         return ChangeoverSettings.of(config());
+    }
+
+    @Override
+    public boolean hasActiveImport(String database) {
+        return operations().lockHolder(ImportTargets.lockOf(database)) != null;
     }
 
     @Override

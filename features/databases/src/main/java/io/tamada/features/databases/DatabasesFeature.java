@@ -1,5 +1,6 @@
 package io.tamada.features.databases;
 
+import io.micronaut.http.HttpRequest;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.EventKind;
 import io.tamada.core.loop.Snapshot;
@@ -9,9 +10,13 @@ import io.tamada.features.api.Diagnosis;
 import io.tamada.features.api.Feature;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.api.PrimaryTerm;
+import io.tamada.features.databases.change.ChangeSession;
+import io.tamada.features.databases.change.ImportedDatabases;
 import io.tamada.features.databases.connection.ClientRoutes;
 import io.tamada.features.databases.connection.KnownAddresses;
 import io.tamada.features.databases.report.SharedOwner;
+import io.tamada.features.databases.shared.ImportTargets;
+import io.tamada.rest.api.Caller;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
@@ -19,7 +24,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Follows the cluster on every member, and manages the databases while this member is the primary.
-final class DatabasesFeature implements Feature {
+final class DatabasesFeature implements Feature, ImportTargets.ImportHost {
 
     private final FeatureContext context;
     private final KnownAddresses nodes = new KnownAddresses();
@@ -76,6 +81,29 @@ final class DatabasesFeature implements Feature {
         return reconciler.term() == null
                 ? forwarder.forward(call.caller(), call.http(), call.body(), type)
                 : work.get();
+    }
+
+    @Override
+    public <T> T onLeader(
+            Caller caller,
+            HttpRequest<?> http,
+            @Nullable Object body,
+            Class<T> type,
+            Supplier<T> work) {
+        return onLeader(new DatabaseCall(caller, http, null, body), type, work);
+    }
+
+    @Override
+    public ImportTargets importTargets() {
+        return new ImportedDatabases(site, this::read, this::change);
+    }
+
+    private <T> T read(ChangeSession.SessionWork<T> work) {
+        return service.read("", work);
+    }
+
+    private <T> T change(ChangeSession.SessionWork<T> work) {
+        return service.change("", work);
     }
 
     /// A rotation of the cluster secret is an operation. Backups that follow it need a copy of the

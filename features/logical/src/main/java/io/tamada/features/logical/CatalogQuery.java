@@ -26,10 +26,23 @@ final class CatalogQuery {
     private static final String EXCLUDED =
             "(^| )(pg_temp(_[0-9]+)?|pg_toast(_temp_[0-9]+)?|tamada_changeover)([.]|$)";
 
+    /// Selects what an import does not create: the schema `public`, and the members of extensions
+    /// with their parts.
+    private static final String GIVEN_OBJECTS =
+            """
+            WITH RECURSIVE members AS (
+              SELECT classid, objid FROM pg_depend WHERE deptype = 'e'
+              UNION SELECT d.classid, d.objid FROM pg_depend AS d JOIN members AS m ON (refclassid, refobjid) = (m.classid, m.objid) WHERE deptype IN ('a', 'i')),
+            given AS (TABLE members UNION ALL SELECT tableoid, oid FROM pg_namespace WHERE nspname = 'public')
+            """;
+
+    /// Before this version, the OID of a catalog's row is a system column.
+    private static final int FIRST_WITH_VISIBLE_OIDS = 12;
+
     private static final String COLUMNS =
             """
             SELECT relname, attname, atttypid::regtype::text FROM pg_class AS c JOIN pg_attribute ON attrelid = c.oid
-            WHERE c.oid < 16384 AND relnamespace = 'pg_catalog'::regnamespace AND relkind = 'r' AND attnum > 0 ORDER BY 1, attnum
+            WHERE c.oid < 16384 AND relnamespace = 'pg_catalog'::regnamespace AND relkind = 'r' AND (attnum > 0 OR attname = 'oid') ORDER BY 1, attnum
             """;
 
     /// Lists the columns that refer to the OIDs of a catalog. The target has at least version 14.
@@ -69,9 +82,16 @@ final class CatalogQuery {
     private final Map<String, List<CatalogColumn>> target;
     private final int major;
     private final String ownRoles;
+    private final CopyScope scope;
+
+    /// Matches the names of the objects that are not compared.
+    private final String excluded;
 
     /// @param ownRoles the roles that each side has for itself, as a list for SQL.
-    CatalogQuery(SqlSession source, SqlSession target, String ownRoles) throws SqlFailure {
+    CatalogQuery(SqlSession source, SqlSession target, String ownRoles, CopyScope scope)
+            throws SqlFailure {
+        this.scope = scope;
+        this.excluded = scope.isForeign() ? excludedFromImport(source, scope) : EXCLUDED;
         Map<String, String> references = new HashMap<>();
         target.rows(REFERENCES).forEach(row -> references.put(row.text(1), row.text(2)));
         this.source = columns(source, references);
@@ -80,6 +100,17 @@ final class CatalogQuery {
         this.ownRoles =
                 "(SELECT rolname FROM pg_roles WHERE rolname IN %s OR %s)"
                         .formatted(ownRoles, SubscriberRole.IS_SUBSCRIBER);
+    }
+
+    private static String excludedFromImport(SqlSession source, CopyScope scope) throws SqlFailure {
+        var pattern = new StringBuilder(EXCLUDED + "|(^| )" + CopyScope.IMPORT_PREFIX);
+        for (String schema :
+                source.column(
+                        "SELECT quote_ident(unnest(%s))"
+                                .formatted(CopyScope.array(scope.omittedSchemas())))) {
+            pattern.append("|(^| )%s([.]|$)".formatted(schema.replaceAll("\\p{Punct}", "\\\\$0")));
+        }
+        return pattern.toString();
     }
 
     private static Map<String, List<CatalogColumn>> columns(
@@ -97,7 +128,7 @@ final class CatalogQuery {
     }
 
     List<CatalogRule> databaseRules() {
-        return CatalogRule.ofDatabase(major);
+        return scope.isForeign() ? CatalogRule.ofImport(major) : CatalogRule.ofDatabase(major);
     }
 
     List<CatalogRule> clusterRules() {
@@ -106,6 +137,9 @@ final class CatalogQuery {
 
     /// Returns the catalogs of the source for which there is no rule.
     List<String> unknownCatalogs() {
+        if (scope.isForeign()) {
+            return List.of();
+        }
         Set<String> known = new HashSet<>(CatalogRule.DERIVED);
         // Large objects are an obstacle of their own.
         known.add("pg_largeobject_metadata");
@@ -130,15 +164,17 @@ final class CatalogQuery {
     }
 
     String forSource(List<CatalogRule> rules) {
-        return query(rules, source);
+        return query(rules, source, major < FIRST_WITH_VISIBLE_OIDS);
     }
 
     String forTarget(List<CatalogRule> rules) {
-        return query(rules, target);
+        return query(rules, target, /* hidesOids= */ false);
     }
 
-    private String query(List<CatalogRule> rules, Map<String, List<CatalogColumn>> side) {
-        return """
+    private String query(
+            List<CatalogRule> rules, Map<String, List<CatalogColumn>> side, boolean hidesOids) {
+        return (scope.isForeign() ? GIVEN_OBJECTS : "")
+                + """
         SELECT key, name, part, CASE WHEN padding = 0 THEN %s ELSE '' END AS json, id
         FROM (SELECT *, generate_series(0, octet_length(value) / %d) AS padding FROM (
             SELECT hashtextextended(regexp_replace(name || part, '%s', '\\1', 'g') COLLATE "C", 0) AS key, name, part, id,
@@ -147,25 +183,26 @@ final class CatalogQuery {
             FROM (%s) AS t ORDER BY key, value) AS t) AS t
         ORDER BY key, value
         """
-                .formatted(
-                        READABLE_VALUE,
-                        BYTES_PER_ROW,
-                        ObjectSpelling.VARIATIONS,
-                        MAX_VALUE_BYTES,
-                        rules.stream()
-                                .filter(it -> source.containsKey(it.catalog()))
-                                .filter(it -> side.containsKey(it.catalog()))
-                                .map(
-                                        rule ->
-                                                select(
-                                                        rule,
-                                                        Objects.requireNonNull(
-                                                                side.get(rule.catalog()))))
-                                .collect(Collectors.joining(" UNION ALL ")));
+                        .formatted(
+                                READABLE_VALUE,
+                                BYTES_PER_ROW,
+                                ObjectSpelling.VARIATIONS,
+                                MAX_VALUE_BYTES,
+                                rules.stream()
+                                        .filter(it -> source.containsKey(it.catalog()))
+                                        .filter(it -> side.containsKey(it.catalog()))
+                                        .map(
+                                                rule ->
+                                                        select(
+                                                                rule,
+                                                                Objects.requireNonNull(
+                                                                        side.get(rule.catalog())),
+                                                                hidesOids))
+                                        .collect(Collectors.joining(" UNION ALL ")));
     }
 
     /// Compares the columns that the source has. One that the target lacks counts as NULL there.
-    private String select(CatalogRule rule, List<CatalogColumn> present) {
+    private String select(CatalogRule rule, List<CatalogColumn> present, boolean hidesOids) {
         Set<String> names = present.stream().map(CatalogColumn::name).collect(Collectors.toSet());
         String values =
                 source.getOrDefault(rule.catalog(), List.of()).stream()
@@ -177,18 +214,22 @@ final class CatalogQuery {
                         .collect(Collectors.joining(", "));
         return """
         SELECT o.name, (%s)::text COLLATE "C" AS part, jsonb_strip_nulls(jsonb_build_object(%s) || jsonb_build_object(%s))::text AS value, o.id
-        FROM (SELECT tableoid, * FROM %s AS x WHERE %s OFFSET 0) AS x, LATERAL (
+        FROM (SELECT tableoid, %s FROM %s AS x WHERE %s OFFSET 0) AS x, LATERAL (
             SELECT (type || ' ' || identity) COLLATE "C" AS name, id::oid
-            FROM (VALUES (%s)) AS v (class, id), pg_identify_object(class::regclass, id, 0) WHERE identity !~ '%s' OFFSET 0) AS o
+            FROM (VALUES (%s)) AS v (class, id), pg_identify_object(class::regclass, id, 0) WHERE identity !~ %s AND %s OFFSET 0) AS o
         """
                 .formatted(
                         rule.part(),
                         values,
                         rule.aspects(),
+                        hidesOids && names.contains("oid") ? "oid, *" : "*",
                         rule.catalog(),
                         rule.condition(),
                         rule.object(),
-                        EXCLUDED);
+                        SqlSession.literal(excluded),
+                        scope.isForeign()
+                                ? "(class::regclass::oid, id::oid) NOT IN (TABLE given)"
+                                : "true");
     }
 
     private String value(CatalogColumn column) {
@@ -203,8 +244,8 @@ final class CatalogQuery {
                     : identity.formatted(column.refersTo(), value);
         } else if (column.name().matches("setconfig|proconfig")) {
             // A dump quotes the elements of a list in its own way.
-            return "ARRAY(SELECT translate(e, '\"'' ', '') COLLATE \"C\" FROM unnest(%s) AS e ORDER BY 1)"
-                    .formatted(value);
+            return "ARRAY(SELECT translate(e, '\"'' ', '') COLLATE \"C\" FROM unnest(%s) AS e WHERE e !~ '%s[0-9a-f]+$' ORDER BY 1)"
+                    .formatted(value, CopyScope.IMPORT_PREFIX);
         } else if (column.name().matches(".*options|evttags")) {
             // Since 15.20, the server keeps a version number among the options of a column.
             return "ARRAY(SELECT e COLLATE \"C\" FROM unnest(%s) AS e WHERE e !~ '^pg_attver=' ORDER BY 1)"

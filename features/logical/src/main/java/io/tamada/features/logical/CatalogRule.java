@@ -99,6 +99,46 @@ record CatalogRule(
     ///
     /// @param major the version of the source.
     static List<CatalogRule> ofDatabase(int major) {
+        List<CatalogRule> rules = ofUsers(major);
+        Collections.addAll(
+                rules,
+                modified(of("pg_proc"), "x.oid", "x.proacl IS NULL"),
+                modified(of("pg_ts_dict"), "x.oid", "true"),
+                modified(
+                        partOf("pg_ts_config", "pg_ts_config_map", "mapcfg", ""),
+                        "x.mapcfg",
+                        "true"),
+                builtIn("pg_proc", "proacl", "acldefault('f', x.proowner)", "pronamespace"),
+                // The initial privileges in information_schema are not recorded.
+                builtIn(
+                        "pg_class",
+                        "relacl",
+                        "acldefault('r', x.relowner) || CASE WHEN x.relnamespace <> 'pg_catalog'::regnamespace THEN ARRAY[makeaclitem(0, x.relowner, 'SELECT', false)] END",
+                        "relnamespace"),
+                builtIn("pg_namespace", "nspacl", "acldefault('n', x.nspowner)", "oid"));
+        return rules;
+    }
+
+    /// Returns the rules for the objects that an import copies, without their owners and
+    /// privileges.
+    static List<CatalogRule> ofImport(int major) {
+        // The additional columns of version 11 repeat others, or contain statistics.
+        String omitted =
+                ".*owner|.*acl|reltablespace"
+                        + (major < 12
+                                ? "|consrc|protransform|relam|stxndistinct|stxdependencies"
+                                : "");
+        return ofUsers(major).stream()
+                .filter(
+                        rule ->
+                                !rule.catalog()
+                                        .matches(
+                                                "pg_(default_acl|publication.*|user_mapping|event_trigger|extension|seclabel|database)"))
+                .map(rule -> rule.without(omitted))
+                .toList();
+    }
+
+    private static List<CatalogRule> ofUsers(int major) {
         List<CatalogRule> rules = new ArrayList<>(ofRelations(major));
         rules.addAll(ofTypesAndFunctions(major));
         Stream.of(
@@ -172,21 +212,7 @@ record CatalogRule(
                         'encoding', x.encoding, 'locale', lower(translate(x.datcollate || ' ' || x.datctype, '-', '')),
                         'provider', coalesce(to_jsonb(x) ->> 'datlocprovider', 'c'), 'rules', to_jsonb(x) ->> 'daticurules',
                         CASE to_jsonb(x) ->> 'datlocprovider' WHEN 'i' THEN 'ICU locale' ELSE 'provider locale' END,
-                        coalesce(to_jsonb(x) ->> 'datlocale', to_jsonb(x) ->> 'daticulocale')"""),
-                modified(of("pg_proc"), "x.oid", "x.proacl IS NULL"),
-                modified(of("pg_ts_dict"), "x.oid", "true"),
-                modified(
-                        partOf("pg_ts_config", "pg_ts_config_map", "mapcfg", ""),
-                        "x.mapcfg",
-                        "true"),
-                builtIn("pg_proc", "proacl", "acldefault('f', x.proowner)", "pronamespace"),
-                // The initial privileges in information_schema are not recorded.
-                builtIn(
-                        "pg_class",
-                        "relacl",
-                        "acldefault('r', x.relowner) || CASE WHEN x.relnamespace <> 'pg_catalog'::regnamespace THEN ARRAY[makeaclitem(0, x.relowner, 'SELECT', false)] END",
-                        "relnamespace"),
-                builtIn("pg_namespace", "nspacl", "acldefault('n', x.nspowner)", "oid"));
+                        coalesce(to_jsonb(x) ->> 'datlocale', to_jsonb(x) ->> 'daticulocale')"""));
         return rules;
     }
 
@@ -283,7 +309,7 @@ record CatalogRule(
                         .with(
                                 """
                                 'columns', %s, 'condition expression', CASE WHEN x.tgqual IS NOT NULL THEN format('SELECT (%%s) AS e FROM %%s AS old, %%2$s AS new',
-                                    substring(pg_get_triggerdef(x.oid) FROM ' WHEN [(](.*)[)] EXECUTE FUNCTION '), x.tgrelid::regclass) END"""
+                                    substring(pg_get_triggerdef(x.oid) FROM ' WHEN [(](.*)[)] EXECUTE (?:FUNCTION|PROCEDURE) '), x.tgrelid::regclass) END"""
                                         .formatted(columnNames("x.tgattr", "x.tgrelid"))),
                 of("pg_rewrite")
                         .only("x.rulename <> '_RETURN'")
@@ -300,7 +326,7 @@ record CatalogRule(
                         .without("stxkeys|stxexprs|stxstattarget")
                         .with(
                                 """
-                                'statistics target', nullif(x.stxstattarget, -1), 'columns', %s,
+                                'statistics target', nullif(to_jsonb(x) ->> 'stxstattarget', '-1'), 'columns', %s,
                                 'key expression', (SELECT 'SELECT ' || string_agg(format('%%s AS c%%s', e, n), ', ' ORDER BY n) || ' FROM ' || x.stxrelid::regclass
                                     FROM unnest(%s) WITH ORDINALITY AS u (e, n))"""
                                         .formatted(

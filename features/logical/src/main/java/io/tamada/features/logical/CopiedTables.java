@@ -9,12 +9,12 @@ import java.util.StringJoiner;
 
 /// Finds the tables whose rows a copy has to have.
 
-final class CopiedTables {
+public final class CopiedTables {
 
-    /// Selects the rows of `pg_class` for these tables, with some more columns.
+    /// Selects these tables from `pg_class`.
     static final String ALL =
             """
-            SELECT c.*, c.oid::regclass::text AS name,
+            SELECT c.oid, relnamespace, relowner, relacl, relpersistence, relreplident, relforcerowsecurity, c.oid::regclass::text AS name,
                 EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_class'::regclass AND objid = c.oid AND deptype = 'e') AS is_member,
                 relreplident = 'f' OR EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisvalid AND indimmediate
                     AND CASE relreplident WHEN 'd' THEN indisprimary WHEN 'i' THEN indisreplident END) AS has_identity
@@ -29,7 +29,20 @@ final class CopiedTables {
 
     private CopiedTables() {}
 
-    static int major(SqlSession session) throws SqlFailure {
+    /// Returns the query for the tables that the copy covers.
+    public static String in(CopyScope scope) {
+        return ALL + " AND " + scope.relations();
+    }
+
+    /// An import leaves some tables out of its publication, and removes others from it later.
+    private static String isPublished(CopyScope scope) {
+        return scope.isForeign()
+                ? "oid IN (SELECT prrelid FROM pg_publication_rel JOIN pg_publication AS p ON p.oid = prpubid WHERE pubname = '%s')"
+                        .formatted(scope.name())
+                : IS_PUBLISHABLE;
+    }
+
+    public static int major(SqlSession session) throws SqlFailure {
         return (int)
                 session.row("SELECT current_setting('server_version_num')::int / 10000").number(1);
     }
@@ -53,13 +66,19 @@ final class CopiedTables {
 
     /// Returns the tables that logical replication copies if the target has them.
     static RelationBatches publishable(DatabasePair pair) throws IOException, SqlFailure {
-        return new RelationBatches(pair, ALL, IS_PUBLISHABLE);
+        return new RelationBatches(pair, in(pair.scope()), isPublished(pair.scope()));
     }
 
     /// Returns the tables that logical replication does not copy.
     static List<String> unpublished(DatabasePair pair) throws IOException, SqlFailure {
         List<String> tables =
-                new ArrayList<>(where(pair.source(), "NOT (%s)".formatted(IS_PUBLISHABLE)));
+                new ArrayList<>(
+                        pair.source()
+                                .column(
+                                        "SELECT name FROM (%s) AS t WHERE NOT (%s) ORDER BY 1"
+                                                .formatted(
+                                                        in(pair.scope()),
+                                                        isPublished(pair.scope()))));
         try (RelationBatches batches = publishable(pair)) {
             for (var names = batches.nextMissing();
                     !names.isEmpty();

@@ -93,7 +93,10 @@ public final class CopyCompletion {
         requireRest(pair, compared);
         var sequences = new SequenceCopy(pair);
         sequences.copy();
-        CopyDifference.requireNone(sequences.compare());
+        // The clients of a foreign source stay connected, and can still take numbers there.
+        if (!pair.scope().isForeign()) {
+            CopyDifference.requireNone(sequences.compare());
+        }
     }
 
     /// Ends the relaxation, after which the target may reject replicated rows.

@@ -142,6 +142,15 @@ public enum CopyObstacle {
                                 .replace("table NAME in ", "table " + names.getFirst() + " in "));
     }
 
+    /// Returns the query that finds the objects among the tables that a copy covers.
+    public String queryIn(CopyScope covered) {
+        return query.formatted(CopiedTables.in(covered));
+    }
+
+    public String consequence() {
+        return consequence;
+    }
+
     /// The other obstacles would harm the source, or corrupt the copy.
     private boolean isAccepted(String name, String database, AcceptedDifferences accepted) {
         return switch (this) {

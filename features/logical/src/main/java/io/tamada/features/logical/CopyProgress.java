@@ -6,35 +6,54 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 
-/// Records how far a copy has come, in tables that [DdlBlock] creates and the dump takes along.
+/// Records how far a copy has come, in tables that both sides have.
+///
+/// @param schema the schema of these tables.
+public record CopyProgress(String schema) {
 
-public final class CopyProgress {
-
-    /// The rows of this table are replicated. Transactions are applied in the order of their
-    /// commits, so the target has all earlier ones as soon as it has a mark.
-    static final String MARKS = "tamada_changeover.marks";
+    public static final CopyProgress CHANGEOVER = new CopyProgress("tamada_changeover");
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(10);
 
-    private CopyProgress() {}
+    /// The rows of this table are replicated. Transactions are applied in the order of their
+    /// commits, so the target has all earlier ones as soon as it has a mark.
+    public String marks() {
+        return schema + ".marks";
+    }
 
-    public static boolean has(SqlSession target, String step) throws SqlFailure {
-        return !target.rows("SELECT FROM tamada_changeover.progress WHERE step = ?", step)
+    /// Returns the statements that create the schema and its tables.
+    public String definition() {
+        return "CREATE SCHEMA %1$s; CREATE TABLE %1$s.marks (id bigint PRIMARY KEY); CREATE TABLE %1$s.progress (step text PRIMARY KEY)"
+                .formatted(schema);
+    }
+
+    /// Returns the statement that forgets the steps with this beginning.
+    String removal(String beginning) {
+        return "DELETE FROM %s.progress WHERE starts_with(step, %s)"
+                .formatted(schema, SqlSession.literal(beginning));
+    }
+
+    String insertion(String step) {
+        return "INSERT INTO %s.progress VALUES (%s) ON CONFLICT DO NOTHING"
+                .formatted(schema, SqlSession.literal(step));
+    }
+
+    public boolean has(SqlSession target, String step) throws SqlFailure {
+        return !target.rows("SELECT FROM %s.progress WHERE step = ?".formatted(schema), step)
                 .isEmpty();
     }
 
-    public static void record(SqlSession target, String step) throws SqlFailure {
-        target.execute(
-                "INSERT INTO tamada_changeover.progress VALUES (%s) ON CONFLICT DO NOTHING"
-                        .formatted(SqlSession.literal(step)));
+    public void record(SqlSession target, String step) throws SqlFailure {
+        target.execute(insertion(step));
     }
 
     /// Returns the rest of each recorded step that has this beginning.
-    public static List<String> startingWith(SqlSession target, String beginning) throws SqlFailure {
+    public List<String> startingWith(SqlSession target, String beginning) throws SqlFailure {
         return target
                 .column(
-                        "SELECT step FROM tamada_changeover.progress WHERE starts_with(step, ?) ORDER BY 1",
+                        "SELECT step FROM %s.progress WHERE starts_with(step, ?) ORDER BY 1"
+                                .formatted(schema),
                         beginning)
                 .stream()
                 .map(step -> step.substring(beginning.length()))
@@ -42,18 +61,16 @@ public final class CopyProgress {
     }
 
     /// Commits a mark in the source.
-    static String mark(SqlSession source) throws SqlFailure {
-        return source.row(
-                        "INSERT INTO %s VALUES (pg_current_xact_id()::text::bigint) RETURNING id"
-                                .formatted(MARKS))
+    String mark(SqlSession source) throws SqlFailure {
+        return source.row("INSERT INTO %s VALUES (txid_current()) RETURNING id".formatted(marks()))
                 .text(1);
     }
 
     /// Returns whether the mark has arrived within the timeout.
-    static boolean awaitMark(SqlSession target, String mark, Duration timeout)
+    boolean awaitMark(SqlSession target, String mark, Duration timeout)
             throws SqlFailure, InterruptedException {
         long endNanos = System.nanoTime() + timeout.toNanos();
-        while (target.rows("SELECT FROM %s WHERE id = ?::bigint".formatted(MARKS), mark)
+        while (target.rows("SELECT FROM %s WHERE id = ?::bigint".formatted(marks()), mark)
                 .isEmpty()) {
             if (System.nanoTime() - endNanos > 0) {
                 return false;
@@ -69,9 +86,11 @@ public final class CopyProgress {
         drain(pair, DRAIN_TIMEOUT);
     }
 
-    static void drain(DatabasePair pair, Duration timeout)
+    public static void drain(DatabasePair pair, Duration timeout)
             throws IOException, SqlFailure, InterruptedException {
-        if (!awaitMark(pair.target(), mark(pair.source()), timeout)) {
+        CopyProgress progress = pair.progress();
+        if (pair.scope().replicates()
+                && !progress.awaitMark(pair.target(), progress.mark(pair.source()), timeout)) {
             throw new IOException(
                     "The latest changes of the database %s have not arrived within %d s."
                             .formatted(pair.name(), timeout.toSeconds()));

@@ -106,9 +106,10 @@ public final class CopyRelaxation {
         pair.target().execute("BEGIN;%s;COMMIT".formatted(statements(/* restore= */ false)));
     }
 
-    /// Returns the statements that restore the target. They can be repeated.
+    /// Returns the statements that restore the target. They can be repeated. An import needs none,
+    /// because its roles bypass row-level security and have all privileges.
     public String restoration() throws IOException, SqlFailure {
-        return statements(/* restore= */ true);
+        return pair.scope().isForeign() ? "" : statements(/* restore= */ true);
     }
 
     private String statements(boolean restore) throws IOException, SqlFailure {
@@ -173,7 +174,10 @@ public final class CopyRelaxation {
 
     /// Returns the statement for the tables whose policies apply to their owners too.
     String forcedRowSecurity(boolean isForced) throws IOException, SqlFailure {
-        String tables = CopiedTables.targetOids(pair, "relforcerowsecurity");
+        String tables =
+                pair.scope().isForeign()
+                        ? ""
+                        : CopiedTables.targetOids(pair, "relforcerowsecurity");
         return tables.isEmpty()
                 ? ""
                 : "UPDATE pg_class SET relforcerowsecurity = %b WHERE oid IN (SELECT unnest('{%s}'::oid[]))"

@@ -18,13 +18,29 @@ public final class DatabasePair implements AutoCloseable {
     private static final String OUTPUT_SETTINGS =
             "SET timezone = 'UTC'; SET intervalstyle = postgres; SET extra_float_digits = 3; SET bytea_output = hex; SET lc_monetary = 'C'; SET quote_all_identifiers = off; SET xmloption = content; SET row_security = off";
 
+    /// Earlier versions print the last digits of a floating-point number differently.
+    private static final int FIRST_WITH_SHORTEST_FLOATS = 12;
+
+    private static final String ROUNDED_FLOATS = "SET extra_float_digits = 0";
+
     private final CopyServer sourceServer;
     private final CopyServer targetServer;
     private final String name;
     private final AcceptedDifferences accepted;
     private final Duration timeout;
+    private final CopyScope scope;
     private @Nullable SqlSession source;
     private @Nullable SqlSession target;
+
+    /// Returns a pair of a changeover.
+    public DatabasePair(
+            CopyServer source,
+            CopyServer target,
+            String name,
+            AcceptedDifferences accepted,
+            Duration timeout) {
+        this(source, target, name, accepted, timeout, CopyScope.CHANGEOVER);
+    }
 
     /// @param timeout applies to each response.
     public DatabasePair(
@@ -32,7 +48,9 @@ public final class DatabasePair implements AutoCloseable {
             CopyServer target,
             String name,
             AcceptedDifferences accepted,
-            Duration timeout) {
+            Duration timeout,
+            CopyScope scope) {
+        this.scope = scope;
         this.sourceServer = source;
         this.targetServer = target;
         this.name = name;
@@ -44,12 +62,20 @@ public final class DatabasePair implements AutoCloseable {
         return name;
     }
 
-    AcceptedDifferences accepted() {
+    public CopyScope scope() {
+        return scope;
+    }
+
+    public CopyProgress progress() {
+        return scope.progress();
+    }
+
+    public AcceptedDifferences accepted() {
         return accepted;
     }
 
     /// Returns the name of a difference in this database.
-    String nameOf(String object) {
+    public String nameOf(String object) {
         return object + " in " + name;
     }
 
@@ -65,6 +91,10 @@ public final class DatabasePair implements AutoCloseable {
         if (target == null) {
             target = openTarget();
             target.execute(OUTPUT_SETTINGS);
+            if (scope.isForeign() && CopiedTables.major(source()) < FIRST_WITH_SHORTEST_FLOATS) {
+                source().execute(ROUNDED_FLOATS);
+                target.execute(ROUNDED_FLOATS);
+            }
         }
         return target;
     }

@@ -21,9 +21,7 @@ public final class DdlBlock {
     private static String objects(String exemptRole, long refreshLock) {
         return """
             BEGIN;
-            CREATE SCHEMA tamada_changeover;
-            CREATE TABLE tamada_changeover.marks (id bigint PRIMARY KEY);
-            CREATE TABLE tamada_changeover.progress (step text PRIMARY KEY);
+            %s;
             CREATE TABLE tamada_changeover.grants (name text PRIMARY KEY, former_value text NOT NULL);
             CREATE FUNCTION tamada_changeover.block_ddl() RETURNS event_trigger LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
             DECLARE
@@ -56,7 +54,7 @@ public final class DdlBlock {
             ALTER EVENT TRIGGER tamada_changeover_drop ENABLE ALWAYS;
             COMMIT
             """
-                .formatted(exemptRole, refreshLock);
+                .formatted(CopyProgress.CHANGEOVER.definition(), exemptRole, refreshLock);
     }
 
     /// A transaction that began before the block may still commit DDL. A statement with

@@ -40,7 +40,12 @@ public final class DefinitionComparison {
 
     /// @param ownRoles the roles that each side has for itself, as a list for SQL.
     public DefinitionComparison(DatabasePair any, String ownRoles) throws IOException, SqlFailure {
-        this.queries = new CatalogQuery(any.source(), any.target(), ownRoles);
+        this.queries = new CatalogQuery(any.source(), any.target(), ownRoles, any.scope());
+    }
+
+    /// Returns a comparison for an import, which ignores roles.
+    public static DefinitionComparison ofImport(DatabasePair pair) throws IOException, SqlFailure {
+        return new DefinitionComparison(pair, "(NULL)");
     }
 
     /// Returns a text that changes whenever a definition in the database changes on either side. It
@@ -62,7 +67,8 @@ public final class DefinitionComparison {
     /// @param restoration is applied to the target for the time of the comparison.
     public List<CopyDifference> ofDatabase(DatabasePair pair, String restoration)
             throws IOException, SqlFailure {
-        Map<String, String> extensions = membersOfOtherVersions(pair);
+        Map<String, String> extensions =
+                pair.scope().isForeign() ? Map.of() : membersOfOtherVersions(pair);
         List<CopyDifference> differences =
                 new ArrayList<>(
                         compare(

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 
 /// Refreshes the materialized views of the copy, which logical replication does not fill. A view is
 /// refreshed again if its rows in the source have changed since, so it is never older than there.
@@ -40,7 +41,7 @@ public record MaterializedViews(DatabasePair pair) {
     private String stepOf(SqlRow view) throws IOException, SqlFailure, InterruptedException {
         RowChecksum rows =
                 view.isTrue(3)
-                        ? new RelationReader(pair.source(), view.text(1)).checksum(pair.source())
+                        ? new RelationReader(pair, view.text(1)).checksum(pair.source())
                         : RowChecksum.EMPTY;
         return "refreshed %s at %d %s".formatted(view.text(1), rows.rows(), rows.sum());
     }
@@ -82,8 +83,11 @@ public record MaterializedViews(DatabasePair pair) {
     /// @return false if the view reads one that is not populated yet.
     private boolean refreshOrPostpone(SqlRow view, List<CopyDifference> failures)
             throws IOException, SqlFailure, InterruptedException {
+        if (!isInTarget(view.text(1), "true")) {
+            return true;
+        }
         String step = stepOf(view);
-        if (!isInTarget(view.text(1), "true") || CopyProgress.has(pair.target(), step)) {
+        if (pair.progress().has(pair.target(), step)) {
             return true;
         }
         CopyProgress.drain(pair, DRAIN_TIMEOUT);
@@ -116,8 +120,13 @@ public record MaterializedViews(DatabasePair pair) {
         List<String> statements = new ArrayList<>();
         statements.add("BEGIN");
         statements.add(relaxation.forcedRowSecurity(true));
-        statements.add("SET LOCAL ROLE " + SqlSession.identifier(owner));
-        OwnerSettings.of(pair.source(), owner)
+        boolean isForeign = pair.scope().isForeign();
+        if (!isForeign) {
+            statements.add("SET LOCAL ROLE " + SqlSession.identifier(owner));
+        }
+        (isForeign
+                        ? Map.of("search_path", pair.scope().searchPath())
+                        : OwnerSettings.of(pair.source(), owner))
                 .forEach(
                         (name, value) ->
                                 statements.add(
@@ -132,10 +141,8 @@ public record MaterializedViews(DatabasePair pair) {
                 "SET LOCAL search_path = pg_catalog; SET LOCAL ROLE NONE",
                 relaxation.forcedRowSecurity(false),
                 // The view may later have the same rows again as at an earlier refresh.
-                "DELETE FROM tamada_changeover.progress WHERE starts_with(step, %s)"
-                        .formatted(SqlSession.literal("refreshed %s at ".formatted(view))),
-                "INSERT INTO tamada_changeover.progress VALUES (%s)"
-                        .formatted(SqlSession.literal(step)),
+                pair.progress().removal("refreshed %s at ".formatted(view)),
+                pair.progress().insertion(step),
                 "COMMIT");
         try (SqlSession session = pair.openTarget()) {
             var _ = session.runInterruptibly(String.join(";", statements));
@@ -163,7 +170,7 @@ public record MaterializedViews(DatabasePair pair) {
             if (!row.isTrue(3) || pair.accepted().has(nameOf(view)) || !isInTarget(view, "true")) {
                 continue;
             }
-            var contents = new RelationReader(pair.source(), view);
+            var contents = new RelationReader(pair, view);
             if (!isInTarget(view, "relispopulated")) {
                 differences.add(new CopyDifference(nameOf(view), "the copy is not populated"));
             } else if (contents.hasRows(pair.source()) && !contents.hasRows(pair.target())) {

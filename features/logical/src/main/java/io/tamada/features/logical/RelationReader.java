@@ -3,6 +3,7 @@ package io.tamada.features.logical;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlRow;
 import io.tamada.postgres.sql.SqlSession;
+import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
@@ -56,6 +57,13 @@ final class RelationReader {
                         SqlSession.literal(owner.searchPath()));
     }
 
+    private static final String SCHEMA_AND_FILTER =
+            """
+            SELECT relnamespace::regnamespace::text, coalesce(
+              (SELECT min(condition) FROM pg_extension, unnest(extconfig, extcondition) AS u (relation, condition) WHERE relation = c.oid), '')
+            FROM pg_class AS c WHERE oid = ?::regclass
+            """;
+
     private record TableOwner(String role, String searchPath) {}
 
     private final String relation;
@@ -64,7 +72,15 @@ final class RelationReader {
     /// Null if the table has no expressions.
     private final @Nullable TableOwner owner;
 
-    RelationReader(SqlSession source, String relation) throws SqlFailure {
+    /// The search path of the queries in an import, whose sessions have no special rights; null in
+    /// a changeover.
+    private final @Nullable String searchPath;
+
+    /// Selects the rows of an extension's table that a dump contains.
+    private final String filter;
+
+    RelationReader(DatabasePair pair, String relation) throws IOException, SqlFailure {
+        SqlSession source = pair.source();
         this.relation = relation;
         this.columns =
                 source
@@ -74,7 +90,11 @@ final class RelationReader {
                         .stream()
                         .map(SqlSession::identifier)
                         .collect(Collectors.joining(", "));
-        List<SqlRow> found = source.rows(HAS_EXPRESSIONS, relation);
+        SqlRow foreign = pair.scope().isForeign() ? source.row(SCHEMA_AND_FILTER, relation) : null;
+        this.searchPath =
+                foreign == null ? null : pair.scope().searchPath() + ", " + foreign.text(1);
+        this.filter = foreign == null ? "" : foreign.text(2);
+        List<SqlRow> found = foreign == null ? source.rows(HAS_EXPRESSIONS, relation) : List.of();
         SqlRow row = found.isEmpty() ? null : found.getFirst();
         this.owner =
                 row == null
@@ -87,8 +107,8 @@ final class RelationReader {
     /// This may roll back the transaction of the session.
     RowChecksum checksum(SqlSession session) throws SqlFailure, InterruptedException {
         String query =
-                "SELECT pg_catalog.concat(pg_catalog.count(*), ' ', coalesce(pg_catalog.sum(pg_catalog.hashtextextended(ROW(%s)::pg_catalog.text COLLATE pg_catalog.\"C\", 0)), 0)) FROM ONLY %s"
-                        .formatted(columns, relation);
+                "SELECT pg_catalog.concat(pg_catalog.count(*), ' ', coalesce(pg_catalog.sum(pg_catalog.hashtextextended(ROW(%s)::pg_catalog.text COLLATE pg_catalog.\"C\", 0)), 0)) FROM ONLY %s %s"
+                        .formatted(columns, relation, filter);
         String[] parts = Objects.requireNonNull(read(session, query)).split(" ", -1);
         return new RowChecksum(Long.parseLong(parts[0]), parts[1]);
     }
@@ -99,7 +119,14 @@ final class RelationReader {
 
     private @Nullable String read(SqlSession session, String query)
             throws SqlFailure, InterruptedException {
-        if (owner == null) {
+        if (searchPath != null) {
+            session.execute(
+                    "BEGIN; SELECT set_config('search_path', %s, true)"
+                            .formatted(SqlSession.literal(searchPath)));
+            String result = session.runInterruptibly(query);
+            session.execute("ROLLBACK");
+            return result;
+        } else if (owner == null) {
             return session.runInterruptibly(query);
         }
         // After a failure, the caller rolls the transaction back or closes the session.

@@ -12,7 +12,9 @@ final class RestatedDefinition {
     /// These return the statement that replaces the object with the given OID.
     static final String RULE = "regexp_replace(pg_get_ruledef(%s), '^CREATE', 'CREATE OR REPLACE')";
 
-    static final String FUNCTION = "pg_get_functiondef(%s)";
+    /// The search path that an import gives to a function is no part of its definition.
+    static final String FUNCTION =
+            "regexp_replace(pg_get_functiondef(%s), '(?n)^ SET search_path TO .*tamada_import_[0-9a-f]+.\\n', '')";
 
     private static final int MAX_ROUNDS = 3;
 
@@ -32,7 +34,9 @@ final class RestatedDefinition {
         target.execute("SAVEPOINT restatement");
         try {
             // The server would evaluate the checks for a constant of a domain.
-            target.execute(RestoreGuard.DISABLE_DOMAIN_CHECKS);
+            if (target.row("SELECT current_setting('is_superuser')::bool").isTrue(1)) {
+                target.execute(RestoreGuard.DISABLE_DOMAIN_CHECKS);
+            }
             if (aspect.equals("ICU locale")) {
                 return found.equals(restatedLocale(target, expected));
             } else if (aspect.endsWith("expression")) {

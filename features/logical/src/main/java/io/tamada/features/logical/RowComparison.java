@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Future;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Compares the contents of tables by checksum, while the applications write to the source.
@@ -17,7 +18,18 @@ import org.jspecify.annotations.Nullable;
 /// only while a mark is committed and a snapshot is taken in the source. In the target, a lock
 /// stops the replication at that mark until the second snapshot has been taken.
 
-public record RowComparison(DatabasePair pair) {
+///
+/// @param onTable receives the name of each table before it is compared.
+public record RowComparison(DatabasePair pair, Consumer<String> onTable) {
+
+    public RowComparison(DatabasePair pair) {
+        this(pair, _ -> {});
+    }
+
+    /// Describes the table `t`. The description changes with every DDL that can change rows
+    /// without replicating them, even if the definition is the same afterward.
+    private static final String SIGNATURE =
+            "t.oid || ' ' || coalesce((SELECT sum(xmin::text::bigint) FROM pg_attribute WHERE attrelid = t.oid AND attnum > 0), 0)";
 
     /// The writers of a table wait at most for the sum of these two.
     private static final Duration LOCK_TIMEOUT = Duration.ofMillis(500);
@@ -65,12 +77,9 @@ public record RowComparison(DatabasePair pair) {
                 compareBatch(tables, differences, busy);
             }
         }
-        pair.target()
-                .execute(
-                        "DELETE FROM tamada_changeover.progress WHERE starts_with(step, '%s')"
-                                .formatted(BUSY));
+        pair.target().execute(pair.progress().removal(BUSY));
         if (!busy.isEmpty()) {
-            CopyProgress.record(pair.target(), BUSY + busy.getFirst());
+            pair.progress().record(pair.target(), BUSY + busy.getFirst());
         }
         return new RowsResult(differences, busy);
     }
@@ -79,14 +88,15 @@ public record RowComparison(DatabasePair pair) {
             List<String> tables, List<CopyDifference> differences, List<String> busy)
             throws IOException, SqlFailure, InterruptedException {
         for (String table : tables) {
-            if (pair.accepted().has(nameOf(table))
-                    || CopyProgress.has(pair.target(), STEP + table)) {
+            String step = stepOf(table);
+            if (pair.accepted().has(nameOf(table)) || pair.progress().has(pair.target(), step)) {
                 continue;
             }
             try {
+                onTable.accept(table);
                 String difference = compare(table);
                 if (difference == null) {
-                    CopyProgress.record(pair.target(), STEP + table);
+                    pair.progress().record(pair.target(), step);
                 } else {
                     differences.add(new CopyDifference(nameOf(table), difference));
                 }
@@ -96,6 +106,31 @@ public record RowComparison(DatabasePair pair) {
                 }
             }
         }
+    }
+
+    /// Nothing blocks DDL in a foreign source, so a table that was altered is compared again.
+    private String stepOf(String table) throws IOException, SqlFailure {
+        return pair.scope().isForeign()
+                ? "%s%s %s"
+                        .formatted(
+                                STEP,
+                                table,
+                                pair.source()
+                                        .row(
+                                                "SELECT %s FROM (SELECT ?::regclass::oid AS oid) AS t"
+                                                        .formatted(SIGNATURE),
+                                                table)
+                                        .text(1))
+                : STEP + table;
+    }
+
+    /// Returns a text that changes when DDL has made an earlier comparison void.
+    public String signature() throws IOException, SqlFailure {
+        return pair.source()
+                .row(
+                        "SELECT coalesce(sum(hashtextextended(name || ' ' || %s, 0)), 0) FROM (%s) AS t"
+                                .formatted(SIGNATURE, CopiedTables.in(pair.scope())))
+                .text(1);
     }
 
     /// Returns the tables that are not replicated, and whose loss has not been accepted.
@@ -110,13 +145,8 @@ public record RowComparison(DatabasePair pair) {
             throws IOException, SqlFailure, InterruptedException {
         List<CopyDifference> differences = new ArrayList<>();
         for (String table : tables) {
-            var contents = new RelationReader(pair.source(), table);
-            boolean exists =
-                    pair.target().row("SELECT to_regclass(?) IS NOT NULL", table).isTrue(1);
-            String difference =
-                    contents.checksum(pair.source())
-                            .differenceTo(
-                                    exists ? contents.checksum(pair.target()) : RowChecksum.EMPTY);
+            onTable.accept(table);
+            String difference = differenceNow(table);
             if (difference != null && differences.size() < DefinitionComparison.MAX_DIFFERENCES) {
                 differences.add(new CopyDifference(nameOf(table), difference));
             }
@@ -124,19 +154,31 @@ public record RowComparison(DatabasePair pair) {
         return differences;
     }
 
+    private @Nullable String differenceNow(String table)
+            throws IOException, SqlFailure, InterruptedException {
+        SqlSession target = pair.target();
+        var contents = new RelationReader(pair, table);
+        boolean exists = target.row("SELECT to_regclass(?) IS NOT NULL", table).isTrue(1);
+        try (var tasks = new CopyTasks<RowChecksum>()) {
+            Future<RowChecksum> found =
+                    tasks.start(() -> exists ? contents.checksum(target) : RowChecksum.EMPTY);
+            return contents.checksum(pair.source()).differenceTo(CopyTasks.resultOf(found));
+        }
+    }
+
     private @Nullable String compare(String table)
             throws IOException, SqlFailure, InterruptedException, TableInUse {
         SqlSession source = pair.source();
         if (source.row("SELECT pg_table_size(?::regclass)", table).number(1) < SMALL_BYTES
-                && of(List.of(table)).isEmpty()) {
+                && differenceNow(table) == null) {
             return null;
         }
         // The target has to stop at the next mark, and not at an earlier one.
-        if (!CopyProgress.awaitMark(pair.target(), CopyProgress.mark(source), MARK_TIMEOUT)
+        if (!pair.progress().awaitMark(pair.target(), pair.progress().mark(source), MARK_TIMEOUT)
                 || hasLongWriter(table)) {
             throw new TableInUse();
         }
-        var contents = new RelationReader(source, table);
+        var contents = new RelationReader(pair, table);
         String reader = source.row("SELECT pg_backend_pid()").text(1);
         try (SqlSession watcher = pair.openSource()) {
             takeSnapshots(table, watcher);
@@ -174,19 +216,19 @@ public record RowComparison(DatabasePair pair) {
                 SqlSession locker = pair.openSource()) {
             gate.execute(
                     "BEGIN; SET LOCAL idle_in_transaction_session_timeout = '10s'; LOCK TABLE %s IN SHARE MODE"
-                            .formatted(CopyProgress.MARKS));
+                            .formatted(pair.progress().marks()));
             // The second timeout releases the writers if this process is slow or hangs.
             locker.execute(
                     "BEGIN; SET LOCAL lock_timeout = %d; SET LOCAL idle_in_transaction_session_timeout = %d; LOCK TABLE ONLY %s IN SHARE MODE"
                             .formatted(LOCK_TIMEOUT.toMillis(), HOLD_TIMEOUT.toMillis(), table));
-            var _ = CopyProgress.mark(pair.source());
+            var _ = pair.progress().mark(pair.source());
             pair.source().execute(snapshot);
             // This fails unless the lock has been held until now.
             locker.execute("ROLLBACK");
             long endNanos = System.nanoTime() + MARK_TIMEOUT.toNanos();
             String isStopped =
                     "SELECT FROM %s AND mode = 'RowExclusiveLock' AND NOT granted".formatted(LOCKS);
-            while (gate.rows(isStopped, CopyProgress.MARKS).isEmpty()) {
+            while (gate.rows(isStopped, pair.progress().marks()).isEmpty()) {
                 if (System.nanoTime() - endNanos > 0 || isWanted(table, watcher)) {
                     throw new TableInUse();
                 }

@@ -74,18 +74,45 @@ public final class RowReplication {
                                     .formatted(
                                             subscription(
                                                     connection, slot, /* createsSlot= */ false),
-                                            new SubscriberRole(target).takeOver(settings)));
+                                            new SubscriberRole(target)
+                                                    .takeOver(
+                                                            CopyScope.CHANGEOVER.name(),
+                                                            settings)));
             return;
         }
         for (SqlRow setting : settings) {
             if (!setting.isTrue(3)) {
-                CopyProgress.record(target, OVERRIDDEN + setting.text(1));
+                CopyProgress.CHANGEOVER.record(target, OVERRIDDEN + setting.text(1));
                 target.execute(
                         "%s SET %s = %s"
                                 .formatted(alterOwner(target), setting.text(1), setting.text(2)));
             }
         }
         var _ = target.runInterruptibly(subscription(connection, slot, /* createsSlot= */ true));
+    }
+
+    /// Subscribes a copy that was made from the snapshot of the slot. The subscription has the name
+    /// of the slot and of the publication.
+    ///
+    /// @param target a superuser's session.
+    public static void attach(SqlSession target, String name, String connection)
+            throws SqlFailure, InterruptedException {
+        var _ =
+                target.runInterruptibly(
+                        "BEGIN; CREATE SUBSCRIPTION %1$s CONNECTION %2$s PUBLICATION %1$s WITH (create_slot = false, copy_data = false, streaming = off); %3$s; COMMIT"
+                                .formatted(
+                                        name,
+                                        SqlSession.literal(connection),
+                                        new SubscriberRole(target)
+                                                .takeOver(name, target.rows(WORKER_SETTINGS))));
+    }
+
+    /// Returns the statements that remove a subscription and its role. They do not need the source.
+    public static List<String> detachment(String name) {
+        return List.of(
+                "ALTER SUBSCRIPTION %s DISABLE".formatted(name),
+                "ALTER SUBSCRIPTION %s SET (slot_name = NONE)".formatted(name),
+                "BEGIN; DROP SUBSCRIPTION %s; %s; COMMIT".formatted(name, SubscriberRole.REMOVAL));
     }
 
     private static String subscription(String connection, String slot, boolean createsSlot) {
@@ -105,7 +132,7 @@ public final class RowReplication {
                 pair.source()
                         .runInterruptibly(
                                 "CREATE PUBLICATION tamada_changeover FOR TABLE ONLY "
-                                        + CopyProgress.MARKS);
+                                        + CopyProgress.CHANGEOVER.marks());
         try (RelationBatches batches = CopiedTables.publishable(pair)) {
             for (var tables = batches.nextInTarget();
                     !tables.isEmpty();
@@ -133,19 +160,19 @@ public final class RowReplication {
 
     /// Removes the subscription and the block of DDL. It does not need the source.
     public static void end(SqlSession target) throws SqlFailure {
-        target.execute("ALTER SUBSCRIPTION tamada_changeover DISABLE");
-        target.execute("ALTER SUBSCRIPTION tamada_changeover SET (slot_name = NONE)");
+        List<String> detachment = detachment(CopyScope.CHANGEOVER.name());
+        for (String statement : detachment.subList(0, detachment.size() - 1)) {
+            target.execute(statement);
+        }
         if (DdlBlock.isInPlace(target)) {
-            for (String setting : CopyProgress.startingWith(target, OVERRIDDEN)) {
+            for (String setting : CopyProgress.CHANGEOVER.startingWith(target, OVERRIDDEN)) {
                 target.execute(
                         "%s RESET %s"
                                 .formatted(alterOwner(target), SqlSession.identifier(setting)));
             }
         }
         DdlBlock.remove(target);
-        target.execute(
-                "BEGIN; DROP SUBSCRIPTION tamada_changeover; %s; COMMIT"
-                        .formatted(new SubscriberRole(target).removal(target)));
+        target.execute(detachment.getLast());
     }
 
     public static void dropSlots(SqlSession source, String condition) throws SqlFailure {

@@ -148,9 +148,18 @@ public final class ScratchTarget implements CopyServer, ToolAccess, AutoCloseabl
 
     @Override
     public String toolConnection(String database, Path work) {
+        return toolConnectionOf(superuser, database);
+    }
+
+    /// Opens a session of another role than the superuser.
+    public SqlSession logIn(String role, String database, Duration timeout) throws SqlFailure {
+        return SqlSession.overSocket(sockets, PORT, database, role, SessionSettings.of(0), timeout);
+    }
+
+    public String toolConnectionOf(String role, String database) {
         return ConnInfo.forTool(
                 new Upstream(sockets.toString(), Integer.parseInt(PORT)),
-                new InstanceSettings.DatabaseRole(superuser, null, new TreeMap<>()),
+                new InstanceSettings.DatabaseRole(role, null, new TreeMap<>()),
                 null,
                 database);
     }

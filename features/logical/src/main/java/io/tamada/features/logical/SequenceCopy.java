@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 public final class SequenceCopy {
 
     private static final String SEQUENCES =
-            "SELECT oid, oid::regclass::text AS name FROM pg_class WHERE relkind = 'S' AND relpersistence <> 't'";
+            "SELECT oid, oid::regclass::text AS name FROM pg_class AS c WHERE relkind = 'S' AND relpersistence <> 't' AND ";
 
     private final DatabasePair pair;
 
@@ -24,7 +24,7 @@ public final class SequenceCopy {
     /// Each sequence of a query takes a lock. A sequence that the target lacks is a difference of
     /// the definitions.
     private RelationBatches batches() throws IOException, SqlFailure {
-        return new RelationBatches(pair, SEQUENCES, "true");
+        return new RelationBatches(pair, SEQUENCES + pair.scope().relations(), "true");
     }
 
     /// `pg_sequences` has no value for a sequence that was restarted, so each one is read itself.

@@ -13,7 +13,7 @@ import java.util.List;
 ///
 /// The role is a member of the ordinary roles that own the tables, and may read and write the other
 /// tables of the subscription. It needs `LOGIN` for the workers, but no password can be valid for
-/// it, and [DdlBlock] keeps it from changing the subscription.
+/// it, and an event trigger keeps it from changing the subscription.
 final class SubscriberRole {
 
     /// A condition on `pg_roles` for the roles of all databases.
@@ -69,6 +69,16 @@ final class SubscriberRole {
                 .formatted(role);
     }
 
+    /// Drops the role of the current database with its privileges, if it exists. The subscription
+    /// must be gone.
+    static final String REMOVAL =
+            """
+            DO $$ DECLARE subscriber name; BEGIN
+              FOR subscriber IN SELECT rolname FROM pg_roles, pg_database AS d WHERE datname = current_database() AND rolname = 'tamada_subscriber_' || d.oid LOOP
+                EXECUTE format('DROP OWNED BY %1$I; DROP ROLE %1$I', subscriber);
+              END LOOP;
+            END $$""";
+
     private final String name;
     private final int major;
 
@@ -93,31 +103,24 @@ final class SubscriberRole {
     /// superuser can receive. They belong in the transaction that creates the subscription.
     ///
     /// @param settings the names and the values of the workers' settings.
-    String takeOver(List<SqlRow> settings) {
+    String takeOver(String subscription, List<SqlRow> settings) {
         List<String> statements = new ArrayList<>();
         Collections.addAll(
                 statements,
                 "CREATE ROLE %s SUPERUSER LOGIN BYPASSRLS VALID UNTIL '2000-01-01'".formatted(name),
-                "ALTER SUBSCRIPTION tamada_changeover OWNER TO " + name,
+                "ALTER SUBSCRIPTION %s OWNER TO %s".formatted(subscription, name),
                 "ALTER ROLE %s NOSUPERUSER".formatted(name),
                 grants(name));
         if (major >= FIRST_THAT_SWITCHES_ROLES) {
             // The role cannot switch to a superuser, and must connect as one would.
             statements.add(
-                    "ALTER SUBSCRIPTION tamada_changeover SET (run_as_owner = true, password_required = false)");
+                    "ALTER SUBSCRIPTION %s SET (run_as_owner = true, password_required = false)"
+                            .formatted(subscription));
         }
         for (SqlRow setting : settings) {
             statements.add(
                     "ALTER ROLE %s SET %s = %s".formatted(name, setting.text(1), setting.text(2)));
         }
         return String.join(";", statements);
-    }
-
-    /// Returns the statements that drop the role with its privileges; an empty text if it does not
-    /// exist. The subscription must be gone.
-    String removal(SqlSession target) throws SqlFailure {
-        return target.rows("SELECT FROM pg_roles WHERE rolname = ?", name).isEmpty()
-                ? ""
-                : "DROP OWNED BY %1$s; DROP ROLE %1$s".formatted(name);
     }
 }

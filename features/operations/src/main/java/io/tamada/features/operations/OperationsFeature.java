@@ -167,6 +167,15 @@ public final class OperationsFeature implements Feature {
         return stored == null ? null : stored.operation();
     }
 
+    /// Requests a cancellation for another feature, and returns the operation, which shows whether
+    /// it was accepted.
+    ///
+    /// @throws ProblemException if etcd is unreachable.
+    public @Nullable DurableOperation cancel(String id, String actor) {
+        StoredOperation stored = request(() -> store().cancel(id, actor));
+        return stored == null ? null : stored.operation();
+    }
+
     /// Returns the active and the recently finished operations of one kind, the oldest first.
     ///
     /// @throws ProblemException if etcd is unreachable.

@@ -268,12 +268,13 @@ final class LogicalTransfer implements ChangeoverSite.ChangeoverTransfer, AutoCl
     public StepMove verify() throws IOException, SqlFailure, InterruptedException {
         for (String database : databases()) {
             try (SqlSession session = target.cluster().connect(database)) {
-                if (CopyProgress.has(session, VERIFIED)) {
+                if (CopyProgress.CHANGEOVER.has(session, VERIFIED)) {
                     continue;
                 }
                 // A replication that keeps failing would never reach the marks of the comparison.
                 StepMove lag = lag();
-                List<String> busy = CopyProgress.startingWith(session, RowComparison.BUSY);
+                List<String> busy =
+                        CopyProgress.CHANGEOVER.startingWith(session, RowComparison.BUSY);
                 return lag != null
                         ? lag
                         : StepMove.execute(
@@ -299,7 +300,7 @@ final class LogicalTransfer implements ChangeoverSite.ChangeoverTransfer, AutoCl
             }
             var _ = pair.target().runInterruptibly("ANALYZE");
             CopyDifference.requireNone(new MaterializedViews(pair).refresh());
-            CopyProgress.record(pair.target(), VERIFIED);
+            CopyProgress.CHANGEOVER.record(pair.target(), VERIFIED);
         }
     }
 

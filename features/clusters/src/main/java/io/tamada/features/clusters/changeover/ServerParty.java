@@ -113,12 +113,12 @@ final class ServerParty implements ChangeoverSite.ChangeoverParty, AutoCloseable
     public void seal(String lock) throws IOException, SqlFailure {
         // In synchronous mode, this commit waits until a standby has everything that precedes it.
         primary().execute("SET synchronous_commit = on");
-        CopyProgress.record(primary(), SEAL + lock);
+        CopyProgress.CHANGEOVER.record(primary(), SEAL + lock);
     }
 
     @Override
     public List<String> seals() throws IOException, SqlFailure {
-        return CopyProgress.startingWith(primary(), SEAL);
+        return CopyProgress.CHANGEOVER.startingWith(primary(), SEAL);
     }
 
     @Override

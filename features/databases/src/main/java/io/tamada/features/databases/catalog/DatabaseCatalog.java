@@ -122,7 +122,7 @@ public final class DatabaseCatalog {
 
     private void commit(ManagedDatabase database, List<String> statements, String change)
             throws SqlFailure {
-        if (database.version() > ManagedDatabase.VERSION) {
+        if (database.version() > ManagedDatabase.IMPORT_VERSION) {
             throw new ProblemException(
                     409,
                     "catalog_too_new",

@@ -57,8 +57,8 @@ public final class DatabaseCreator {
 
         ManagedDatabase database = session.catalog().find(name);
         if (database == null) {
-            database = register(request, presentOwner);
-        } else if (database.drop() != null) {
+            database = register(request, presentOwner, null);
+        } else if (database.drop() != null || database.isImporting()) {
             var _ = database.requireUsable();
         }
         requireOwner(name, request.owner(), database.owner());
@@ -68,6 +68,24 @@ public final class DatabaseCreator {
         }
         installExtensions(name, request.extensionNames());
         return database;
+    }
+
+    /// Creates a database whose variables nobody gets until the import has finished. Its owner
+    /// bypasses row-level security until then.
+    ///
+    /// @param options further options of `CREATE DATABASE`.
+    void createForImport(String name, String importName, String options)
+            throws SqlFailure, SecretStoreException {
+        if (session.catalog().find(name) != null
+                || session.sql().finds("SELECT FROM pg_database WHERE datname = ?", name)) {
+            throw new ProblemException(
+                    409, "database_exists", "The database %s exists already.".formatted(name));
+        }
+        ManagedDatabase database =
+                register(new DatabaseRequest(name, null, null, null).checked(), null, importName);
+        session.sql().execute("ALTER ROLE %s BYPASSRLS".formatted(identifier(database.owner())));
+        createDatabase(database, options);
+        grantPrivileges(database);
     }
 
     /// Records that the cluster was created for this database, so that a drop removes the cluster.
@@ -94,7 +112,8 @@ public final class DatabaseCreator {
     /// Creates the roles and the record.
     ///
     /// @param presentOwner null if the database does not exist.
-    private ManagedDatabase register(DatabaseRequest request, @Nullable String presentOwner)
+    private ManagedDatabase register(
+            DatabaseRequest request, @Nullable String presentOwner, @Nullable String importName)
             throws SqlFailure, SecretStoreException {
         String name = request.name();
         boolean isAdoption = presentOwner != null;
@@ -116,7 +135,9 @@ public final class DatabaseCreator {
         boolean createsOwner = !roles.exists(owner);
         var database =
                 new ManagedDatabase(
-                        ManagedDatabase.VERSION,
+                        importName == null
+                                ? ManagedDatabase.VERSION
+                                : ManagedDatabase.IMPORT_VERSION,
                         name,
                         createsOwner ? roles.createGroup(owner) : owner,
                         roles.createGroup(roles.freeName(name, "_reader")),
@@ -126,7 +147,8 @@ public final class DatabaseCreator {
                         session.site().now().truncatedTo(ChronoUnit.SECONDS),
                         List.of(),
                         null,
-                        /* dedicated= */ false);
+                        /* dedicated= */ false,
+                        importName);
         Credential own =
                 roles.createCredential(
                         database,
@@ -140,21 +162,41 @@ public final class DatabaseCreator {
     }
 
     private ManagedDatabase complete(ManagedDatabase recorded, boolean exists) throws SqlFailure {
-        SqlRunner sql = session.sql();
         ManagedDatabase database = recorded;
-        String name = identifier(database.name());
         if (!exists) {
             if (database.ready() || database.adopted()) {
                 // Somebody has dropped the database with SQL.
-                database = database.withReady(false).withAdopted(false);
+                database = database.withReady(false).withAdopted(false).withImportName(null);
                 session.catalog().save(database, List.of());
             }
             session.access().rollBackPrepared("database = 'template1'");
-            // Nobody may connect before the privileges of PUBLIC are revoked.
-            sql.execute(
-                    "CREATE DATABASE %s OWNER %s ALLOW_CONNECTIONS false"
-                            .formatted(name, identifier(database.owner())));
+            createDatabase(database, "");
         }
+        grantPrivileges(database);
+        database = database.withReady(true);
+        session.catalog().save(database, List.of());
+        session.event(
+                EventKind.DATABASE_CREATED,
+                "The database %s has been %s."
+                        .formatted(database.name(), database.adopted() ? "adopted" : "created"));
+        return database;
+    }
+
+    /// Nobody may connect before the privileges of PUBLIC are revoked.
+    private void createDatabase(ManagedDatabase database, String options) throws SqlFailure {
+        session.sql()
+                .execute(
+                        "CREATE DATABASE %s OWNER %s ALLOW_CONNECTIONS false %s"
+                                .formatted(
+                                        identifier(database.name()),
+                                        identifier(database.owner()),
+                                        options)
+                                .strip());
+    }
+
+    private void grantPrivileges(ManagedDatabase database) throws SqlFailure {
+        SqlRunner sql = session.sql();
+        String name = identifier(database.name());
         boolean hasPoolerRole =
                 sql.finds("SELECT FROM pg_roles WHERE rolname = ?", PoolerRole.NAME);
         List<String> grants = new ArrayList<>(List.of(DatabaseAccess.lock(database.name())));
@@ -171,13 +213,6 @@ public final class DatabaseCreator {
         }
         sql.transaction(grants);
         prepareInside(database, hasPoolerRole);
-        database = database.withReady(true);
-        session.catalog().save(database, List.of());
-        session.event(
-                EventKind.DATABASE_CREATED,
-                "The database %s has been %s."
-                        .formatted(database.name(), database.adopted() ? "adopted" : "created"));
-        return database;
     }
 
     private void prepareInside(ManagedDatabase database, boolean hasPoolerRole) throws SqlFailure {

@@ -9,6 +9,7 @@ import io.tamada.features.databases.catalog.SqlRunner;
 import io.tamada.features.databases.model.CatalogSite;
 import io.tamada.features.databases.model.ManagedDatabase;
 import io.tamada.features.databases.model.PendingDrop;
+import io.tamada.features.logical.RowReplication;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.rest.api.ProblemException;
 import java.time.Duration;
@@ -38,6 +39,13 @@ public final class DatabaseRemover {
     public ManagedDatabase disable(String name, Duration delay, boolean wantsBackup)
             throws SqlFailure {
         ManagedDatabase database = session.catalog().get(name);
+        if (database.isImporting() && session.site().hasActiveImport(name)) {
+            throw new ProblemException(
+                    409,
+                    "database_importing",
+                    "The database %1$s is being imported. To remove it, run tamada db import cancel %1$s."
+                            .formatted(name));
+        }
         requireUnused(name, database.applications(), session.site().settings().declares(name));
         boolean removesCluster = removesCluster(database);
         if (removesCluster && wantsBackup && !session.site().hasBackups()) {
@@ -228,6 +236,19 @@ public final class DatabaseRemover {
             sql.transaction(DatabaseAccess.alteration(name, "IS_TEMPLATE false"));
         }
         session.access().rollBackPrepared("database = " + literal(name));
+        if (sql.finds(
+                "SELECT FROM pg_subscription WHERE subname = ?",
+                Objects.requireNonNullElse(database.importName(), ""))) {
+            session.changeInside(
+                    name,
+                    inside -> {
+                        for (String statement :
+                                RowReplication.detachment(
+                                        Objects.requireNonNull(database.importName()))) {
+                            inside.execute(statement);
+                        }
+                    });
+        }
         sql.execute("DROP DATABASE IF EXISTS %s WITH (FORCE)".formatted(identifier(name)));
         String sessions = session.sessionsOf(database.loginRoles());
         var roles = new RoleChanges(session);
@@ -238,9 +259,11 @@ public final class DatabaseRemover {
         }
         session.catalog().remove(database, roles.statements());
         session.terminateSessions(sessions);
-        session.event(
-                EventKind.DATABASE_DROPPED,
-                "The database %s has been dropped.".formatted(database.name()));
+        if (!database.isImporting() || database.drop() != null) {
+            session.event(
+                    EventKind.DATABASE_DROPPED,
+                    "The database %s has been dropped.".formatted(name));
+        }
     }
 
     private void announceDrop(String name, PendingDrop drop) {

@@ -44,6 +44,10 @@ public interface PrimarySite {
 
     boolean hasBackups();
 
+    /// Whether an operation is importing the database. A restored cluster can have the record of an
+    /// import without that operation.
+    boolean hasActiveImport(String database);
+
     /// Returns the ID of the new operation, or null if another operation has to finish first.
     ///
     /// @throws ProblemException if no backup can be taken.

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Sends the requests of a command. It asks the local agent first, which knows the leader and is
 /// reached sooner than etcd.
-final class DatabaseClient {
+public final class DatabaseClient {
 
     private static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(5);
 
@@ -42,7 +42,7 @@ final class DatabaseClient {
     private final @Nullable String routedTo;
 
     /// @param cluster null for the cluster in the configuration file.
-    DatabaseClient(DcsOptions options, @Nullable String cluster) throws CommandException {
+    public DatabaseClient(DcsOptions options, @Nullable String cluster) throws CommandException {
         AgentSettings agent = options.agent();
         this.routedTo =
                 agent != null && cluster != null && isOfHost(options, agent, cluster)
@@ -110,7 +110,8 @@ final class DatabaseClient {
         return value(attempt(method, path, body, type));
     }
 
-    <T> ApiResult<T> attempt(String method, String target, @Nullable Object body, Class<T> type)
+    public <T> ApiResult<T> attempt(
+            String method, String target, @Nullable Object body, Class<T> type)
             throws CommandException {
         String path = QueryString.with(target, "cluster", routedTo);
         long startNanos = System.nanoTime();
@@ -152,7 +153,7 @@ final class DatabaseClient {
                                 .contains(refused.problem().code()));
     }
 
-    static <T> T value(ApiResult<T> result) throws CommandException {
+    public static <T> T value(ApiResult<T> result) throws CommandException {
         return switch (result) {
             case ApiResult.Succeeded(T value) -> value;
             case ApiResult.Rejected(Problem problem) ->

@@ -44,6 +44,7 @@ import picocli.CommandLine.Option;
             CredentialCommands.PrintVariables.class,
             ProgramCommands.RunApplication.class,
             CredentialCommands.RotateLogins.class,
+            ExportCommand.class,
             DropCommands.DropDatabase.class,
             DropCommands.UndropDatabase.class
         },

@@ -28,7 +28,21 @@ final class ProgramCommands {
     /// A shell uses this exit code for a program that it cannot find.
     private static final int NOT_STARTED = 127;
 
+    private static final Pattern PASSWORD = Pattern.compile("(postgresql://[^:]+):([^@]+)(@.*)");
+
     private ProgramCommands() {}
+
+    /// Returns the option that names the database, and moves the password into the environment.
+    static String connectionOption(String url, Map<String, String> environment)
+            throws CommandException {
+        Matcher parts = PASSWORD.matcher(url);
+        if (!parts.matches()) {
+            throw new CommandException(
+                    1, "The leader has sent a URL that this release cannot read.");
+        }
+        environment.put("PGPASSWORD", parts.group(2));
+        return "--dbname=" + parts.group(1) + parts.group(3);
+    }
 
     /// A command whose exit code is that of its program.
     abstract static class ProgramSubcommand extends DbSubcommand {
@@ -128,9 +142,6 @@ final class ProgramCommands {
             })
     static final class RunPsql extends ProgramSubcommand {
 
-        private static final Pattern PASSWORD =
-                Pattern.compile("(postgresql://[^:]+):([^@]+)(@.*)");
-
         @Mixin private UrlOptions choice = new UrlOptions();
 
         @Parameters(
@@ -144,17 +155,10 @@ final class ProgramCommands {
         @Override
         void run(DatabaseClient client, DcsOptions options) throws CommandException {
             ConnectionDocument document = caFile.forProgram(client, choice.path(), options);
-            Matcher url =
-                    PASSWORD.matcher(
-                            document.variables().getOrDefault(choice.variable(document), ""));
-            if (!url.matches()) {
-                throw new CommandException(
-                        1, "The leader has sent a URL that this release cannot read.");
-            }
+            String url = document.variables().getOrDefault(choice.variable(document), "");
             Map<String, String> environment = CleanEnvironment.ofCaller();
-            environment.put("PGPASSWORD", url.group(2));
             List<String> line =
-                    new ArrayList<>(List.of("psql", "--dbname=" + url.group(1) + url.group(3)));
+                    new ArrayList<>(List.of("psql", connectionOption(url, environment)));
             line.addAll(arguments);
             runProgram(line, environment);
         }

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// @param credentials the database's own credentials, followed by those of the attachments.
 /// @param drop null unless the database is disabled.
 /// @param dedicated whether the cluster was created for this database.
+/// @param importName the import that fills the database, or has filled it; null if there was none.
 @RecordBuilder
 public record ManagedDatabase(
         int version,
@@ -30,10 +31,19 @@ public record ManagedDatabase(
         Instant createdAt,
         List<Credential> credentials,
         @Nullable PendingDrop drop,
-        boolean dedicated)
+        boolean dedicated,
+        @Nullable String importName)
         implements ManagedDatabaseBuilder.With {
 
     public static final int VERSION = 1;
+
+    /// The version of a record during an import. Earlier releases refuse to change such a record,
+    /// and so cannot declare the database complete.
+    public static final int IMPORT_VERSION = 2;
+
+    public boolean isImporting() {
+        return importName != null && !ready;
+    }
 
     public Credential ownCredential() {
         return credentials.getFirst();
@@ -67,6 +77,12 @@ public record ManagedDatabase(
                     409,
                     "database_disabled",
                     "The database %1$s is disabled, and is about to be dropped. To keep it, run tamada db undrop %1$s."
+                            .formatted(name));
+        } else if (isImporting()) {
+            throw new ProblemException(
+                    409,
+                    "database_importing",
+                    "The database %1$s cannot be used until its import has finished. Run tamada db import status %1$s."
                             .formatted(name));
         } else if (!ready) {
             throw new ProblemException(

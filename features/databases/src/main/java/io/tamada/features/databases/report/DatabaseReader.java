@@ -255,7 +255,7 @@ public final class DatabaseReader {
         if (database.drop() != null) {
             return "disabled";
         } else if (!database.ready()) {
-            return "creating";
+            return database.isImporting() ? "importing" : "creating";
         }
         return exists ? "ready" : "missing";
     }

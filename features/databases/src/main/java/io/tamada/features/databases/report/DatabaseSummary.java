@@ -9,8 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /// One database.
 ///
-/// @param state `ready`, `creating`, `disabled`, `missing` if somebody has dropped it with SQL,
-///     `unmanaged` if Tamada has neither created nor adopted it, or `replaced` after a changeover.
+/// @param state `ready`, `creating`, `importing`, `disabled`, `missing` if somebody has dropped it
+///     with SQL, `unmanaged` if Tamada has neither created nor adopted it, or `replaced` after a
+///     changeover.
 /// @param connections the number of client connections on the primary.
 /// @param applications the applications of `attachments`.
 /// @param dropAt when a disabled database will be dropped.

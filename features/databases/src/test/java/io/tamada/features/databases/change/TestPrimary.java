@@ -55,6 +55,7 @@ final class TestPrimary
     String clusterSecret = "first";
     CatalogSite identity = new CatalogSite("main", false);
     List<DatabaseRequest> declared = List.of();
+    boolean isImportActive;
     Duration clockOffset = Duration.ZERO;
 
     /// Null if the cluster has no backups.
@@ -234,6 +235,11 @@ final class TestPrimary
     @Override
     public DatabaseSettings settings() {
         return new DatabaseSettings(declared, List.of(), List.of());
+    }
+
+    @Override
+    public boolean hasActiveImport(String database) {
+        return isImportActive;
     }
 
     @Override

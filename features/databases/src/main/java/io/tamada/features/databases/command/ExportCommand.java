@@ -1,0 +1,132 @@
+package io.tamada.features.databases.command;
+
+import io.tamada.command.DcsOptions;
+import io.tamada.command.DcsOptions.CommandException;
+import io.tamada.command.ReadableUnits;
+import io.tamada.config.AgentSettings;
+import io.tamada.platform.files.DurableFiles;
+import io.tamada.platform.os.FileFailure;
+import io.tamada.platform.process.CleanEnvironment;
+import io.tamada.platform.process.ForegroundCommand;
+import io.tamada.postgres.settings.PostgresBinDirectory;
+import io.tamada.rest.api.RevealsPassword;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// The command `tamada db export`. The file gets its name only when `pg_restore` has read all of
+/// it.
+@RevealsPassword
+@Command(
+        name = "export",
+        description = {
+            "Write a dump of a database to a file.",
+            "The dump has no owners and no privileges, so any PostgreSQL server of the same or a later version can restore it."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  tamada db export shop", "  tamada db export shop --to shop.sql.gz"})
+final class ExportCommand extends DbSubcommand.SingleDatabaseCommand {
+
+    @Option(
+            names = "--to",
+            paramLabel = "FILE",
+            description =
+                    "File to create. A name that ends with .sql or .sql.gz gets plain SQL, and any other name the custom format of pg_dump. Default: DATABASE.dump.")
+    private @Nullable Path file;
+
+    @Mixin private CaFileOption caFile = new CaFileOption();
+
+    @Override
+    void run(DatabaseClient client, DcsOptions options) throws CommandException {
+        String path = DatabaseClient.path(name, "/variables");
+        Path target = (file == null ? Path.of(name + ".dump") : file).toAbsolutePath();
+        Path directory = target.getParent();
+        if (directory == null || Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
+            throw CommandException.usage(
+                    "--to: found %s, which exists, expected the name of a new file"
+                            .formatted(target));
+        } else if (!Files.isDirectory(directory) || !Files.isWritable(directory)) {
+            throw CommandException.usage(
+                    "--to: found %s, expected a file in a directory that you can write to"
+                            .formatted(target));
+        }
+        Map<String, String> variables = caFile.forProgram(client, path, options).variables();
+        String url =
+                variables.getOrDefault(
+                        "DATABASE_DIRECT_URL", variables.getOrDefault("DATABASE_URL", ""));
+        try {
+            Path partial = Files.createTempFile(directory, "." + target.getFileName(), ".partial");
+            partial.toFile().deleteOnExit();
+            dump(url, partial, target.toString(), binaries(options));
+            try (FileChannel written = FileChannel.open(partial, StandardOpenOption.WRITE)) {
+                written.force(true);
+            }
+            Files.move(partial, target);
+            DurableFiles.syncDirectory(directory);
+            printLine(
+                    "The database %s has been exported to %s (%s)."
+                            .formatted(name, target, ReadableUnits.bytes(Files.size(target))));
+        } catch (IOException failure) {
+            throw new CommandException(1, FileFailure.text(failure));
+        }
+    }
+
+    /// A node has the programs of its server's version. Elsewhere, the shell's are used.
+    private static String binaries(DcsOptions options) throws CommandException {
+        AgentSettings agent = options.agent();
+        Path directory =
+                agent == null
+                        ? null
+                        : PostgresBinDirectory.forData(
+                                agent.postgresql().binaryDirectory(),
+                                System.getenv("PATH"),
+                                agent.postgresql().dataDirectory());
+        return directory == null ? "" : directory + "/";
+    }
+
+    private static void dump(String url, Path partial, String target, String binaries)
+            throws IOException, CommandException {
+        Map<String, String> environment = CleanEnvironment.ofCaller();
+        boolean isPlain = target.matches("(?is).*[.]sql([.]gz)?");
+        List<String> line =
+                new ArrayList<>(
+                        List.of(
+                                binaries + "pg_dump",
+                                "--no-owner",
+                                "--no-privileges",
+                                "--no-password",
+                                "--no-sync",
+                                "--file=" + partial,
+                                isPlain ? "--format=plain" : "--format=custom",
+                                ProgramCommands.connectionOption(url, environment)));
+        if (target.matches("(?is).*[.]gz") && isPlain) {
+            line.add("--compress=6");
+        }
+        require(line, environment);
+        if (!isPlain) {
+            require(
+                    List.of(binaries + "pg_restore", "--file=/dev/null", partial.toString()),
+                    environment);
+        }
+    }
+
+    private static void require(List<String> line, Map<String, String> environment)
+            throws IOException, CommandException {
+        if (new ForegroundCommand(line, environment).awaitExit() != 0) {
+            throw new CommandException(
+                    1,
+                    "%s has failed, so no file was written."
+                            .formatted(Path.of(line.getFirst()).getFileName()));
+        }
+    }
+}

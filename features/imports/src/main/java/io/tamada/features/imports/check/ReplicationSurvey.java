@@ -1,0 +1,223 @@
+package io.tamada.features.imports.check;
+
+import io.tamada.command.ReadableUnits;
+import io.tamada.features.api.Diagnosis;
+import io.tamada.features.imports.model.ImportPlan;
+import io.tamada.features.imports.server.ForeignServer;
+import io.tamada.features.logical.CopiedTables;
+import io.tamada.features.logical.CopyObstacle;
+import io.tamada.features.logical.CopyScope;
+import io.tamada.postgres.sql.SqlFailure;
+import io.tamada.postgres.sql.SqlRow;
+import io.tamada.postgres.sql.SqlSession;
+import java.util.List;
+import java.util.Objects;
+
+/// Examines whether logical replication is possible, and safe for the source.
+///
+/// @param source a session of the import's login.
+record ReplicationSurvey(CheckFindings findings, ForeignServer server, SqlSession source) {
+
+    /// From this version, a subscription counts its errors, and asks for exact floating-point
+    /// numbers.
+    private static final int OLDEST_TARGET = 15;
+
+    private static final int FIRST_WITH_GENERATED_COLUMNS = 12;
+    private static final String NO_EQUALITY_OPERATOR = "42883";
+    private static final String OR_DUMP = ", or use --method dump";
+
+    /// Returns what the source's server or login lacks. Each finding is a warning.
+    List<Diagnosis.DoctorFinding> obstacles(int target) throws SqlFailure {
+        var found = new Diagnosis();
+        if (target < OLDEST_TARGET) {
+            found.warn(
+                    "version",
+                    "an import by logical replication needs PostgreSQL %d or later in this cluster"
+                            .formatted(OLDEST_TARGET),
+                    "run tamada upgrade first");
+        }
+        String level = source.row("SHOW wal_level").text(1);
+        if (!level.equals("logical")) {
+            found.warn(
+                    "wal_level",
+                    "the source has %s, and logical replication needs logical".formatted(level),
+                    "run ALTER SYSTEM SET wal_level = logical, and restart it (RDS: rds.logical_replication = 1; Cloud SQL: cloudsql.logical_decoding = on; Azure: wal_level = logical; Heroku does not allow it)");
+        }
+        if (!source.row(
+                        "SELECT count(*) < current_setting('max_replication_slots')::int FROM pg_replication_slots")
+                .isTrue(1)) {
+            found.warn(
+                    "slots",
+                    "the source has no free replication slot",
+                    "raise max_replication_slots, and restart it");
+        }
+        try (SqlSession replication =
+                SqlSession.forReplication(server.login(), ForeignServer.TIMEOUT)) {
+            replication.execute("IDENTIFY_SYSTEM");
+        } catch (SqlFailure failure) {
+            String role = source.row("SELECT quote_ident(session_user)").text(1);
+            found.warn(
+                    "privileges",
+                    "the source refuses a replication connection: " + ForeignServer.reason(failure),
+                    "run ALTER ROLE %1$s REPLICATION (RDS: GRANT rds_replication TO %1$s), check max_wal_senders, and use an address without a pooler"
+                            .formatted(role));
+        }
+        return found.findings();
+    }
+
+    /// @param local a session in this cluster.
+    void examine(ImportPlan plan, SqlSession local) throws SqlFailure {
+        String tables = CopiedTables.in(plan.scope());
+        String keyless =
+                "SELECT name, format('ALTER TABLE %%s REPLICA IDENTITY FULL;', name) FROM (%s) AS t WHERE NOT has_identity AND NOT is_member AND relpersistence = 'p' ORDER BY 1"
+                        .formatted(tables);
+        int before = findings.diagnosis().count(Diagnosis.Grade.FAIL);
+        findings.failFor(
+                unaccepted(keyless),
+                "keys",
+                "these tables have no primary key and no replica identity, so their changes cannot be replicated",
+                "add primary keys" + OR_DUMP + ", or run in the source: %s");
+        findings.failFor(
+                unaccepted(
+                        "SELECT name, format('ALTER TABLE %%s SET LOGGED;', name) FROM (%s) AS t WHERE relpersistence = 'u' AND NOT is_member ORDER BY 1"
+                                .formatted(tables)),
+                "unlogged tables",
+                "the changes of these tables cannot be replicated",
+                "use "
+                        + findings.option("rows of table NAME")
+                        + " for each"
+                        + OR_DUMP
+                        + ", or run in the source: %s");
+        incomparableRows(tables);
+        obstacle(
+                plan,
+                CopyObstacle.REPLICA_TRIGGERS,
+                "triggers with ENABLE ALWAYS or ENABLE REPLICA would fire again here",
+                "run ALTER TABLE ... ENABLE TRIGGER for the time of the import");
+        if (CopiedTables.major(source) >= FIRST_WITH_GENERATED_COLUMNS) {
+            obstacle(
+                    plan,
+                    CopyObstacle.GENERATED_IDENTITIES,
+                    CopyObstacle.GENERATED_IDENTITIES.consequence(),
+                    "choose another replica identity");
+            obstacle(
+                    plan,
+                    CopyObstacle.HASHED_ENUMS,
+                    CopyObstacle.HASHED_ENUMS.consequence(),
+                    "run pg_dump -Fc --load-via-partition-root, and import the file");
+        }
+        if (source.value("SELECT oid FROM pg_largeobject_metadata LIMIT 1") != null
+                && !findings.accepts("large objects")) {
+            findings.diagnosis()
+                    .fail(
+                            "large objects",
+                            "their changes cannot be replicated",
+                            "use "
+                                    + findings.option("large objects")
+                                    + " to copy them only once"
+                                    + OR_DUMP);
+        }
+        for (String publication :
+                source.column("SELECT pubname FROM pg_publication WHERE puballtables")) {
+            if (!findings.accepts("publication " + publication)) {
+                findings.diagnosis()
+                        .fail(
+                                "publication " + publication,
+                                "it would send a table of the import to its subscribers, which stop if they lack that table",
+                                "use "
+                                        + findings.option("publication " + publication)
+                                        + " if no PostgreSQL server subscribes to it"
+                                        + OR_DUMP);
+            }
+        }
+        String money = "SELECT 1234.5::money::text";
+        if (source.value(
+                                "SELECT attname FROM (%s) AS t JOIN pg_attribute ON attrelid = t.oid WHERE atttypid IN ('money'::regtype, 'money[]'::regtype)"
+                                        .formatted(tables))
+                        != null
+                && !Objects.equals(source.value(money), local.value(money))) {
+            findings.diagnosis()
+                    .fail(
+                            "lc_monetary",
+                            "the two servers write values of the type money differently",
+                            "give lc_monetary the same value on both" + OR_DUMP);
+        }
+        if (findings.diagnosis().count(Diagnosis.Grade.FAIL) == before) {
+            findings.diagnosis().ok("keys", "logical replication can follow all tables");
+        }
+        retention(plan);
+    }
+
+    private List<SqlRow> unaccepted(String query) throws SqlFailure {
+        return source.rows(query + " LIMIT 1000").stream()
+                .filter(row -> !findings.accepts("rows of table " + row.text(1)))
+                .toList();
+    }
+
+    private void obstacle(ImportPlan plan, CopyObstacle obstacle, String problem, String remedy)
+            throws SqlFailure {
+        findings.failFor(
+                source.rows(
+                        "SELECT name, '' FROM (%s) AS o (name) WHERE name !~ '^%s' ORDER BY 1"
+                                        .formatted(
+                                                obstacle.queryIn(plan.scope()),
+                                                CopyScope.IMPORT_PREFIX)
+                                + CheckFindings.LIMIT),
+                "objects",
+                problem,
+                remedy + OR_DUMP);
+    }
+
+    /// Without a key, the subscriber finds a row by comparing all columns.
+    private void incomparableRows(String tables) throws SqlFailure {
+        for (SqlRow table :
+                unaccepted(
+                        "SELECT name FROM (%s) AS t WHERE relreplident = 'f' AND NOT EXISTS (SELECT FROM pg_index WHERE indrelid = t.oid AND indisprimary AND indimmediate) ORDER BY 1"
+                                .formatted(tables))) {
+            try {
+                source.execute(
+                        "PREPARE tamada_equality AS SELECT DISTINCT * FROM ONLY %s; DEALLOCATE tamada_equality"
+                                .formatted(table.text(1)));
+            } catch (SqlFailure failure) {
+                if (!failure.state().equals(NO_EQUALITY_OPERATOR)) {
+                    throw failure;
+                }
+                findings.diagnosis()
+                        .fail(
+                                "keys",
+                                "the rows of %s cannot be found without a key: %s"
+                                        .formatted(table.text(1), ForeignServer.reason(failure)),
+                                "add a primary key" + OR_DUMP);
+            }
+        }
+    }
+
+    private void retention(ImportPlan plan) throws SqlFailure {
+        String limit = ReadableUnits.bytes(plan.maxWalBytes());
+        findings.diagnosis()
+                .ok(
+                        "WAL",
+                        "the import gives up its slot before the source retains %s for it (--max-wal)"
+                                .formatted(limit));
+        String keep = source.value("SELECT current_setting('max_slot_wal_keep_size', true)");
+        if (keep == null || keep.equals("-1")) {
+            findings.diagnosis()
+                    .warn(
+                            "WAL",
+                            "while this cluster cannot reach the source, nothing limits the WAL that the slot retains",
+                            keep == null
+                                    ? "watch the source's disk"
+                                    : "set max_slot_wal_keep_size = '%dMB' in the source"
+                                            .formatted(plan.maxWalBytes() >> 20));
+        }
+        if (source.value(
+                        "SELECT pid FROM pg_stat_activity WHERE application_name ~ '^(Patroni|tamada$)'")
+                != null) {
+            findings.diagnosis()
+                    .warn(
+                            "slots",
+                            "Patroni or Tamada manages the source, and drops slots that it does not know",
+                            "add {type: logical, plugin: pgoutput} to ignore_slots there");
+        }
+    }
+}

@@ -1,0 +1,260 @@
+package io.tamada.features.imports.check;
+
+import io.tamada.features.api.Diagnosis;
+import io.tamada.features.imports.dump.ImportTools;
+import io.tamada.features.imports.model.ImportPlan;
+import io.tamada.features.imports.model.SourceExtension;
+import io.tamada.features.imports.server.ForeignServer;
+import io.tamada.features.imports.server.WriteBlock;
+import io.tamada.features.logical.CopiedTables;
+import io.tamada.features.logical.CopyScope;
+import io.tamada.postgres.sql.SqlFailure;
+import io.tamada.postgres.sql.SqlRow;
+import io.tamada.postgres.sql.SqlSession;
+import io.tamada.rest.api.ApiJson;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Examines a running source for what both methods need.
+///
+/// @param source a session of the import's login.
+record SourceSurvey(CheckFindings findings, ForeignServer server, SqlSession source) {
+
+    /// Logical replication of `TRUNCATE` needs this version.
+    private static final int OLDEST_SOURCE = 11;
+
+    /// A provider's role also owns the schemas of ordinary extensions, and can own one in which
+    /// users create tables.
+    private static final String PROVIDER_SCHEMAS =
+            """
+            SELECT nspname FROM pg_namespace AS n WHERE nspname = '%s' OR nspname !~ '^(pg_|information_schema$|public$)' AND pg_get_userbyid(nspowner) ~ '%s'
+              AND NOT EXISTS (SELECT FROM pg_extension WHERE extnamespace = n.oid)
+              AND NOT EXISTS (SELECT FROM pg_class WHERE relnamespace = n.oid AND pg_get_userbyid(relowner) !~ '%2$s') ORDER BY 1
+            """
+                    .formatted(ProviderObjects.HEROKU_SCHEMA, ProviderObjects.ROLES);
+
+    /// The driver overrides some of these, so `psql` reads them. The others would break the new
+    /// database, or name objects of the source's cluster.
+    private static final String SETTINGS =
+            """
+            SELECT json_object_agg(name, CASE name WHEN 'search_path' THEN replace(setting, '"$user"', coalesce(to_regnamespace(quote_ident(session_user))::text, '"$user"')) ELSE setting END)
+            FROM pg_settings WHERE name IN ('search_path', 'TimeZone')
+              OR source = 'database' AND context = 'user' AND name !~ '[.]|read_only$|tablespace|_libraries$|^(application_name|client_encoding|synchronous_commit)$'
+            """;
+
+    /// Returns whether the versions allow an import.
+    boolean hasSuitableVersion(int target) throws SqlFailure {
+        int major = CopiedTables.major(source);
+        if (major < OLDEST_SOURCE) {
+            findings.diagnosis()
+                    .fail(
+                            "version",
+                            "the source runs PostgreSQL %d, and an import needs %d or later"
+                                    .formatted(major, OLDEST_SOURCE),
+                            "run pg_dump -Fc, and import the file");
+        } else if (major > target) {
+            findings.diagnosis()
+                    .fail(
+                            "version",
+                            "the source runs PostgreSQL %d, which is later than %d in this cluster"
+                                    .formatted(major, target),
+                            "run tamada upgrade, or import into a cluster from tamada cluster create --version "
+                                    + major);
+        } else {
+            findings.diagnosis()
+                    .ok(
+                            "version",
+                            "the source runs PostgreSQL %d, and this cluster %d"
+                                    .formatted(major, target));
+        }
+        return major >= OLDEST_SOURCE && major <= target;
+    }
+
+    void encryption() throws SqlFailure {
+        if (source.value("SELECT pid FROM pg_stat_ssl WHERE pid = pg_backend_pid() AND ssl")
+                == null) {
+            findings.diagnosis()
+                    .warn(
+                            "source",
+                            "%s is reached without TLS".formatted(server.login().server()),
+                            "add sslmode=verify-full to the URL unless the network is private");
+        } else {
+            findings.diagnosis()
+                    .ok("source", "%s is reached with TLS".formatted(server.login().server()));
+        }
+    }
+
+    List<String> omittedSchemas(List<String> excluded) throws SqlFailure {
+        List<String> providers = source.column(PROVIDER_SCHEMAS);
+        findings.warnFor(
+                providers,
+                "schemas",
+                "these belong to the provider, and are left out with their rows",
+                "");
+        for (String schema : excluded) {
+            if (source.rows("SELECT FROM pg_namespace WHERE nspname = ?", schema).isEmpty()) {
+                findings.diagnosis()
+                        .fail(
+                                "--exclude-schema",
+                                "the source has no schema " + schema,
+                                "check its spelling");
+            }
+        }
+        return Stream.concat(providers.stream(), excluded.stream()).distinct().toList();
+    }
+
+    /// Returns the extensions, each after those that it requires.
+    List<SourceExtension> extensions() throws SqlFailure {
+        return source
+                .rows(
+                        """
+                WITH RECURSIVE chain AS (
+                  SELECT oid, 0 AS depth FROM pg_extension
+                  UNION SELECT objid, depth + 1 FROM chain JOIN pg_depend ON refobjid = chain.oid
+                  WHERE classid = 'pg_extension'::regclass AND refclassid = classid AND depth < 100)
+                SELECT extname, nspname FROM chain JOIN pg_extension AS e ON e.oid = chain.oid JOIN pg_namespace AS n ON n.oid = extnamespace
+                GROUP BY 1, 2 ORDER BY max(depth), 1
+                """)
+                .stream()
+                .map(row -> new SourceExtension(row.text(1), row.text(2)))
+                .toList();
+    }
+
+    Map<String, String> settings(ImportTools tools)
+            throws IOException, SqlFailure, InterruptedException {
+        Path result = tools.work().resolve("settings.json");
+        tools.require(
+                "psql",
+                List.of(
+                        "--no-psqlrc",
+                        "--no-password",
+                        "--tuples-only",
+                        "--no-align",
+                        "--output=" + result,
+                        "--command=" + SETTINGS,
+                        "--dbname=" + server.toolConnection("") + " client_encoding=UTF8"));
+        Map<String, String> settings = new TreeMap<>();
+        ApiJson.parse(Files.readString(result))
+                .properties()
+                .forEach(it -> settings.put(it.getKey(), it.getValue().asText()));
+        findings.warnFor(
+                source.column(
+                        """
+                SELECT DISTINCT option_name FROM pg_db_role_setting, pg_options_to_table(setconfig)
+                WHERE (setdatabase, setrole) = ((SELECT oid FROM pg_database WHERE datname = current_database()), 0)
+                  AND lower(option_name) <> ALL (SELECT lower(unnest(%s))) ORDER BY 1
+                """
+                                .formatted(CopyScope.array(List.copyOf(settings.keySet())))),
+                "settings",
+                "these settings of the database are not copied",
+                "if they are needed, set them with ALTER DATABASE after the import");
+        return settings;
+    }
+
+    ImportPlan measured(ImportPlan plan) throws SqlFailure {
+        SqlRow sizes =
+                source.row(
+                        "SELECT count(*), coalesce(sum(pg_table_size(oid)), 0), coalesce(sum(pg_total_relation_size(oid)), 0) FROM (%s) AS t"
+                                .formatted(CopiedTables.in(plan.scope())));
+        return plan.withTables((int) sizes.number(1))
+                .withTableBytes(sizes.number(2))
+                .withSourceBytes(sizes.number(3));
+    }
+
+    /// Fails unless the login can read every row.
+    void readability(CopyScope scope) throws SqlFailure {
+        String relations =
+                "FROM pg_class AS c WHERE relkind IN ('r', 'p', 'm', 'S') AND " + scope.relations();
+        findings.failFor(
+                source.rows(
+                        "SELECT c.oid::regclass::text, format('GRANT %s TO %I;', relowner::regrole, session_user) "
+                                + relations
+                                + " AND NOT (has_schema_privilege(relnamespace, 'USAGE') AND has_table_privilege(c.oid, 'SELECT')) ORDER BY 1"
+                                + CheckFindings.LIMIT),
+                "privileges",
+                "the login cannot read",
+                "leave their schemas out with --exclude-schema, or run in the source: %s");
+        findings.failFor(
+                source.rows(
+                        "SELECT c.oid::regclass::text, format('ALTER ROLE %I BYPASSRLS;', session_user) "
+                                + relations
+                                + " AND relrowsecurity AND row_security_active(c.oid) ORDER BY 1"
+                                + CheckFindings.LIMIT),
+                "privileges",
+                "row-level security would hide rows from the login in",
+                "run ALTER TABLE ... NO FORCE ROW LEVEL SECURITY and log in as the owner, or run in the source: %s");
+    }
+
+    /// Returns why the login can create neither a publication nor triggers, or null if it can.
+    Diagnosis.@Nullable DoctorFinding ownershipObstacle(CopyScope scope) throws SqlFailure {
+        if (source.row("SELECT pg_is_in_recovery()").isTrue(1)) {
+            return new Diagnosis.DoctorFinding(
+                    Diagnosis.Grade.WARN,
+                    "source",
+                    "it is a standby",
+                    "use the URL of the primary");
+        }
+        List<String> grants =
+                source.column(
+                        """
+                SELECT format('GRANT %%s TO %%I;', relowner::regrole, session_user) FROM (%s) AS t WHERE NOT pg_has_role(relowner, 'USAGE')
+                UNION SELECT format('GRANT CREATE ON DATABASE %%I TO %%I;', current_database(), session_user) WHERE NOT has_database_privilege(current_database(), 'CREATE') ORDER BY 1
+                """
+                                .formatted(WriteBlock.tables(scope)));
+        return grants.isEmpty()
+                ? null
+                : new Diagnosis.DoctorFinding(
+                        Diagnosis.Grade.WARN,
+                        "privileges",
+                        "the login does not own all tables, or cannot create a schema, so it can neither publish the tables nor stop writes",
+                        "run in the source: " + String.join(" ", grants));
+    }
+
+    /// Names what no import copies.
+    void leftOut(CopyScope scope) throws SqlFailure {
+        String relations = "FROM pg_class AS c WHERE " + scope.relations();
+        findings.diagnosis()
+                .ok(
+                        "roles",
+                        "all objects get the owner of the new database; roles, passwords and privileges are not copied");
+        findings.warnFor(
+                source.column(
+                        "SELECT DISTINCT coalesce(nullif(grantee, 0)::regrole::text, 'PUBLIC') FROM (SELECT relowner, (aclexplode(relacl)).grantee %s AND cardinality(relacl) > 0) AS t WHERE grantee <> relowner ORDER BY 1"
+                                        .formatted(relations)
+                                + CheckFindings.LIMIT),
+                "roles",
+                "these have privileges on tables in the source",
+                "give each application its own logins with tamada db attach");
+        findings.warnOfRowSecurity(
+                source.column(
+                        "SELECT c.oid::regclass::text %s AND relrowsecurity AND NOT relforcerowsecurity ORDER BY 1"
+                                        .formatted(relations)
+                                + CheckFindings.LIMIT));
+        findings.warnFor(
+                source.column(
+                        """
+                SELECT 'event trigger ' || evtname FROM pg_event_trigger AS t JOIN pg_proc AS p ON p.oid = evtfoid
+                WHERE pronamespace IN (SELECT oid FROM pg_namespace WHERE %s) AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = t.tableoid AND objid = t.oid AND deptype = 'e')
+                UNION ALL SELECT 'publication ' || pubname FROM pg_publication WHERE pubname !~ '^%s'
+                UNION ALL SELECT 'subscription ' || subname FROM pg_subscription WHERE subdbid = (SELECT oid FROM pg_database WHERE datname = current_database())
+                UNION ALL SELECT DISTINCT 'security labels of ' || provider FROM pg_seclabel ORDER BY 1
+                """
+                                .formatted(scope.schemas(), CopyScope.IMPORT_PREFIX)),
+                "objects",
+                "these are not copied",
+                "if they are needed, create them after the import");
+        findings.warnFor(
+                source.column(
+                        "SELECT nspname FROM pg_namespace WHERE nspname ~ '^%s' ORDER BY 1"
+                                .formatted(CopyScope.IMPORT_PREFIX)),
+                "source",
+                "it has objects of other imports, which may reject writes",
+                "if those have ended, drop the schemas with CASCADE, and the slots and publications of the same names");
+    }
+}

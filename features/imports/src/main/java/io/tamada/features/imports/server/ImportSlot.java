@@ -1,0 +1,162 @@
+package io.tamada.features.imports.server;
+
+import io.tamada.features.imports.model.ImportFailure;
+import io.tamada.features.imports.model.ImportPlan;
+import io.tamada.features.logical.AcceptedDifferences;
+import io.tamada.features.logical.CopiedTables;
+import io.tamada.features.logical.CopyProgress;
+import io.tamada.postgres.sql.SqlCursor;
+import io.tamada.postgres.sql.SqlFailure;
+import io.tamada.postgres.sql.SqlSession;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// The publication and the replication slot of an import.
+///
+/// @param source a session in the source.
+public record ImportSlot(ImportPlan plan, SqlSession source) {
+
+    private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+    private static final String OBJECT_IN_USE = "55006";
+
+    /// @param confirmed the position up to which the target has confirmed the changes.
+    public record SlotUsage(long retainedBytes, long lagBytes, String confirmed) {}
+
+    /// Publishes the tables. A table without a replica identity would reject `UPDATE` and `DELETE`
+    /// from then on, so it is never among them.
+    public void publish() throws SqlFailure, InterruptedException {
+        CopyProgress progress = plan.scope().progress();
+        source.execute(
+                "%s; CREATE PUBLICATION %s FOR TABLE ONLY %s"
+                        .formatted(progress.definition(), plan.name(), progress.marks()));
+        AcceptedDifferences accepted = plan.differences(List.of());
+        try (var cursor =
+                new SqlCursor(
+                        source,
+                        "SELECT name FROM (%s) AS t WHERE relpersistence = 'p' AND has_identity AND NOT is_member"
+                                .formatted(CopiedTables.in(plan.scope())))) {
+            for (var rows = cursor.fetch(); !rows.isEmpty(); rows = cursor.fetch()) {
+                List<String> tables =
+                        rows.stream()
+                                .map(row -> row.text(1))
+                                .filter(
+                                        table ->
+                                                !accepted.has(
+                                                        plan.differenceOf(
+                                                                "rows of table " + table)))
+                                .toList();
+                if (!tables.isEmpty()) {
+                    var _ =
+                            source.runInterruptibly(
+                                    "ALTER PUBLICATION %s ADD TABLE ONLY %s"
+                                            .formatted(
+                                                    plan.name(), String.join(", ONLY ", tables)));
+                }
+            }
+        }
+    }
+
+    /// Takes the tables out of the publication that have lost their replica identity, and returns
+    /// their names.
+    public List<String> withdrawKeyless() throws SqlFailure {
+        List<String> tables =
+                source.column(
+                        "SELECT name FROM (%s) AS t WHERE NOT has_identity AND oid IN (SELECT prrelid FROM pg_publication_rel JOIN pg_publication AS p ON p.oid = prpubid WHERE pubname = '%s')"
+                                .formatted(CopiedTables.in(plan.scope()), plan.name()));
+        for (String table : tables) {
+            source.execute(
+                    "SET LOCAL lock_timeout = '5s'; ALTER PUBLICATION %s DROP TABLE ONLY %s"
+                            .formatted(plan.name(), table));
+        }
+        return tables;
+    }
+
+    /// Creates the slot, and returns its snapshot, which is valid until the next statement of the
+    /// session. This waits for the transactions that are writing.
+    ///
+    /// @param replication a replication session.
+    public String create(SqlSession replication) throws SqlFailure, InterruptedException {
+        return Objects.requireNonNull(
+                replication.runInterruptibly(
+                        "CREATE_REPLICATION_SLOT %s LOGICAL pgoutput EXPORT_SNAPSHOT"
+                                .formatted(plan.name()),
+                        3));
+    }
+
+    /// Returns null if the slot does not exist, or has lost WAL.
+    public @Nullable SlotUsage usage() throws SqlFailure {
+        return source
+                .rows(
+                        """
+                SELECT greatest(pg_current_wal_lsn() - restart_lsn, 0)::bigint, greatest(pg_current_wal_lsn() - confirmed_flush_lsn, 0)::bigint, coalesce(confirmed_flush_lsn::text, '')
+                FROM pg_replication_slots AS s WHERE slot_name = ? AND restart_lsn IS NOT NULL AND to_jsonb(s) ->> 'wal_status' IS DISTINCT FROM 'lost'
+                """,
+                        plan.name())
+                .stream()
+                .map(row -> new SlotUsage(row.number(1), row.number(2), row.text(3)))
+                .findFirst()
+                .orElse(null);
+    }
+
+    public SlotUsage require() throws SqlFailure, ImportFailure {
+        SlotUsage usage = usage();
+        if (usage == null) {
+            throw new ImportFailure(
+                    "The source no longer has the slot %s, so changes would be missing. The slot has reached --max-wal or max_slot_wal_keep_size, was lost in a failover of the source, or was dropped by another program. Start the import again."
+                            .formatted(plan.name()));
+        }
+        return usage;
+    }
+
+    /// Whether the slot or the publication exists.
+    public boolean exists() throws SqlFailure {
+        return !source.rows(
+                        "SELECT FROM pg_replication_slots WHERE slot_name = ? UNION ALL SELECT FROM pg_publication WHERE pubname = ?",
+                        plan.name(),
+                        plan.name())
+                .isEmpty();
+    }
+
+    /// Drops the slot, even while the subscription keeps connecting to it.
+    public void drop() throws SqlFailure, InterruptedException {
+        long endNanos = System.nanoTime() + EXIT_TIMEOUT.toNanos();
+        String slot = "FROM pg_replication_slots WHERE slot_name = '%s'".formatted(plan.name());
+        while (true) {
+            try {
+                source.execute("SELECT pg_terminate_backend(active_pid) " + slot);
+                source.execute("SELECT pg_drop_replication_slot(slot_name) " + slot);
+                return;
+            } catch (SqlFailure failure) {
+                if (!failure.state().equals(OBJECT_IN_USE) || System.nanoTime() - endNanos > 0) {
+                    throw failure;
+                }
+                Thread.sleep(POLL_INTERVAL);
+            }
+        }
+    }
+
+    /// Lets the source accept writes, and removes everything that the import has created.
+    public void removeAll() throws IOException, SqlFailure, InterruptedException {
+        var block = new WriteBlock(plan, source);
+        block.open(block.current());
+        remove();
+        block.remove();
+        source.execute(plan.reopening());
+    }
+
+    /// Ends the other sessions of the import, which an agent that was killed can have left behind,
+    /// and removes the slot and the publication.
+    public void remove() throws SqlFailure, InterruptedException {
+        source.execute(
+                "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = '%s' AND usename = session_user AND pid <> pg_backend_pid()"
+                        .formatted(plan.name()));
+        if (plan.replicates()) {
+            drop();
+            source.execute("DROP PUBLICATION IF EXISTS " + plan.name());
+        }
+    }
+}

@@ -1,0 +1,137 @@
+package io.tamada.features.imports.server;
+
+import static io.tamada.postgres.sql.SqlSession.identifier;
+import static io.tamada.postgres.sql.SqlSession.literal;
+
+import io.tamada.command.ShellWord;
+import io.tamada.features.imports.model.ImportFailure;
+import io.tamada.features.imports.model.ImportPlan;
+import io.tamada.features.imports.model.SourceExtension;
+import io.tamada.features.logical.RowReplication;
+import io.tamada.postgres.sql.SqlFailure;
+import io.tamada.postgres.sql.SqlSession;
+import java.util.Map;
+
+/// Prepares the new database for a restore, and completes it afterward. The superuser's statements
+/// contain text of the source only as quoted names and values, and read none of its tables.
+public record TargetSchema(ImportPlan plan) {
+
+    /// A restore and a replication worker call functions with an empty search path, so each
+    /// function gets one for the time of the import. The name of the import at its end marks it.
+    private String searchPaths(String condition) {
+        return """
+                UPDATE pg_proc SET proconfig = array_append(proconfig, format('search_path=%%s, %%s, %s', %s, pronamespace::regnamespace))
+                WHERE %s AND prosqlbody IS NULL AND prolang NOT IN (SELECT oid FROM pg_language WHERE lanname IN ('c', 'internal'))
+                  AND NOT EXISTS (SELECT FROM unnest(proconfig) AS c WHERE c ~ '^search_path=')"""
+                .formatted(plan.name(), literal(plan.searchPath()), condition);
+    }
+
+    /// Installs the extensions while the database has no code of the source yet.
+    public void prepare(SqlSession superuser, String owner)
+            throws SqlFailure, ImportFailure, InterruptedException {
+        for (SourceExtension extension : plan.extensions()) {
+            try {
+                if (!extension.schema().equals("pg_catalog")) {
+                    superuser.execute(
+                            "CREATE SCHEMA IF NOT EXISTS %s AUTHORIZATION %s"
+                                    .formatted(identifier(extension.schema()), identifier(owner)));
+                }
+                var _ =
+                        superuser.runInterruptibly(
+                                "CREATE EXTENSION IF NOT EXISTS %s SCHEMA %s"
+                                        .formatted(
+                                                identifier(extension.name()),
+                                                identifier(extension.schema())));
+            } catch (SqlFailure failure) {
+                if (failure.state().matches("|08...|57...")) {
+                    throw failure;
+                }
+                throw new ImportFailure(
+                        "The extension %s cannot be installed here: %s. To leave it out, use --accept %s."
+                                .formatted(
+                                        extension.name(),
+                                        ForeignServer.reason(failure),
+                                        ShellWord.of(
+                                                plan.differenceOf(
+                                                        "extension " + extension.name()))));
+            }
+        }
+        // The worker of a preloaded extension could run the rows of its tables as a superuser.
+        for (String grant :
+                superuser.column(
+                        """
+                SELECT format('GRANT %s ON %s TO %I; GRANT USAGE ON SCHEMA %s TO %3$I', CASE relkind WHEN 'S' THEN 'ALL' ELSE 'SELECT, INSERT, UPDATE, DELETE' END,
+                  c.oid::regclass, ?::text, relnamespace::regnamespace)
+                FROM pg_extension JOIN pg_class AS c ON c.oid = ANY (extconfig) WHERE strpos(current_setting('shared_preload_libraries'), extname) = 0
+                """,
+                        owner)) {
+            superuser.execute(grant);
+        }
+        superuser.execute(
+                searchPaths(
+                        "oid >= 16384 AND NOT prosecdef AND pronamespace <> 'pg_catalog'::regnamespace"));
+        // The source's functions run as the owner of the subscription, who could make it connect to
+        // any server.
+        String body =
+                """
+                BEGIN
+                  IF tg_event = 'ddl_command_end' THEN
+                    %s;
+                  ELSIF session_user <> current_user THEN
+                    RAISE insufficient_privilege;
+                  END IF;
+                END"""
+                        .formatted(
+                                searchPaths(
+                                        "oid IN (SELECT objid FROM pg_event_trigger_ddl_commands())"));
+        superuser.execute(
+                """
+                CREATE FUNCTION pg_catalog.%1$s() RETURNS event_trigger LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS %2$s;
+                CREATE EVENT TRIGGER %1$s_function ON ddl_command_end WHEN tag IN ('CREATE FUNCTION') EXECUTE FUNCTION pg_catalog.%1$s();
+                CREATE EVENT TRIGGER %1$s_subscription ON ddl_command_start WHEN tag IN ('ALTER SUBSCRIPTION', 'DROP SUBSCRIPTION') EXECUTE FUNCTION pg_catalog.%1$s();
+                ALTER EVENT TRIGGER %1$s_subscription ENABLE ALWAYS
+                """
+                        .formatted(plan.name(), literal(body)));
+    }
+
+    /// Ends the replication, and removes what [#prepare] has added. This can be repeated.
+    public void complete(SqlSession superuser, SqlSession owner) throws SqlFailure {
+        if (!superuser
+                .rows("SELECT FROM pg_subscription WHERE subname = ?", plan.name())
+                .isEmpty()) {
+            for (String statement : RowReplication.detachment(plan.name())) {
+                superuser.execute(statement);
+            }
+        }
+        superuser.execute(
+                """
+                DROP FUNCTION IF EXISTS pg_catalog.%1$s() CASCADE;
+                UPDATE pg_proc SET proconfig = nullif(ARRAY(SELECT c FROM unnest(proconfig) AS c WHERE c !~ '%1$s$'), '{}') WHERE proconfig::text ~ '%1$s'
+                """
+                        .formatted(plan.name()));
+        // Without the privileges of the source, a read-only login could write through these
+        // functions.
+        owner.execute(
+                """
+                DO $$ DECLARE routine regprocedure; BEGIN
+                  FOR routine IN SELECT oid FROM pg_proc WHERE prosecdef AND provolatile = 'v' AND pg_get_userbyid(proowner) = current_user LOOP
+                    EXECUTE format('REVOKE EXECUTE ON ROUTINE %s FROM PUBLIC', routine);
+                  END LOOP;
+                END $$""");
+        applySettings(owner);
+    }
+
+    /// `FROM CURRENT` keeps a list as it is. Each value is in effect only within one request,
+    /// because the driver refuses some.
+    public void applySettings(SqlSession owner) throws SqlFailure {
+        for (Map.Entry<String, String> setting : plan.settings().entrySet()) {
+            owner.execute(
+                    "SELECT pg_catalog.set_config(%s, %s, true); ALTER DATABASE %s SET %s FROM CURRENT"
+                            .formatted(
+                                    literal(setting.getKey()),
+                                    literal(setting.getValue()),
+                                    identifier(plan.database()),
+                                    identifier(setting.getKey())));
+        }
+    }
+}
