@@ -7,7 +7,7 @@ import io.tamada.command.OperatorCommand;
 import io.tamada.command.ReadableUnits;
 import io.tamada.core.text.Quoting;
 import io.tamada.features.databases.shared.DatabaseNames;
-import io.tamada.features.databases.shared.LeaderRequests;
+import io.tamada.features.databases.shared.LeaderClient;
 import io.tamada.features.imports.command.SourceOptions.PreparedRequest;
 import io.tamada.features.imports.dump.UploadedDump;
 import io.tamada.features.imports.model.ImportAssessment;
@@ -46,7 +46,7 @@ final class ImportClient {
     /// A command does not wait longer for a source that cannot be cleaned up.
     private static final Duration CLEANUP_TIMEOUT = Duration.ofMinutes(1);
 
-    private final LeaderRequests leader;
+    private final LeaderClient leader;
     private final String name;
     private final Consumer<String> progress;
     private final Set<String> printedProblems = new HashSet<>();
@@ -56,7 +56,7 @@ final class ImportClient {
     /// @param progress receives lines for people.
     ImportClient(DcsOptions options, String name, Consumer<String> progress)
             throws CommandException {
-        this.leader = new LeaderRequests(options);
+        this.leader = new LeaderClient(options);
         this.name = DatabaseNames.checked(name);
         this.progress = progress;
     }
@@ -223,8 +223,7 @@ final class ImportClient {
     }
 
     /// Prints the variables as soon as the database is open, and then waits for the end.
-    void conclude(
-            ImportStatus status, OperatorCommand command, LeaderRequests.VariablesOptions form)
+    void conclude(ImportStatus status, OperatorCommand command, LeaderClient.VariablesOptions form)
             throws CommandException, InterruptedException {
         if (status.state() != ImportState.OPEN && status.state() != ImportState.FINISHED) {
             throw new CommandException(

@@ -7,7 +7,7 @@ import io.tamada.command.DocumentFormatOption;
 import io.tamada.command.GroupedAs;
 import io.tamada.command.Prompter;
 import io.tamada.command.YesOption;
-import io.tamada.features.databases.shared.LeaderRequests;
+import io.tamada.features.databases.shared.LeaderClient;
 import io.tamada.features.imports.command.SourceOptions.PreparedRequest;
 import io.tamada.features.imports.model.ImportAssessment;
 import io.tamada.features.imports.model.ImportMethod;
@@ -58,8 +58,7 @@ public final class ImportCommand extends DcsSubcommand {
     @Mixin private DryRunOption dryRun = new DryRunOption();
     @Mixin private NoWaitOption noWait = new NoWaitOption();
 
-    @Mixin
-    private LeaderRequests.VariablesOptions variables = new LeaderRequests.VariablesOptions();
+    @Mixin private LeaderClient.VariablesOptions variables = new LeaderClient.VariablesOptions();
 
     @Override
     public void run(DcsOptions options) throws CommandException, IOException, InterruptedException {

@@ -7,7 +7,7 @@ import io.tamada.command.DcsSubcommand;
 import io.tamada.command.DocumentFormatOption;
 import io.tamada.command.YesOption;
 import io.tamada.core.text.Quoting;
-import io.tamada.features.databases.shared.LeaderRequests;
+import io.tamada.features.databases.shared.LeaderClient;
 import io.tamada.features.imports.model.ImportMethod;
 import io.tamada.features.imports.model.ImportState;
 import io.tamada.features.imports.model.ImportStatus;
@@ -54,7 +54,7 @@ final class ImportFollowUps {
                 return;
             }
             List<ImportStatus> all =
-                    new LeaderRequests(options)
+                    new LeaderClient(options)
                             .send("GET", ImportStatus.PATH, null, ImportStatus.ImportList.class)
                             .imports();
             print(
@@ -98,7 +98,7 @@ final class ImportFollowUps {
         @Mixin private YesOption yes = new YesOption();
 
         @Mixin
-        private LeaderRequests.VariablesOptions variables = new LeaderRequests.VariablesOptions();
+        private LeaderClient.VariablesOptions variables = new LeaderClient.VariablesOptions();
 
         @Override
         public void run(DcsOptions options) throws CommandException, InterruptedException {
@@ -136,7 +136,7 @@ final class ImportFollowUps {
                 }
                 ImportStatus status =
                         client.follow(
-                                LeaderRequests.valueOf(result),
+                                LeaderClient.valueOf(result),
                                 ImportState.OPEN,
                                 ImportState.IN_STEP,
                                 ImportState.CATCHING_UP,
@@ -176,7 +176,7 @@ final class ImportFollowUps {
         public void run(DcsOptions options) throws CommandException, InterruptedException {
             var client = new ImportClient(options, name, this::printLine);
             ImportStatus status =
-                    LeaderRequests.valueOf(
+                    LeaderClient.valueOf(
                             client.request(
                                     "/cancel",
                                     new ImportStatus.CancelImportRequest(forgetsSource)));

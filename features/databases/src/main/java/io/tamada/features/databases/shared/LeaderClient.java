@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 
 /// Sends the requests of a command to the leader, as the subcommands of `tamada db` do.
-public final class LeaderRequests {
+public final class LeaderClient {
 
     private final DcsOptions options;
     private final DatabaseClient client;
@@ -20,7 +20,7 @@ public final class LeaderRequests {
         @Mixin private VariablesPrinter printer = new VariablesPrinter();
     }
 
-    public LeaderRequests(DcsOptions options) throws CommandException {
+    public LeaderClient(DcsOptions options) throws CommandException {
         this.options = options;
         this.client = new DatabaseClient(options, null);
     }
