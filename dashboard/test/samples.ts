@@ -24,6 +24,20 @@ export const SHOP: Api.Database = {
   copy: false,
 };
 
+export const IMPORT: Api.Import = {
+  database: "crm",
+  source: "legacy.example:5432/crm",
+  method: "logical",
+  operation: "import-1",
+  state: "restoring",
+  message: "",
+  problems: [],
+  progress: { tables: 12, total_tables: 40, bytes: 3 * GIB, total_bytes: 12 * GIB, remaining_seconds: 540 },
+  lag_bytes: 48 * MIB,
+  retained_wal_bytes: 64 * MIB,
+  cleanup: "",
+};
+
 const LOGIN = { variable: "DATABASE_URL", read_only: false, clients: [] };
 
 export const SHOP_DETAILS: Api.DatabaseDetails = {
@@ -342,6 +356,7 @@ export const DOCUMENTS: Record<string, object> = {
   "/v1/config/history": HISTORY,
   "/v1/config/schema": { settings: SETTINGS },
   "/v1/databases": { databases: [SHOP] },
+  "/v1/imports": { imports: [] },
   "/v1/logs": LOG,
   "/v1/metrics/history": METRICS,
   "/v1/operations": { operations: [] },

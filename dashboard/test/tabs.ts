@@ -20,7 +20,19 @@ import {
   see,
   watchForErrors,
 } from "./pages";
-import { ago, costOf, EXPANSIONS, FAILING_OVER, HIGH_AVAILABILITY, LOG, OPERATION, TOPOLOGY } from "./samples";
+import {
+  ago,
+  costOf,
+  EXPANSIONS,
+  FAILING_OVER,
+  HIGH_AVAILABILITY,
+  IMPORT,
+  LOG,
+  OPERATION,
+  SHOP,
+  SHOP_DETAILS,
+  TOPOLOGY,
+} from "./samples";
 
 type Response = [number, object];
 
@@ -158,6 +170,69 @@ async function checkQueries() {
   await see(page, "an excerpt of the log");
 }
 
+async function checkImports() {
+  const importing: Api.Database = { ...SHOP, name: "crm", owner: "crm_owner", state: "importing", applications: [] };
+  const report = (...imports: Api.Import[]) => {
+    responses["/v1/imports"] = [200, { imports }];
+  };
+  const crm = card(page, "Import of crm");
+  const figures = async () => (await crm.locator("dl").innerText()).replace(/\s+/g, " ");
+  responses = {
+    "/v1/databases": [200, { databases: [importing, SHOP] }],
+    "/v1/databases/crm": [200, { ...SHOP_DETAILS, database: importing }],
+  };
+  report(
+    { ...IMPORT, problems: [HOSTILE] },
+    { ...IMPORT, database: "blog", state: "failed", message: "The source has refused the login." },
+    { ...IMPORT, database: "shop", state: "failed" },
+    { ...IMPORT, database: "wiki", state: "cancelled" },
+  );
+  await visit("databases");
+  await see(page, "It is being imported.");
+  await see(page, "Source: legacy.example:5432/crm");
+  assert.equal(
+    await figures(),
+    "Method logical State restoring Tables 12 of 40 Data 3 GiB of 12 GiB " +
+      "Lag 48 MiB Retained WAL 64 MiB Remaining time about 9 min",
+  );
+  assert.equal(await crm.getByRole("progressbar").evaluate((bar: HTMLProgressElement) => bar.position), 0.25);
+  assert.equal(await crm.getByRole("status").innerText(), HOSTILE);
+  assert.deepEqual(await page.getByRole("alert").allInnerTexts(), [
+    "The import of blog from legacy.example:5432/crm has failed. The source has refused the login.",
+  ]);
+  assert.equal(await page.getByText(/wiki|import finish/).count(), 0);
+  assert.equal(await page.getByRole("row", { name: "crm" }).getByRole("button").count(), 0);
+  await lookInAllModes("imports");
+
+  await visit("databases/crm");
+  await card(page, "Logins").waitFor();
+  assert.equal(await page.getByRole("button", { name: "Actions: crm" }).or(card(page, "Connect")).count(), 0);
+
+  report({ ...IMPORT, progress: { tables: 1, total_tables: 40, bytes: 1024, total_bytes: 0 } });
+  await visit("databases");
+  assert.match(await figures(), /Data 1 KiB Lag 48 MiB Retained WAL 64 MiB$/);
+  assert.equal(await crm.getByRole("progressbar").count(), 0);
+
+  report({ ...IMPORT, state: "in_step", progress: undefined, lag_bytes: 0 });
+  await see(page, "tamada db import finish crm");
+  assert.match(await figures(), /State in step Lag 0 B/);
+  await look(page, "imports-in-step");
+
+  responses["/v1/imports"] = [503, { detail: "The member db1 is not responding." }];
+  await see(page, "The progress below is out of date.");
+  responses["/v1/imports"] = [404, { detail: "There is no such endpoint." }];
+  await crm.waitFor({ state: "detached" });
+  assert.equal(await page.locator(".notice").count(), 0);
+
+  responses["/v1/databases"] = [200, { databases: [{ ...importing, state: "ready" }] }];
+  report({ ...IMPORT, state: "finished" });
+  await page.getByRole("button", { name: "Connect to crm" }).waitFor();
+  assert.equal(await crm.count(), 0);
+
+  await openTab(page, "Metrics");
+  await assert.rejects(page.waitForRequest("**/v1/imports", { timeout: 3000 }), "another tab polls the imports");
+}
+
 async function checkSettings() {
   const preview: Api.ConfigPreview = {
     changes: [{ key: "postgresql.parameters.max_connections", from: 100, to: 200, needs_restart: true }],
@@ -292,6 +367,7 @@ try {
     checkKeyboardAndShell,
     checkMetrics,
     checkQueries,
+    checkImports,
     checkSettings,
     checkScale,
     checkFailover,

@@ -134,6 +134,7 @@ function AttachForm({ name }: { name: string }) {
 export function DatabaseMenu({ database, rotating, text }: { database: Database; rotating?: boolean; text?: string }) {
   const { open } = useConsole();
   const { name, state, drop_at, applications } = database;
+  if (state === "importing") return null;
   const item = (text: string, action: (cluster: Overview) => Action, destructive = false) => (
     <MenuItem
       key={text}

@@ -11,9 +11,11 @@ import { Card, Mark, Notice, Page, Pending, Time } from "../ui/parts";
 import { type Column, Table } from "../ui/table";
 import { CreateForm, DatabaseMenu, databasePath } from "./actions";
 import { Connect } from "./connect";
+import { Imports } from "./imports";
 
 const STATES: Record<string, string> = {
   creating: "Its creation has not finished. Create it again.",
+  importing: "It is being imported. Applications cannot connect to it yet.",
   missing: "It was dropped with SQL. Drop it here too, to remove its logins.",
   unmanaged: "Tamada does not manage it. To add logins, adopt it.",
 };
@@ -159,6 +161,7 @@ function AllDatabases() {
   return (
     <Page title="Databases" actions={actions}>
       <Private reason="The names and the connection strings of the databases are private.">
+        <Imports databases={value?.databases} />
         {(error || !value) && <Pending error={error} />}
         {value && (
           <div class="card">
