@@ -28,6 +28,7 @@ public final class Bench {
                     + "       bench --idle-load asynchronous|heartbeats\n"
                     + "       bench --needless-takeovers MINUTES\n"
                     + "       bench --databases COUNT\n"
+                    + "       bench --import GIGABYTES\n"
                     + "       bench --clusters [ROUNDS]\n"
                     + "       bench --topology GIGABYTES\n"
                     + "       bench --upgrade GIGABYTES TABLES\n"
@@ -127,6 +128,10 @@ public final class Bench {
         }
         if (arguments.length == 2 && arguments[0].equals("--needless-takeovers")) {
             NeedlessTakeovers.run(Duration.ofMinutes(Long.parseLong(arguments[1])));
+            return;
+        }
+        if (arguments.length == 2 && arguments[0].equals("--import")) {
+            ImportSpeed.run(Double.parseDouble(arguments[1]));
             return;
         }
         if (arguments.length == 2 && arguments[0].equals("--databases")) {

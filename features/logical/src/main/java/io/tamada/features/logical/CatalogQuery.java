@@ -103,7 +103,7 @@ final class CatalogQuery {
     }
 
     private static String excludedFromImport(SqlSession source, CopyScope scope) throws SqlFailure {
-        var pattern = new StringBuilder(EXCLUDED + "|(^| )" + CopyScope.IMPORT_PREFIX);
+        var pattern = new StringBuilder(EXCLUDED + "|(^|[ .])" + CopyScope.IMPORT_PREFIX);
         for (String schema :
                 source.column(
                         "SELECT quote_ident(unnest(%s))"

@@ -1,0 +1,146 @@
+package io.tamada.chaos.bench;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.chaos.cluster.Await;
+import io.tamada.chaos.cluster.HostedServer;
+import io.tamada.chaos.cluster.ImportedShop;
+import io.tamada.chaos.cluster.Launched;
+import io.tamada.chaos.cluster.SetupNodes;
+import io.tamada.chaos.cluster.TestBinaries;
+import io.tamada.postgres.server.Sessions;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.regex.Pattern;
+
+/// Compares both methods of `tamada db import` with `pg_dump -j 2` and `pg_restore -j 2`, and
+/// measures how long writes stop.
+final class ImportSpeed {
+
+    private static final Duration TIMEOUT = Duration.ofHours(3);
+    private static final int TABLES = 8;
+
+    /// A row takes about this much space, with its two indexes.
+    private static final int ROW_BYTES = 300;
+
+    private final SetupNodes nodes;
+    private final HostedServer source;
+
+    private ImportSpeed(SetupNodes nodes, HostedServer source) {
+        this.nodes = nodes;
+        this.source = source;
+    }
+
+    static void run(double gigabytes) {
+        try (var nodes = new SetupNodes();
+                var source = new HostedServer(TestBinaries.POSTGRES)) {
+            var _ = nodes.first("");
+            new ImportSpeed(nodes, source).measure(gigabytes);
+        } catch (IOException | SQLException failure) {
+            throw new IllegalStateException(failure);
+        }
+    }
+
+    private void measure(double gigabytes) throws SQLException {
+        String from =
+                " --from '%s'"
+                        .formatted(
+                                source.createDatabase(
+                                        "shop",
+                                        "CREATE TABLE orders (id bigserial PRIMARY KEY, note text, price float8)"));
+        for (int table = 0; table < TABLES; table++) {
+            source.execute(
+                    "shop",
+                    """
+                    CREATE TABLE t%1$d AS SELECT id::bigint, (random() * 1e6)::int AS customer, now() - id * interval '1 s' AS placed, (random() * 1000)::numeric(10, 2) AS total,
+                      md5(id::text) || repeat(' lorem ipsum', 11) || md5(random()::text) AS body FROM generate_series(1, %2$d) AS id;
+                    ALTER TABLE t%1$d ADD PRIMARY KEY (id); CREATE INDEX ON t%1$d (customer)
+                    """
+                            .formatted(
+                                    table, (long) (gigabytes * (1L << 30) / ROW_BYTES / TABLES)));
+        }
+        source.execute("shop", "VACUUM");
+        System.out.println(
+                "source: "
+                        + source.administer(
+                                "shop", "SELECT pg_size_pretty(pg_database_size('shop'))"));
+        // This creates the secret store.
+        var _ = nodes.run("tamada -c db1.yml db create manual");
+        String target =
+                nodes.run("tamada -c db1.yml db url manual").lastLine().replaceFirst("\\?.*", "");
+        double byHand =
+                seconds(
+                        "pg_dump -Fd -j 2 -f manual %s && pg_restore -j 2 --no-owner --no-privileges --no-comments -d %s manual"
+                                .formatted(source.applicationUrl("shop"), target));
+        report("pg_dump -j 2 and pg_restore -j 2", byHand, byHand);
+        var _ = nodes.run("rm -r manual");
+        drop("manual");
+        report(
+                "import by dump (target: 1.2 times)",
+                seconds("tamada -c db1.yml db import dumped --jobs 2 --method dump --yes" + from),
+                byHand);
+        drop("dumped");
+        source.administer(
+                "shop",
+                "DROP SCHEMA %s CASCADE"
+                        .formatted(
+                                source.administer(
+                                        "shop",
+                                        "SELECT nspname FROM pg_namespace WHERE nspname ~ '^tamada'")));
+        try (var shop = new ImportedShop(source, "shop")) {
+            report(
+                    "import by replication (target: 2 times)",
+                    seconds("tamada -c db1.yml db import shop --jobs 2" + from),
+                    byHand);
+            measurePause(shop);
+        }
+        System.out.printf(Locale.ROOT, "agent: %.0f MiB%n", Round.pssMib(nodes.agentPid(1)));
+    }
+
+    /// The application connects as soon as the command has printed the variables.
+    private void measurePause(ImportedShop shop) throws SQLException {
+        shop.awaitOrders();
+        Launched finish =
+                nodes.start("tamada -c db1.yml db import finish shop --yes --format jdbc");
+        Pattern url = Pattern.compile("JDBC_DATABASE_URL='(.*)'\n");
+        Await.until(
+                "the variables",
+                TIMEOUT,
+                () -> url.matcher(finish.output()).find() || !finish.isAlive(),
+                finish::output);
+        try (Connection imported =
+                DriverManager.getConnection(
+                        url.matcher(finish.output())
+                                .results()
+                                .findFirst()
+                                .orElseThrow(() -> new AssertionError(finish.output()))
+                                .group(1))) {
+            var _ = Sessions.one(imported, "INSERT INTO orders (note) VALUES ('new') RETURNING id");
+            System.out.printf(
+                    Locale.ROOT,
+                    "time without writes (target: 3 s): %.2f s%n",
+                    (System.nanoTime() - shop.lastNanos()) / 1e9);
+            shop.assertArrived(imported);
+        }
+        assertThat(finish.exitWithin(TIMEOUT)).as(finish.output()).isZero();
+    }
+
+    private void drop(String name) {
+        var _ = nodes.run("tamada -c db1.yml db drop %s --now --yes && sync".formatted(name));
+    }
+
+    private double seconds(String line) {
+        long startNanos = System.nanoTime();
+        Launched command = nodes.start(line);
+        assertThat(command.exitWithin(TIMEOUT)).as(command.output()).isZero();
+        return (System.nanoTime() - startNanos) / 1e9;
+    }
+
+    private static void report(String what, double seconds, double byHand) {
+        System.out.printf(Locale.ROOT, "%s: %.1f s, %.2f times%n", what, seconds, seconds / byHand);
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.tamada.features.imports.dump;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.tamada.features.imports.run;
+
+import org.jspecify.annotations.NullMarked;
