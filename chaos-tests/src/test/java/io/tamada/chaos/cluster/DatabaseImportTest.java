@@ -77,7 +77,7 @@ class DatabaseImportTest {
 
             String output = lab.finish("shop", shop, "--accept 'index public.later in shop'");
             assertThat(lab.db("psql shop -- -XAtc 'SHOW timezone' -c 'SHOW work_mem'"))
-                    .isEqualTo("Asia/Tbilisi\n7MB");
+                    .isEqualTo("<+04>-04\n7MB");
             assertThat(
                             lab.query(
                                     "shop",
@@ -202,6 +202,8 @@ class DatabaseImportTest {
             })
     void theOtherFormatsAreImported(String name, String command) throws Exception {
         lab.createShop("of_" + name);
+        // With --inserts, pg_dump plans a query with an empty search path.
+        lab.source.execute("of_" + name, "ALTER FUNCTION slug SET search_path = public");
         lab.nodes.run(command.replace("$URL", lab.source.applicationUrl("of_" + name)));
         lab.db("import %1$s --from %1$s".formatted(name));
         lab.assertImported(name, "of_" + name);
@@ -274,7 +276,8 @@ class DatabaseImportTest {
         lab.source.administer("stuck", wal.formatted(22));
         lab.awaitStatus("stuck", "State: *Failed");
         assertThat(lab.db("import status stuck")).contains("given up its slot");
-        lab.nodes.await("tamada -c db1.yml events | grep -c 'import of stuck' | grep -qx 2");
+        lab.nodes.await("tamada -c db1.yml events | grep 'import of stuck has failed'");
+        assertThat(lab.nodes.tamada(1, "events")).contains("import of stuck needs attention");
         lab.assertNothingLeft("stuck");
     }
 

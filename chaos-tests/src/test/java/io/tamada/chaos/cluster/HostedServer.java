@@ -52,7 +52,7 @@ public final class HostedServer implements AutoCloseable {
                 "host all rdsadmin 127.0.0.1/32 trust\nhostssl all all 127.0.0.1/32 md5\n");
         Files.writeString(
                 directory.resolve("data/postgresql.auto.conf"),
-                "port = %d\nunix_socket_directories = ''\nssl = on\nfsync = off\nwal_level = logical\ntimezone = 'Asia/Tbilisi'\n%s\n"
+                "port = %d\nunix_socket_directories = ''\nssl = on\nfsync = off\nwal_level = logical\ntimezone = '<+04>-04'\n%s\n"
                         .formatted(port, String.join("\n", settings)));
         start();
         administer(

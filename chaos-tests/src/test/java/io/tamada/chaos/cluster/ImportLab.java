@@ -29,9 +29,16 @@ final class ImportLab implements AutoCloseable {
 
     /// Creates the shop's database in the source, and writes its URL to the file `NAME.url`.
     void createShop(String name) throws IOException, SQLException {
+        // Since version 17, an index cannot be created with a function that needs the search path.
+        boolean needsSchemas =
+                Integer.parseInt(source.administer("postgres", "SHOW server_version_num"))
+                        >= 170_000;
+        String schema =
+                needsSchemas
+                        ? ImportedShop.SCHEMA.replace("SELECT folded(", "SELECT public.folded(")
+                        : ImportedShop.SCHEMA;
         Files.writeString(
-                nodes.place.resolve(name + ".url"),
-                source.createDatabase(name, ImportedShop.SCHEMA) + "\n");
+                nodes.place.resolve(name + ".url"), source.createDatabase(name, schema) + "\n");
     }
 
     String db(String arguments) {

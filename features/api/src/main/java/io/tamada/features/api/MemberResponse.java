@@ -19,7 +19,7 @@ public record MemberResponse(Member member, int status, String body) {
     /// Returns null unless the member knows the endpoint and has served the request.
     public <T> @Nullable T as(Class<T> type) {
         JsonNode json = ApiJson.parse(body);
-        return status == 200 && json.isObject() && !isStatusDocument(json)
+        return status / 100 == 2 && json.isObject() && !isStatusDocument(json)
                 ? ApiJson.MAPPER.convertValue(json, type)
                 : null;
     }

@@ -180,7 +180,7 @@ final class ImportsFeature implements Feature, OperationKindSource {
                 announce(
                         EventKind.IMPORT_FAILED,
                         "The import of %s has failed. %s"
-                                .formatted(plan.database(), operation.result()));
+                                .formatted(plan.database(), statusOf(operation).message()));
             }
         }
     }

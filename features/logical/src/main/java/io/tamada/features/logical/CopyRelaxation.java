@@ -28,16 +28,16 @@ public final class CopyRelaxation {
             SELECT p.oid::regprocedure::text AS signature, p.oid, proowner, pronamespace,
                 bool_or(classid = 'pg_rewrite'::regclass OR objid IN (SELECT indexrelid FROM pg_index)) AS is_maintained
             FROM pg_proc AS p JOIN pg_depend ON refclassid = 'pg_proc'::regclass AND refobjid = p.oid
-            WHERE prolang NOT IN (SELECT oid FROM pg_language WHERE lanname IN ('c', 'internal')) AND prosqlbody IS NULL
+            WHERE prolang NOT IN (SELECT oid FROM pg_language WHERE lanname IN ('c', 'internal')) AND to_jsonb(p) ->> 'prosqlbody' IS NULL
                 AND NOT EXISTS (SELECT FROM unnest(proconfig) AS c WHERE c ~ '^search_path=') AND pronamespace::regnamespace::text !~ '^pg_temp_'
                 AND CASE classid::regclass::text
                     WHEN 'pg_class' THEN true
                     WHEN 'pg_statistic_ext' THEN true
                     WHEN 'pg_rewrite' THEN objid IN (TABLE views)
                     WHEN 'pg_constraint' THEN objid IN (SELECT oid FROM pg_constraint WHERE contypid <> 0)
-                    WHEN 'pg_attrdef' THEN objid IN (SELECT d.oid FROM pg_attrdef AS d JOIN pg_attribute ON (attrelid, attnum) = (adrelid, adnum) WHERE attgenerated <> '')
+                    WHEN 'pg_attrdef' THEN objid IN (SELECT d.oid FROM pg_attrdef AS d JOIN pg_attribute AS a ON (attrelid, attnum) = (adrelid, adnum) WHERE to_jsonb(a) ->> 'attgenerated' <> '')
                     END
-            GROUP BY p.oid
+            GROUP BY p.oid, proowner, pronamespace
             """;
 
     /// These constraints may reject existing rows, because they are not validated or call

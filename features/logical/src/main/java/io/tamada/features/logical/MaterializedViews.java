@@ -30,7 +30,7 @@ public record MaterializedViews(DatabasePair pair) {
                     JOIN pg_depend ON classid = 'pg_rewrite'::regclass AND objid = r.oid AND refclassid = 'pg_class'::regclass
                 WHERE refobjid <> used.oid AND depth < 100)
             SELECT c.oid::regclass::text, pg_get_userbyid(relowner), relispopulated FROM used JOIN pg_class AS c USING (oid)
-            WHERE relkind = 'm' GROUP BY c.oid ORDER BY max(depth) DESC, 1
+            WHERE relkind = 'm' GROUP BY c.oid, relowner, relispopulated ORDER BY max(depth) DESC, 1
             """;
 
     private String nameOf(String view) {

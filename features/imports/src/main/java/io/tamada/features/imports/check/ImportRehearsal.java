@@ -12,6 +12,7 @@ import io.tamada.features.imports.server.ForeignServer;
 import io.tamada.features.imports.server.TargetSchema;
 import io.tamada.features.logical.CopiedTables;
 import io.tamada.features.logical.CopyDifference;
+import io.tamada.features.logical.CopyRelaxation;
 import io.tamada.features.logical.DatabasePair;
 import io.tamada.features.logical.DefinitionComparison;
 import io.tamada.features.logical.ScratchTarget;
@@ -72,6 +73,11 @@ record ImportRehearsal(CheckFindings findings, ImportPlan plan, ImportTools tool
                                                                                 it.text()),
                                                                 roleHint(it)));
                     }
+                    findings.warnFor(
+                            new CopyRelaxation(pair).losingSearchPath(),
+                            "functions",
+                            "since PostgreSQL 17, ANALYZE, REINDEX and REFRESH MATERIALIZED VIEW call these with only pg_catalog in the search path",
+                            "if they need another one, run ALTER FUNCTION ... SET search_path before the import");
                     differences = found;
                 }
             }

@@ -8,6 +8,7 @@ import io.tamada.features.imports.server.ImportSlot;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationState;
 import io.tamada.features.operations.model.OperationStep;
+import io.tamada.features.operations.model.StepState;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
@@ -166,7 +167,10 @@ public final class ImportActivity {
                 plan.method(),
                 operation.id(),
                 shown,
-                (operation.result() + " " + (step == null ? "" : step.message())).strip(),
+                (operation.result()
+                                + " "
+                                + (step == null ? leftovers(operation, plan) : step.message()))
+                        .strip(),
                 isRunning ? List.copyOf(problems.values()) : List.of(),
                 isRunning ? progress : null,
                 usage == null ? null : usage.lagBytes(),
@@ -175,6 +179,19 @@ public final class ImportActivity {
                 shown == ImportState.OPEN || shown == ImportState.FINISHED
                         ? plan.slotRemoval()
                         : plan.cleanup());
+    }
+
+    /// An operator can abandon an operation, which undoes nothing.
+    private static String leftovers(DurableOperation operation, ImportPlan plan) {
+        OperationStep copy = operation.steps().getFirst();
+        return operation.state() == OperationState.FAILED
+                        && copy.executed()
+                        && copy.state() != StepState.UNDONE
+                        && !operation.isPastPointOfNoReturn()
+                        && plan.locksSource()
+                ? "To clean up, run tamada db drop %s here, and in the source: %s"
+                        .formatted(plan.database(), plan.cleanup())
+                : "";
     }
 
     private ImportState runningState(String action) {

@@ -148,8 +148,7 @@ class EventsPageTest {
                     "A change of the topology has failed or was cancelled, and its steps have been undone.";
             case IMPORT_AT_RISK ->
                     "An [import](../how-to/import.md) needs attention: its slot retains much WAL on the source, the source is unreachable, or the schema of the source has changed.";
-            case IMPORT_FAILED ->
-                    "An import has failed, and what it had created on both sides has been removed.";
+            case IMPORT_FAILED -> "An import has failed. The event gives the reason.";
             case CLUSTER_DESTROYED ->
                     "A dedicated cluster has been destroyed. The event says where its backups are kept, and until when.";
             case PROMOTED -> "The leader is running as the primary on a new timeline.";
