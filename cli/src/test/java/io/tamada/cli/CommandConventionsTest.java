@@ -103,6 +103,7 @@ class CommandConventionsTest {
                         "db url",
                         "db run",
                         "db psql",
+                        "db export",
                         "rotate show",
                         "expand join-command");
     }

@@ -20,9 +20,10 @@ public final class LeaderClient {
         @Mixin private VariablesPrinter printer = new VariablesPrinter();
     }
 
-    public LeaderClient(DcsOptions options) throws CommandException {
+    /// @param cluster null for the cluster in the configuration file.
+    public LeaderClient(DcsOptions options, @Nullable String cluster) throws CommandException {
         this.options = options;
-        this.client = new DatabaseClient(options, null);
+        this.client = new DatabaseClient(options, cluster);
     }
 
     public <T> ApiResult<T> attempt(

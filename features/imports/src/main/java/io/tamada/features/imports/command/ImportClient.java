@@ -1,7 +1,6 @@
 package io.tamada.features.imports.command;
 
 import io.tamada.command.ApiResult;
-import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.OperatorCommand;
 import io.tamada.command.ReadableUnits;
@@ -54,9 +53,9 @@ final class ImportClient {
     private long printedNanos = System.nanoTime();
 
     /// @param progress receives lines for people.
-    ImportClient(DcsOptions options, String name, Consumer<String> progress)
+    ImportClient(LeaderClient leader, String name, Consumer<String> progress)
             throws CommandException {
-        this.leader = new LeaderClient(options);
+        this.leader = leader;
         this.name = DatabaseNames.checked(name);
         this.progress = progress;
     }

@@ -2,7 +2,6 @@ package io.tamada.features.imports.command;
 
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
-import io.tamada.command.DcsSubcommand;
 import io.tamada.command.DocumentFormatOption;
 import io.tamada.command.GroupedAs;
 import io.tamada.command.Prompter;
@@ -46,7 +45,7 @@ import picocli.CommandLine.Parameters;
             "  tamada db import shop --from source-url.txt --method dump",
             "  tamada db import shop --from shop.dump"
         })
-public final class ImportCommand extends DcsSubcommand {
+public final class ImportCommand extends ImportSubcommand {
 
     static final String NAME_HELP = "Name of the new database.";
 
@@ -62,12 +61,13 @@ public final class ImportCommand extends DcsSubcommand {
 
     @Override
     public void run(DcsOptions options) throws CommandException, IOException, InterruptedException {
+        LeaderClient leader = leader(options);
         if (name == null) {
             throw CommandException.usage(
                     "DATABASE: found no name, expected a command such as tamada db import shop --from-env SOURCE_URL");
         }
         PreparedRequest prepared = source.prepare(name);
-        var client = new ImportClient(options, name, this::printError);
+        var client = new ImportClient(leader, name, this::printError);
         ImportStatus status = null;
         try {
             ImportAssessment assessment = client.check(prepared);
@@ -140,7 +140,7 @@ public final class ImportCommand extends DcsSubcommand {
                     "Check whether a database can be imported, and how. This changes nothing.",
             footerHeading = "%nExamples:%n",
             footer = {"  tamada db import check shop --from-env SOURCE_URL"})
-    static final class CheckImport extends DcsSubcommand {
+    static final class CheckImport extends ImportSubcommand {
 
         @Parameters(paramLabel = "DATABASE", description = NAME_HELP)
         private String name = "";
@@ -150,8 +150,8 @@ public final class ImportCommand extends DcsSubcommand {
 
         @Override
         public void run(DcsOptions options) throws CommandException, IOException {
+            var client = new ImportClient(leader(options), name, this::printError);
             PreparedRequest prepared = source.prepare(name);
-            var client = new ImportClient(options, name, this::printError);
             try {
                 ImportAssessment assessment = client.check(prepared);
                 print(output.write(assessment, ImportText.findings(assessment)));

@@ -3,7 +3,6 @@ package io.tamada.features.imports.command;
 import io.tamada.command.ApiResult;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
-import io.tamada.command.DcsSubcommand;
 import io.tamada.command.DocumentFormatOption;
 import io.tamada.command.YesOption;
 import io.tamada.core.text.Quoting;
@@ -11,6 +10,7 @@ import io.tamada.features.databases.shared.LeaderClient;
 import io.tamada.features.imports.model.ImportMethod;
 import io.tamada.features.imports.model.ImportState;
 import io.tamada.features.imports.model.ImportStatus;
+import io.tamada.features.operations.command.DryRunOption;
 import io.tamada.features.operations.command.NoWaitOption;
 import io.tamada.rest.api.Problem;
 import io.tamada.rest.api.RevealsPassword;
@@ -36,7 +36,7 @@ final class ImportFollowUps {
             description = "Show the state and the progress of imports.",
             footerHeading = "%nExamples:%n",
             footer = {"  tamada db import status", "  tamada db import status shop --format json"})
-    static final class ShowImports extends DcsSubcommand {
+    static final class ShowImports extends ImportSubcommand {
 
         @Parameters(
                 arity = "0..1",
@@ -49,12 +49,13 @@ final class ImportFollowUps {
         @Override
         public void run(DcsOptions options) throws CommandException {
             if (name != null) {
-                ImportStatus status = new ImportClient(options, name, this::printError).status();
+                ImportStatus status =
+                        new ImportClient(leader(options), name, this::printError).status();
                 print(output.write(status, ImportText.details(status)));
                 return;
             }
             List<ImportStatus> all =
-                    new LeaderClient(options)
+                    leader(options)
                             .send("GET", ImportStatus.PATH, null, ImportStatus.ImportList.class)
                             .imports();
             print(
@@ -78,9 +79,9 @@ final class ImportFollowUps {
             footerHeading = "%nExamples:%n",
             footer = {
                 "  tamada db import finish shop",
-                "  tamada db import finish shop --yes > shop.env"
+                "  tamada db import finish shop --yes --format json"
             })
-    static final class FinishImport extends DcsSubcommand {
+    static final class FinishImport extends ImportSubcommand {
 
         /// A copy that is in step can lag for a moment, and a new agent has to examine it first.
         private static final Duration IN_STEP_TIMEOUT = Duration.ofSeconds(30);
@@ -102,7 +103,7 @@ final class ImportFollowUps {
 
         @Override
         public void run(DcsOptions options) throws CommandException, InterruptedException {
-            var client = new ImportClient(options, name, this::printError);
+            var client = new ImportClient(leader(options), name, this::printError);
             ImportStatus status = client.status();
             if (status.method() != ImportMethod.LOGICAL) {
                 status = client.follow(status, ImportState.OPEN);
@@ -159,7 +160,7 @@ final class ImportFollowUps {
             description = "Cancel an import, and remove what it has created on both sides.",
             footerHeading = "%nExamples:%n",
             footer = {"  tamada db import cancel shop"})
-    static final class CancelImport extends DcsSubcommand {
+    static final class CancelImport extends ImportSubcommand {
 
         @Parameters(paramLabel = "DATABASE", description = ImportCommand.NAME_HELP)
         private String name = "";
@@ -170,11 +171,20 @@ final class ImportFollowUps {
                         "Do not clean up a source that is unreachable, and print the statements that do. Default: keep trying.")
         private boolean forgetsSource;
 
+        @Mixin private DryRunOption dryRun = new DryRunOption();
         @Mixin private NoWaitOption noWait = new NoWaitOption();
 
         @Override
         public void run(DcsOptions options) throws CommandException, InterruptedException {
-            var client = new ImportClient(options, name, this::printLine);
+            var client = new ImportClient(leader(options), name, this::printLine);
+            if (dryRun.isGiven()
+                    && dryRun.shows(
+                            this,
+                            new DocumentFormatOption(),
+                            "Drop the copy %s, and remove the import from its source, %s."
+                                    .formatted(name, client.status().source()))) {
+                return;
+            }
             ImportStatus status =
                     LeaderClient.valueOf(
                             client.request(
