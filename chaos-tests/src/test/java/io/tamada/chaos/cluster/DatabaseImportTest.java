@@ -179,6 +179,7 @@ class DatabaseImportTest {
                         .formatted(lab.source.applicationUrl("dumped")));
         lab.db("import plain --from dumped.sql.gz");
         lab.assertImported("plain", "dumped");
+        lab.db("psql plain -- -c 'ALTER TABLE tags FORCE ROW LEVEL SECURITY'");
         lab.db("export plain");
         lab.assertRefused("export plain", 2, "which exists");
         lab.db("import custom --from plain.dump");

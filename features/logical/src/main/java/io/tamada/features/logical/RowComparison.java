@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 /// Both checksums of a table have to cover the same commits. The writers of the table are held back
 /// only while a mark is committed and a snapshot is taken in the source. In the target, a lock
 /// stops the replication at that mark until the second snapshot has been taken.
-
 ///
 /// @param onTable receives the name of each table before it is compared.
 public record RowComparison(DatabasePair pair, Consumer<String> onTable) {

@@ -4,11 +4,20 @@ import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.ReadableUnits;
 import io.tamada.config.AgentSettings;
+import io.tamada.config.mapping.SettingsMapping;
+import io.tamada.core.member.Member;
+import io.tamada.core.postgres.Upstream;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.os.FileFailure;
 import io.tamada.platform.process.CleanEnvironment;
 import io.tamada.platform.process.ForegroundCommand;
+import io.tamada.postgres.config.ConnInfo;
+import io.tamada.postgres.server.SessionSettings;
+import io.tamada.postgres.server.Sessions;
+import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.postgres.settings.PostgresBinDirectory;
+import io.tamada.postgres.sql.SqlFailure;
+import io.tamada.postgres.sql.SqlSession;
 import io.tamada.rest.api.RevealsPassword;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -16,9 +25,11 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -61,13 +72,27 @@ final class ExportCommand extends DbSubcommand.SingleDatabaseCommand {
                             .formatted(target));
         }
         Map<String, String> variables = caFile.forProgram(client, path, options).variables();
-        String url =
-                variables.getOrDefault(
-                        "DATABASE_DIRECT_URL", variables.getOrDefault("DATABASE_URL", ""));
+        Map<String, String> environment = CleanEnvironment.ofCaller();
+        Path binaries = binaries(options);
+        String connection =
+                binaries == null ? null : asSuperuser(client, options, binaries, environment);
+        if (connection == null) {
+            connection =
+                    ProgramCommands.connectionOption(
+                            variables.getOrDefault(
+                                    "DATABASE_DIRECT_URL",
+                                    variables.getOrDefault("DATABASE_URL", "")),
+                            environment);
+        }
         try {
             Path partial = Files.createTempFile(directory, "." + target.getFileName(), ".partial");
             partial.toFile().deleteOnExit();
-            dump(url, partial, target.toString(), binaries(options));
+            dump(
+                    connection,
+                    environment,
+                    partial,
+                    target.toString(),
+                    binaries == null ? "" : binaries + "/");
             try (FileChannel written = FileChannel.open(partial, StandardOpenOption.WRITE)) {
                 written.force(true);
             }
@@ -82,21 +107,56 @@ final class ExportCommand extends DbSubcommand.SingleDatabaseCommand {
     }
 
     /// A node has the programs of its server's version. Elsewhere, the shell's are used.
-    private static String binaries(DcsOptions options) throws CommandException {
+    private static @Nullable Path binaries(DcsOptions options) throws CommandException {
         AgentSettings agent = options.agent();
-        Path directory =
-                agent == null
-                        ? null
-                        : PostgresBinDirectory.forData(
-                                agent.postgresql().binaryDirectory(),
-                                System.getenv("PATH"),
-                                agent.postgresql().dataDirectory());
-        return directory == null ? "" : directory + "/";
+        return agent == null
+                ? null
+                : PostgresBinDirectory.forData(
+                        agent.postgresql().binaryDirectory(),
+                        System.getenv("PATH"),
+                        agent.postgresql().dataDirectory());
     }
 
-    private static void dump(String url, Path partial, String target, String binaries)
+    /// The owner cannot read all rows of a table with `FORCE ROW LEVEL SECURITY`, or the tables of
+    /// other roles.
+    ///
+    /// @return null unless this is a node of the database's cluster, whose superuser can log in.
+    private @Nullable String asSuperuser(
+            DatabaseClient client,
+            DcsOptions options,
+            Path binaries,
+            Map<String, String> environment)
+            throws CommandException {
+        AgentSettings agent = Objects.requireNonNull(options.agent());
+        Member leader =
+                client.details(name).database().cluster().equals(agent.scope())
+                        ? DcsOptions.readExisting(options.settings(), agent.scope()).leaderMember()
+                        : null;
+        Upstream server = leader == null ? null : Upstream.ofConnUrl(leader.connUrl());
+        InstanceSettings member = SettingsMapping.postgres(() -> agent, binaries);
+        InstanceSettings.DatabaseRole role = member.roles().superuser();
+        if (server == null || role.password() == null) {
+            return null;
+        }
+        try (SqlSession _ =
+                SqlSession.remote(
+                        new Sessions(member), server, role, Duration.ofSeconds(10), name)) {
+            environment.put("PGPASSWORD", role.password());
+            // The owner of the database may have given it other settings.
+            environment.put("PGOPTIONS", SessionSettings.of(0));
+            return "--dbname=" + ConnInfo.forTool(server, role, null, name);
+        } catch (SqlFailure _) {
+            return null;
+        }
+    }
+
+    private static void dump(
+            String connection,
+            Map<String, String> environment,
+            Path partial,
+            String target,
+            String binaries)
             throws IOException, CommandException {
-        Map<String, String> environment = CleanEnvironment.ofCaller();
         boolean isPlain = target.matches("(?is).*[.]sql([.]gz)?");
         List<String> line =
                 new ArrayList<>(
@@ -108,7 +168,7 @@ final class ExportCommand extends DbSubcommand.SingleDatabaseCommand {
                                 "--no-sync",
                                 "--file=" + partial,
                                 isPlain ? "--format=plain" : "--format=custom",
-                                ProgramCommands.connectionOption(url, environment)));
+                                connection));
         if (target.matches("(?is).*[.]gz") && isPlain) {
             line.add("--compress=6");
         }

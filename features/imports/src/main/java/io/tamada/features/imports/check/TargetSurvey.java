@@ -67,7 +67,8 @@ record TargetSurvey(
         available.put(server.memberName().value(), local.rows(query));
         List<SourceExtension> installed = new ArrayList<>();
         List<String> omitted = new ArrayList<>();
-        for (SourceExtension extension : wanted) {
+        for (SourceExtension extension :
+                wanted.stream().filter(it -> !it.name().equals("plpgsql")).toList()) {
             String name = extension.name();
             List<String> lacking =
                     available.entrySet().stream()
@@ -77,9 +78,7 @@ record TargetSurvey(
                                                     .noneMatch(row -> row.text(1).equals(name)))
                             .map(Map.Entry::getKey)
                             .toList();
-            if (name.equals("plpgsql")) {
-                continue;
-            } else if (findings.accepts("extension " + name)
+            if (findings.accepts("extension " + name)
                     || omittedSchemas.contains(extension.schema())
                     || (!lacking.isEmpty() && ProviderObjects.isExtension(name))) {
                 omitted.add(name);

@@ -20,6 +20,7 @@ import io.tamada.postgres.sql.SqlSession;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import org.slf4j.LoggerFactory;
 
 /// Ends an import: it stops the writes in the source, completes the copy, and opens it.
 record ImportCutover(ImportResources resources) {
@@ -84,7 +85,14 @@ record ImportCutover(ImportResources resources) {
             CopyProgress.drain(pair, CATCH_UP_TIMEOUT);
             CopyProgress.drain(pair, MAX_DELAY);
             stopAndComplete(block, completion, new RowComparison(pair), signature);
-            seal(pair.target());
+            try {
+                seal(pair.target());
+            } catch (SqlFailure failure) {
+                // This is no refusal, because the seal may have been committed. The next check
+                // finds out.
+                LoggerFactory.getLogger(ImportCutover.class)
+                        .warn("The copy may not be sealed: {}", failure.getMessage());
+            }
         }
     }
 

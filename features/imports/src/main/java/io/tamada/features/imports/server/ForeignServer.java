@@ -17,8 +17,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
-import java.util.SortedMap;
 import java.util.TreeMap;
 
 /// The connections to the source of an import. Its sessions have the name of the import as their
@@ -39,7 +39,7 @@ public record ForeignServer(ClientLogin login, Path work) implements CopyServer 
     public static ForeignServer of(SourceLogin source, String name, Path work) throws IOException {
         SourceAddress address = source.address();
         Files.createDirectories(work, DurableFiles.PRIVATE_DIRECTORY);
-        SortedMap<String, String> options = new TreeMap<>(address.keywords());
+        NavigableMap<String, String> options = new TreeMap<>(address.keywords());
         String password = options.getOrDefault("password", source.password());
         boolean wantsSystem = "system".equals(options.get("sslrootcert"));
         options.remove("password");
