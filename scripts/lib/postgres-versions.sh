@@ -27,7 +27,8 @@ provide_postgres_versions() {
         elif [ -L "$own_versions/$major" ] || ! has_pg_upgrade "$own_versions/$major"; then
             rm -rf "${own_versions:?}/$major"
             say "installing PostgreSQL $major from conda-forge in .build/postgresql"
-            micromamba create -y -p "$own_versions/$major" -c conda-forge "postgresql=$major" >"$own_versions.log" 2>&1 ||
+            # The builds of old versions need the time zones, but do not depend on them.
+            micromamba create -y -p "$own_versions/$major" -c conda-forge "postgresql=$major" tzdata >"$own_versions.log" 2>&1 ||
                 say "could not install PostgreSQL $major; see .build/postgresql.log"
         fi
         has_pg_upgrade "$own_versions/$major" ||

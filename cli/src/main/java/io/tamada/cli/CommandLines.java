@@ -4,6 +4,7 @@ import io.tamada.agent.run.Version;
 import io.tamada.cli.setup.SetupCommand;
 import io.tamada.command.CommandGroup;
 import io.tamada.command.StandardOptions;
+import io.tamada.platform.log.PasswordMask;
 import io.tamada.platform.os.StandardOutput;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -81,7 +82,12 @@ public final class CommandLines {
     private static int reportUsageError(ParameterException invalid) {
         CommandLine command = invalid.getCommandLine();
         PrintWriter err = command.getErr();
-        err.println(invalid.getMessage());
+        // An argument that is out of place can be the URL of a server.
+        err.println(
+                String.valueOf(invalid.getMessage())
+                        .replaceAll(
+                                "(?<=://)\\S*(?=@)|(?<=[?& ]password=)[^\\s&']+",
+                                PasswordMask.MASK));
         var _ = CommandLine.UnmatchedArgumentException.printSuggestions(invalid, err);
         err.printf("For usage, run: %s --help%n", command.getCommandSpec().qualifiedName());
         return CommandLine.ExitCode.USAGE;

@@ -1,6 +1,7 @@
 package io.tamada.chaos.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tamada.chaos.Thorough;
 import io.tamada.postgres.server.Sessions;
@@ -88,8 +89,12 @@ class DatabaseImportTest {
                     .isEmpty();
 
             lab.source.administer(
-                    "shop", "SET ROLE master;" + output.substring(output.indexOf("DROP SCHEMA")));
+                    "shop",
+                    "SET ROLE master;" + output.replaceFirst("(?s).*run there: (.*?;).*", "$1"));
             shop.awaitOrders();
+            lab.source.administer(
+                    "shop",
+                    "SET ROLE master;" + output.substring(output.indexOf("SET lock_timeout")));
             assertThat(lab.source.importObjects("shop")).isEmpty();
         }
     }
@@ -129,6 +134,13 @@ class DatabaseImportTest {
                         .formatted(Ports.free()),
                 2,
                 "Connection refused; check the host");
+        assertThat(
+                        lab.nodes
+                                .attempt(
+                                        "tamada -c db1.yml db import flawed postgres://master:s3cr@old/flawed")
+                                .output())
+                .contains("Error")
+                .doesNotContain("s3cr");
         lab.assertNothingLeft("flawed");
     }
 
@@ -146,6 +158,44 @@ class DatabaseImportTest {
                 "the copy has other values");
         assertThat(lab.db("import cancel undone")).contains("has been cancelled");
         lab.assertNothingLeft("undone");
+    }
+
+    @Test
+    void theCopyBehavesAsItsSourceDid() throws Exception {
+        String url =
+                lab.source.createDatabase(
+                        "alike",
+                        """
+                CREATE SCHEMA app;
+                CREATE TABLE app.sales (at timestamptz PRIMARY KEY);
+                INSERT INTO app.sales VALUES ('2024-01-01 02:00+04');
+                CREATE MATERIALIZED VIEW app.daily AS SELECT at::date AS day FROM app.sales;
+                CREATE TABLE app.amounts (amount numeric);
+                ALTER TABLE app.amounts REPLICA IDENTITY FULL;
+                INSERT INTO app.amounts VALUES (1.0), (1.00);
+                ALTER DATABASE alike SET DateStyle = German
+                """);
+        lab.source.administer(
+                "alike",
+                """
+                CREATE SCHEMA auth; CREATE TABLE auth.users (email text); CREATE VIEW emails AS TABLE auth.users
+                """);
+        assertThatThrownBy(
+                        () ->
+                                lab.source.execute(
+                                        "alike",
+                                        "CREATE UNIQUE INDEX CONCURRENTLY broken ON app.amounts (amount)"))
+                .hasMessageContaining("broken");
+        String start = "import alike --from '%s'".formatted(url);
+        lab.assertRefused(start, 2, "--accept 'view public.emails in alike'");
+        assertThat(lab.db(start + " --accept 'view public.emails in alike'"))
+                .contains("invalid index app.broken");
+
+        // The subscriber deletes the first of the two equal rows.
+        lab.source.execute("alike", "DELETE FROM app.amounts WHERE amount::text = '1.00'");
+        lab.assertRefused("import finish alike --yes", 1, "rows of table app.amounts in alike");
+        lab.db("import finish alike --yes --accept 'rows of table app.amounts in alike'");
+        assertThat(lab.db("psql alike -- -XAtc 'TABLE daily'")).isEqualTo("01.01.2024");
     }
 
     @Test

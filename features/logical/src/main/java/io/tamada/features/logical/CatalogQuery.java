@@ -26,14 +26,15 @@ final class CatalogQuery {
     private static final String EXCLUDED =
             "(^| )(pg_temp(_[0-9]+)?|pg_toast(_temp_[0-9]+)?|tamada_changeover)([.]|$)";
 
-    /// Selects what an import does not create: the schema `public`, and the members of extensions
-    /// with their parts.
+    /// Selects what an import does not create: the schema `public`, invalid indexes, and the
+    /// members of extensions with their parts.
     private static final String GIVEN_OBJECTS =
             """
             WITH RECURSIVE members AS (
               SELECT classid, objid FROM pg_depend WHERE deptype = 'e'
               UNION SELECT d.classid, d.objid FROM pg_depend AS d JOIN members AS m ON (refclassid, refobjid) = (m.classid, m.objid) WHERE deptype IN ('a', 'i')),
-            given AS (TABLE members UNION ALL SELECT tableoid, oid FROM pg_namespace WHERE nspname = 'public')
+            given AS (TABLE members UNION ALL SELECT tableoid, oid FROM pg_namespace WHERE nspname = 'public'
+              UNION ALL SELECT c.tableoid, c.oid FROM pg_class AS c JOIN pg_index ON indexrelid = c.oid WHERE relkind = 'i' AND NOT indisvalid)
             """;
 
     /// Before this version, the OID of a catalog's row is a system column.

@@ -15,16 +15,18 @@ import java.util.stream.Collectors;
 /// @param omittedSchemas the schemas that an import leaves out.
 /// @param extensions the extensions whose configuration tables an import copies.
 /// @param searchPath the search path that the functions of a foreign source expect.
+/// @param timeZone that of a foreign source.
 public record CopyScope(
         String name,
         boolean isForeign,
         boolean replicates,
         List<String> omittedSchemas,
         List<String> extensions,
-        String searchPath) {
+        String searchPath,
+        String timeZone) {
 
     public static final CopyScope CHANGEOVER =
-            new CopyScope("tamada_changeover", false, true, List.of(), List.of(), "");
+            new CopyScope("tamada_changeover", false, true, List.of(), List.of(), "", "");
 
     /// The beginning of the name of every import.
     public static final String IMPORT_PREFIX = "tamada_import_";

@@ -125,7 +125,11 @@ public record MaterializedViews(DatabasePair pair) {
             statements.add("SET LOCAL ROLE " + SqlSession.identifier(owner));
         }
         (isForeign
-                        ? Map.of("search_path", pair.scope().searchPath())
+                        ? Map.of(
+                                "search_path",
+                                pair.scope().searchPath(),
+                                "TimeZone",
+                                pair.scope().timeZone())
                         : OwnerSettings.of(pair.source(), owner))
                 .forEach(
                         (name, value) ->

@@ -35,12 +35,19 @@ public record RowComparison(DatabasePair pair, Consumer<String> onTable) {
 
     private static final Duration HOLD_TIMEOUT = Duration.ofMillis(400);
 
+    /// A distant source holds its writers back for these round trips too.
+    private static final int HELD_ROUND_TRIPS = 3;
+
+    private static final Duration MAX_ROUND_TRIP = Duration.ofMillis(500);
+
     private static final Duration MARK_TIMEOUT = Duration.ofMinutes(1);
     private static final Duration MARK_POLL_INTERVAL = Duration.ofMillis(5);
     private static final Duration WATCH_INTERVAL = Duration.ofMillis(200);
 
     /// A smaller table is first read without a lock, which is enough if nobody is changing it.
     private static final long SMALL_BYTES = 1 << 20;
+
+    private static final String LACKS_COLUMNS = "the copy lacks a column";
 
     private static final String STEP = "compared ";
 
@@ -93,7 +100,7 @@ public record RowComparison(DatabasePair pair, Consumer<String> onTable) {
             }
             try {
                 onTable.accept(table);
-                String difference = compare(table);
+                String difference = lacksColumns(table) ? LACKS_COLUMNS : compare(table);
                 if (difference == null) {
                     pair.progress().record(pair.target(), step);
                 } else {
@@ -123,6 +130,27 @@ public record RowComparison(DatabasePair pair, Consumer<String> onTable) {
                 : STEP + table;
     }
 
+    /// A foreign source can get a column at any time.
+    private boolean lacksColumns(String table) throws IOException, SqlFailure {
+        String query =
+                "SELECT attname FROM pg_attribute WHERE attrelid = to_regclass(?) AND attnum > 0 AND NOT attisdropped";
+        List<String> copied =
+                pair.scope().isForeign() ? pair.target().column(query, table) : List.of();
+        return !copied.isEmpty() && !copied.containsAll(pair.source().column(query, table));
+    }
+
+    /// Makes [#ofPublished] compare the tables without a key again. The subscriber can change the
+    /// wrong one of two rows that are equal but not identical, such as 1.0 and 1.00.
+    public void forgetKeyless() throws IOException, SqlFailure {
+        for (String table :
+                pair.source()
+                        .column(
+                                "SELECT name FROM (%s) AS t WHERE relreplident = 'f' AND NOT EXISTS (SELECT FROM pg_index WHERE indrelid = t.oid AND indisprimary)"
+                                        .formatted(CopiedTables.in(pair.scope())))) {
+            pair.target().execute(pair.progress().removal(STEP + table + " "));
+        }
+    }
+
     /// Returns a text that changes when DDL has made an earlier comparison void.
     public String signature() throws IOException, SqlFailure {
         return pair.source()
@@ -145,7 +173,7 @@ public record RowComparison(DatabasePair pair, Consumer<String> onTable) {
         List<CopyDifference> differences = new ArrayList<>();
         for (String table : tables) {
             onTable.accept(table);
-            String difference = differenceNow(table);
+            String difference = lacksColumns(table) ? LACKS_COLUMNS : differenceNow(table);
             if (difference != null && differences.size() < DefinitionComparison.MAX_DIFFERENCES) {
                 differences.add(new CopyDifference(nameOf(table), difference));
             }
@@ -210,7 +238,14 @@ public record RowComparison(DatabasePair pair, Consumer<String> onTable) {
         String snapshot =
                 "BEGIN ISOLATION LEVEL REPEATABLE READ; LOCK TABLE ONLY %s IN ACCESS SHARE MODE NOWAIT; SELECT 1"
                         .formatted(table);
+        long sentNanos = System.nanoTime();
         pair.source().execute("SET synchronous_commit = local");
+        Duration roundTrip =
+                Duration.ofNanos(Math.min(System.nanoTime() - sentNanos, MAX_ROUND_TRIP.toNanos()));
+        Duration hold =
+                pair.scope().isForeign()
+                        ? HOLD_TIMEOUT.plus(roundTrip.multipliedBy(HELD_ROUND_TRIPS))
+                        : HOLD_TIMEOUT;
         try (SqlSession gate = pair.openTarget();
                 SqlSession locker = pair.openSource()) {
             gate.execute(
@@ -219,7 +254,7 @@ public record RowComparison(DatabasePair pair, Consumer<String> onTable) {
             // The second timeout releases the writers if this process is slow or hangs.
             locker.execute(
                     "BEGIN; SET LOCAL lock_timeout = %d; SET LOCAL idle_in_transaction_session_timeout = %d; LOCK TABLE ONLY %s IN SHARE MODE"
-                            .formatted(LOCK_TIMEOUT.toMillis(), HOLD_TIMEOUT.toMillis(), table));
+                            .formatted(LOCK_TIMEOUT.toMillis(), hold.toMillis(), table));
             var _ = pair.progress().mark(pair.source());
             pair.source().execute(snapshot);
             // This fails unless the lock has been held until now.

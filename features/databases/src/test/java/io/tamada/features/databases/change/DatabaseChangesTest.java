@@ -8,6 +8,7 @@ import io.tamada.features.databases.catalog.SqlRunner;
 import io.tamada.features.databases.change.PrimarySite.BackupProgress;
 import io.tamada.features.databases.model.CatalogSite;
 import io.tamada.features.databases.model.DatabaseRequest;
+import io.tamada.features.databases.model.ManagedDatabase;
 import io.tamada.features.databases.model.PendingDrop;
 import io.tamada.features.databases.report.DatabaseReader;
 import io.tamada.features.databases.report.SharedOwner;
@@ -63,6 +64,43 @@ class DatabaseChangesTest {
         return !primary.server
                 .query("SELECT 1 FROM pg_database WHERE datname = '" + name + "'")
                 .isEmpty();
+    }
+
+    /// A restored cluster can have such a database without the operation that would remove it.
+    @Test
+    void anUnfinishedImportCannotBeUsedAndIsDroppedOnlyWithoutItsOperation() throws Exception {
+        try (var primary = new TestPrimary(root)) {
+            var imports = new ImportedDatabases(primary, primary, primary);
+            imports.create("shop", "tamada_import_1", "");
+            assertThat(imports.find("shop", "tamada_import_2")).isNull();
+            assertThat(primary.change(session -> session.catalog().get("shop")).version())
+                    .as("earlier releases must not complete it")
+                    .isGreaterThan(ManagedDatabase.VERSION);
+            primary.isImportActive = true;
+            assertThatThrownBy(() -> primary.create("shop"))
+                    .hasMessageContaining("until its import has finished");
+            assertThatThrownBy(() -> drop(primary, "shop", Duration.ZERO))
+                    .hasMessageContaining("is being imported");
+            try (SqlRunner inside = primary.connect("shop")) {
+                inside.execute(
+                        "CREATE SUBSCRIPTION tamada_import_1 CONNECTION '' PUBLICATION p WITH (connect = false)");
+            }
+            primary.isImportActive = false;
+            assertThat(drop(primary, "shop", Duration.ZERO)).isNull();
+            assertThat(exists(primary, "shop")).isFalse();
+
+            imports.create("shop", "tamada_import_2", "");
+            imports.open("shop", "tamada_import_2", "test");
+            imports.discard("shop", "tamada_import_2");
+            assertThat(
+                            primary.query(
+                                    primary.create("shop"),
+                                    "shop",
+                                    "SELECT rolbypassrls FROM pg_roles WHERE rolname = current_user"))
+                    .isEqualTo("f");
+            assertThat(primary.change(session -> session.catalog().get("shop")).version())
+                    .isEqualTo(ManagedDatabase.VERSION);
+        }
     }
 
     @Test

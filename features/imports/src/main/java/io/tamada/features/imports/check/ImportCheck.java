@@ -112,7 +112,8 @@ public record ImportCheck(
                 extensions,
                 locale,
                 Map.of(),
-                "public");
+                "public",
+                "UTC");
     }
 
     private @Nullable ImportPlan ofFile(CheckFindings findings, TargetSurvey target)
@@ -145,9 +146,14 @@ public record ImportCheck(
             }
         }
         var definitions = new PlainScript(tools.work().resolve("definitions.sql"));
-        PlainScript.ScriptContents contents = new PlainScript(script).examine(definitions.file());
+        PlainScript.ScriptContents contents =
+                new PlainScript(script).examine(definitions.file(), request.excluded());
         if (contents.problem() != null) {
-            findings.diagnosis().fail("dump", contents.problem(), "create the file with pg_dump");
+            findings.diagnosis()
+                    .fail(
+                            "dump",
+                            contents.problem(),
+                            "use a complete, unchanged file from pg_dump");
             return null;
         }
         findings.diagnosis()
@@ -224,10 +230,13 @@ public record ImportCheck(
                             target.extensions(source.extensions(), omitted),
                             target.locale(DatabaseLocale.of(session)));
             Map<String, String> settings = source.settings(tools);
+            Map<String, String> copied = target.settings(settings);
+            String zone = settings.getOrDefault("TimeZone", "UTC");
             plan = source.measured(plan);
             long bytes = plan.sourceBytes();
             plan =
-                    plan.withSettings(target.settings(settings))
+                    plan.withSettings(copied)
+                            .withTimeZone(target.isValidZone(zone) ? zone : "UTC")
                             .withSearchPath(
                                     searchPath(settings.getOrDefault("search_path", ""), plan))
                             .withMaxWalBytes(

@@ -39,14 +39,22 @@ record SourceSurvey(CheckFindings findings, ForeignServer server, SqlSession sou
             """
                     .formatted(ProviderObjects.HEROKU_SCHEMA, ProviderObjects.ROLES);
 
+    /// Selects the schemas that `"$user"` in a search path can stand for. The logins here have
+    /// other names.
+    private static final String USER_SCHEMAS =
+            "SELECT nspname FROM pg_namespace JOIN pg_roles AS r ON rolname = nspname WHERE rolcanlogin AND nspowner = r.oid AND rolname !~ '%s'"
+                    .formatted(ProviderObjects.ROLES);
+
     /// The driver overrides some of these, so `psql` reads them. The others would break the new
     /// database, or name objects of the source's cluster.
     private static final String SETTINGS =
             """
-            SELECT json_object_agg(name, CASE name WHEN 'search_path' THEN replace(setting, '"$user"', coalesce(to_regnamespace(quote_ident(session_user))::text, '"$user"')) ELSE setting END)
+            SELECT json_object_agg(name, CASE name WHEN 'search_path' THEN replace(setting, '"$user"', coalesce(to_regnamespace(quote_ident(session_user))::text,
+              (SELECT min(quote_ident(nspname)) FROM (%s) AS s HAVING count(*) = 1), '"$user"')) ELSE setting END)
             FROM pg_settings WHERE name IN ('search_path', 'TimeZone')
               OR source = 'database' AND context = 'user' AND name !~ '[.]|read_only$|tablespace|_libraries$|^(application_name|client_encoding|synchronous_commit)$'
-            """;
+            """
+                    .formatted(USER_SCHEMAS);
 
     /// Returns whether the versions allow an import.
     boolean hasSuitableVersion(int target) throws SqlFailure {
@@ -154,6 +162,23 @@ record SourceSurvey(CheckFindings findings, ForeignServer server, SqlSession sou
                 "settings",
                 "these settings of the database are not copied",
                 "if they are needed, set them with ALTER DATABASE after the import");
+        List<String> userSchemas = source.column(USER_SCHEMAS);
+        findings.warnFor(
+                userSchemas.size() > 1 ? userSchemas : List.of(),
+                "settings",
+                "the logins here have other names, so \"$user\" does not put these schemas into their search paths",
+                "run ALTER ROLE ... SET search_path after the import");
+        findings.warnFor(
+                source.column(
+                        """
+                SELECT DISTINCT format('%s of %s', option_name, setrole::regrole) FROM pg_db_role_setting, pg_options_to_table(setconfig)
+                WHERE setrole <> 0 AND (setdatabase = (SELECT oid FROM pg_database WHERE datname = current_database())
+                  OR setdatabase = 0 AND setrole IN (SELECT relowner FROM pg_class WHERE oid >= 16384)) ORDER BY 1
+                """
+                                + CheckFindings.LIMIT),
+                "settings",
+                "these settings of roles are not copied",
+                "if an application needs them, set them with ALTER DATABASE after the import");
         return settings;
     }
 
@@ -169,6 +194,15 @@ record SourceSurvey(CheckFindings findings, ForeignServer server, SqlSession sou
 
     /// Fails unless the login can read every row.
     void readability(CopyScope scope) throws SqlFailure {
+        if (!findings.accepts("large objects")) {
+            findings.failFor(
+                    source.rows(ForeignServer.UNREADABLE_LARGE_OBJECTS + CheckFindings.LIMIT),
+                    "privileges",
+                    "the login cannot read these large objects",
+                    "leave all out with "
+                            + findings.option("large objects")
+                            + ", or run in the source: %s");
+        }
         String relations =
                 "FROM pg_class AS c WHERE relkind IN ('r', 'p', 'm', 'S') AND " + scope.relations();
         findings.failFor(
@@ -243,7 +277,8 @@ record SourceSurvey(CheckFindings findings, ForeignServer server, SqlSession sou
                 WHERE pronamespace IN (SELECT oid FROM pg_namespace WHERE %s) AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = t.tableoid AND objid = t.oid AND deptype = 'e')
                 UNION ALL SELECT 'publication ' || pubname FROM pg_publication WHERE pubname !~ '^%s'
                 UNION ALL SELECT 'subscription ' || subname FROM pg_subscription WHERE subdbid = (SELECT oid FROM pg_database WHERE datname = current_database())
-                UNION ALL SELECT DISTINCT 'security labels of ' || provider FROM pg_seclabel ORDER BY 1
+                UNION ALL SELECT 'invalid index ' || c.oid::regclass FROM pg_class AS c JOIN pg_index ON indexrelid = c.oid WHERE relkind = 'i' AND NOT indisvalid
+                        UNION ALL SELECT DISTINCT 'security labels of ' || provider FROM pg_seclabel ORDER BY 1
                 """
                                 .formatted(scope.schemas(), CopyScope.IMPORT_PREFIX)),
                 "objects",

@@ -133,7 +133,7 @@ record TargetSurvey(
         DatabaseLocale substitute =
                 usual.encoding().equals(wanted.encoding())
                         ? usual
-                        : new DatabaseLocale(wanted.encoding(), "C", "C", "c", "");
+                        : new DatabaseLocale(wanted.encoding(), "C", "C", "c", "", "");
         if (findings.accepts("locale")) {
             findings.diagnosis()
                     .warn(
@@ -166,24 +166,32 @@ record TargetSurvey(
                         .formatted(
                                 SqlSession.literal(locale.collate()),
                                 SqlSession.literal(locale.ctype()));
-        Set<String> lacking = new TreeSet<>(targets.queryStandbys("SELECT").keySet());
-        lacking.removeAll(targets.queryStandbys(query).keySet());
-        boolean isKnown =
-                major()
-                        >= switch (locale.provider()) {
-                            case "i" -> 15;
-                            case "b" -> 17;
-                            default -> 0;
-                        };
+        int oldest =
+                switch (locale.provider()) {
+                    case "i" -> locale.rules().isEmpty() ? 15 : 16;
+                    case "b" -> 17;
+                    default -> 0;
+                };
+        return major() < oldest ? List.of(server.memberName().value()) : rejecting(query);
+    }
+
+    /// Returns the members on which a query fails.
+    private List<String> rejecting(String query) {
+        Set<String> members = new TreeSet<>(targets.queryStandbys("SELECT").keySet());
+        members.removeAll(targets.queryStandbys(query).keySet());
         try {
             local.execute(query);
         } catch (SqlFailure _) {
-            isKnown = false;
+            members.add(server.memberName().value());
         }
-        if (!isKnown) {
-            lacking.add(server.memberName().value());
-        }
-        return List.copyOf(lacking);
+        return List.copyOf(members);
+    }
+
+    boolean isValidZone(String zone) {
+        return rejecting(
+                        "SELECT set_config('TimeZone', %s, true)"
+                                .formatted(SqlSession.literal(zone)))
+                .isEmpty();
     }
 
     /// @param dumpBytes the space that a temporary dump needs.
@@ -227,13 +235,27 @@ record TargetSurvey(
                     FROM pg_settings AS s WHERE name = ? AND context = 'user'
                     """,
                             setting.getKey());
-            if (usual.isEmpty()) {
+            // A text search configuration can be among the objects of the database.
+            boolean needsTrial = !setting.getKey().equals("default_text_search_config");
+            String trial =
+                    "SELECT set_config(%s, %s, true)"
+                            .formatted(
+                                    SqlSession.literal(setting.getKey()),
+                                    SqlSession.literal(setting.getValue()));
+            List<String> lacking =
+                    usual.isEmpty()
+                            ? List.of(server.memberName().value())
+                            : needsTrial ? rejecting(trial) : List.of();
+            if (!lacking.isEmpty()) {
                 findings.diagnosis()
                         .warn(
                                 "settings",
-                                "this version has no setting %s, which is left out"
-                                        .formatted(setting.getKey()),
-                                "");
+                                "%s = %s is left out, because it is not valid on %s"
+                                        .formatted(
+                                                setting.getKey(),
+                                                setting.getValue(),
+                                                CheckFindings.names(lacking)),
+                                "if it is needed, install its locale or time zone on every node");
             } else if (!usual.getFirst()
                     .replace("Etc/", "")
                     .equals(setting.getValue().replace("Etc/", ""))) {

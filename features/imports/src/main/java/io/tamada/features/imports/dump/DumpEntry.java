@@ -3,6 +3,8 @@ package io.tamada.features.imports.dump;
 import io.tamada.features.imports.model.ImportMethod;
 import io.tamada.features.imports.model.ImportPlan;
 import io.tamada.features.logical.CopyScope;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -37,8 +39,19 @@ public record DumpEntry(String type, String schema, String name) {
         return of(HEADER.matcher(line), 2, 3, 1);
     }
 
-    static @Nullable DumpEntry ofListing(String line) {
-        return of(LISTED.matcher(line), 1, 2, 3);
+    /// @param schemas the names of the schemas that contain a space, because a listing does not
+    ///     show where a name ends.
+    static @Nullable DumpEntry ofListing(String line, List<String> schemas) {
+        DumpEntry entry = of(LISTED.matcher(line), 1, 2, 3);
+        if (entry == null) {
+            return null;
+        }
+        String rest = entry.schema + " " + entry.name;
+        return schemas.stream()
+                .filter(it -> rest.startsWith(it + " "))
+                .max(Comparator.comparingInt(String::length))
+                .map(it -> new DumpEntry(entry.type, it, rest.substring(it.length() + 1)))
+                .orElse(entry);
     }
 
     private static @Nullable DumpEntry of(Matcher found, int type, int schema, int name) {
@@ -62,18 +75,10 @@ public record DumpEntry(String type, String schema, String name) {
 
     /// Whether the import does not restore this object.
     boolean isOmittedBy(ImportPlan plan) {
-        // A listing does not show where a name with spaces ends.
         Predicate<String> isOmittedSchema =
                 text ->
                         text.startsWith(CopyScope.IMPORT_PREFIX)
-                                || plan.omittedSchemas().stream()
-                                        .anyMatch(
-                                                it ->
-                                                        text.equals(it)
-                                                                || (it.contains(" ")
-                                                                        && (text + " " + name)
-                                                                                .startsWith(
-                                                                                        it + " ")));
+                                || plan.omittedSchemas().contains(text);
         return type.matches(NEVER_COPIED)
                 || isOmittedSchema.test(schema)
                 || switch (type) {

@@ -15,6 +15,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,6 +24,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// Restores a dump as an ordinary role. Each method returns the objects that the server has
 /// rejected, with their errors.
@@ -33,22 +35,21 @@ public record DumpRestore(ImportPlan plan, ImportTools tools, String connection)
     private static final int MAX_REJECTIONS = 1000;
     private static final Pattern SCRIPT_ERROR =
             Pattern.compile("psql:.*?:(\\d+): (?:ERROR|error): +(.*)");
-    private static final String ENTRY_OF_ERROR = "pg_restore: from TOC entry ";
+    private static final Pattern ENTRY_OF_ERROR =
+            Pattern.compile("pg_restore: from TOC entry (\\d+);.*");
 
     /// @param jobs must be 1 for the tar format.
     public Map<DumpEntry, String> ofArchive(Path archive, int jobs)
             throws IOException, SqlFailure, InterruptedException {
-        Path all = tools.work().resolve("all.list");
         Path wanted = tools.work().resolve("wanted.list");
-        tools.require("pg_restore", List.of("--list", "--file=" + all, archive.toString()));
-        try (BufferedReader lines = ImportTools.lines(all);
-                BufferedWriter out = Files.newBufferedWriter(wanted)) {
-            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                DumpEntry entry = DumpEntry.ofListing(line);
-                if (entry == null || !entry.isOmittedBy(plan)) {
-                    out.write(line + "\n");
-                }
-            }
+        tools.require("pg_restore", List.of("--list", "--file=" + listing(), archive.toString()));
+        try (BufferedWriter out = Files.newBufferedWriter(wanted)) {
+            forEachEntry(
+                    (id, entry) -> {
+                        if (entry == null || !entry.isOmittedBy(plan)) {
+                            out.write(id + ";\n");
+                        }
+                    });
         }
         boolean hasSucceeded =
                 tools.run(
@@ -66,31 +67,61 @@ public record DumpRestore(ImportPlan plan, ImportTools tools, String connection)
         return hasSucceeded ? Map.of() : archiveRejections();
     }
 
+    private Path listing() {
+        return tools.work().resolve("all.list");
+    }
+
+    private interface ListedEntryAction {
+        /// @param entry null if its line has an unknown form.
+        void accept(String id, @Nullable DumpEntry entry) throws IOException;
+    }
+
+    private void forEachEntry(ListedEntryAction action) throws IOException {
+        List<String> schemas = new ArrayList<>();
+        try (BufferedReader lines = ImportTools.lines(listing())) {
+            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                DumpEntry entry = DumpEntry.ofListing(line, schemas);
+                if (entry != null && entry.type().equals("SCHEMA") && entry.name().contains(" ")) {
+                    schemas.add(entry.name());
+                }
+                if (line.matches("(?s)\\d+;.*")) {
+                    action.accept(line.substring(0, line.indexOf(';')), entry);
+                }
+            }
+        }
+    }
+
     private Map<DumpEntry, String> archiveRejections() throws IOException {
-        Map<DumpEntry, String> rejections = new LinkedHashMap<>();
+        Map<String, String> errors = new HashMap<>();
         // The lines of several workers can alternate.
-        Deque<DumpEntry> failed = new ArrayDeque<>();
+        Deque<String> failed = new ArrayDeque<>();
         boolean hasReachedEnd = false;
         try (BufferedReader lines = ImportTools.lines(tools.log())) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                DumpEntry entry =
-                        line.startsWith(ENTRY_OF_ERROR)
-                                ? DumpEntry.ofListing(line.substring(ENTRY_OF_ERROR.length()))
-                                : null;
-                if (entry != null) {
-                    failed.addLast(entry);
+                Matcher entry = ENTRY_OF_ERROR.matcher(line);
+                if (entry.matches()) {
+                    failed.addLast(entry.group(1));
                 } else if (line.startsWith("pg_restore: error: ") && !failed.isEmpty()) {
-                    DumpEntry rejected = failed.removeFirst();
+                    String rejected = failed.removeFirst();
                     if (!line.contains("ERROR:")) {
                         // The connection was lost, so another attempt can succeed.
                         throw new IOException(tools.failureOf("pg_restore"));
-                    } else if (rejections.size() < MAX_REJECTIONS) {
-                        rejections.putIfAbsent(rejected, line.replaceFirst(".*?ERROR: +", ""));
+                    } else if (errors.size() < MAX_REJECTIONS) {
+                        errors.putIfAbsent(rejected, line.replaceFirst(".*?ERROR: +", ""));
                     }
                 }
                 hasReachedEnd |= line.startsWith("pg_restore: warning: errors ignored on restore");
             }
         }
+        Map<DumpEntry, String> rejections = new LinkedHashMap<>();
+        forEachEntry(
+                (id, entry) -> {
+                    String error = errors.get(id);
+                    if (error != null) {
+                        rejections.putIfAbsent(
+                                entry == null ? new DumpEntry("ENTRY", "-", id) : entry, error);
+                    }
+                });
         if (!hasReachedEnd || rejections.isEmpty()) {
             throw new IOException(tools.failureOf("pg_restore"));
         }

@@ -11,11 +11,13 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -43,8 +45,14 @@ public record PlainScript(Path file) {
     private static final Pattern EXTENSION =
             Pattern.compile(
                     "CREATE EXTENSION IF NOT EXISTS %1$s WITH SCHEMA %1$s;".formatted(NAME));
-    private static final Pattern OPTION = Pattern.compile("(\\w+) = '?([^' ;]+)");
+    private static final Pattern OPTION =
+            Pattern.compile("(\\w+) = (?:'((?:[^']++|'')*+)'|(\\w+))");
     private static final int MAX_NAMES = 100;
+    private static final String LAST_COMMENT = "-- PostgreSQL database dump complete";
+
+    /// Before the first object, `pg_dump` writes none of these statements.
+    private static final Pattern ADDITION =
+            Pattern.compile("(?i)(INSERT|COPY|DO|CREATE(?! OR REPLACE VIEW)) .*");
 
     /// What a script contains.
     ///
@@ -61,11 +69,15 @@ public record PlainScript(Path file) {
             boolean hasRowSecurity) {}
 
     /// Reads the script, and writes a copy that has only the definitions.
-    public ScriptContents examine(Path definitions) throws IOException {
+    ///
+    /// @param excluded the schemas that the operator leaves out, which must exist.
+    public ScriptContents examine(Path definitions, List<String> excluded) throws IOException {
         List<SourceExtension> extensions = new ArrayList<>();
         List<String> leftOut = new ArrayList<>();
         DatabaseLocale locale = null;
         String problem = null;
+        Set<String> schemas = new HashSet<>();
+        boolean hasObjects = false;
         boolean isData = false;
         boolean hasRowSecurity = false;
         int beginnings = 0;
@@ -84,7 +96,12 @@ public record PlainScript(Path file) {
                 DumpEntry entry = text.startsWith("-- ") ? DumpEntry.ofHeader(text) : null;
                 Matcher extension = EXTENSION.matcher(text);
                 if (entry != null) {
+                    hasObjects = true;
                     isData = entry.isData();
+                    if (excluded.contains(entry.schema())
+                            || (entry.type().equals("SCHEMA") && excluded.contains(entry.name()))) {
+                        schemas.add(entry.type().equals("SCHEMA") ? entry.name() : entry.schema());
+                    }
                     tables += entry.type().equals("TABLE") ? 1 : 0;
                     hasRowSecurity |= entry.type().equals("ROW SECURITY");
                     if (entry.type()
@@ -93,6 +110,10 @@ public record PlainScript(Path file) {
                             && leftOut.size() < MAX_NAMES) {
                         leftOut.add(entry.label());
                     }
+                } else if (!hasObjects && ADDITION.matcher(text).matches()) {
+                    problem =
+                            "line %d has a statement before the first object, which pg_dump does not write"
+                                    .formatted(line.lastNumber());
                 } else if (extension.matches() && extensions.size() < MAX_NAMES) {
                     extensions.add(
                             new SourceExtension(
@@ -107,7 +128,7 @@ public record PlainScript(Path file) {
                     problem = "the file is the output of pg_dumpall, which has a whole cluster";
                 }
                 beginnings += text.equals("-- PostgreSQL database dump") ? 1 : 0;
-                ends += text.equals("-- PostgreSQL database dump complete") ? 1 : 0;
+                ends += text.equals(LAST_COMMENT) ? 1 : 0;
                 for (long at = line.start(); !isData && at < line.end(); ) {
                     at += from.transferTo(at, line.end() - at, to);
                 }
@@ -118,6 +139,9 @@ public record PlainScript(Path file) {
         } else if (problem == null && ends != beginnings) {
             problem =
                     "the file is truncated, because it lacks the last comment that pg_dump writes";
+        }
+        if (problem == null && !schemas.containsAll(excluded)) {
+            problem = "--exclude-schema names a schema that the dump does not have";
         }
         return new ScriptContents(problem, extensions, locale, leftOut, tables, hasRowSecurity);
     }
@@ -130,7 +154,15 @@ public record PlainScript(Path file) {
 
     private static @Nullable DatabaseLocale localeOf(String statement) {
         Map<String, String> options = new HashMap<>();
-        OPTION.matcher(statement).results().forEach(it -> options.put(it.group(1), it.group(2)));
+        OPTION.matcher(statement)
+                .results()
+                .forEach(
+                        it ->
+                                options.put(
+                                        it.group(1),
+                                        it.group(2) == null
+                                                ? it.group(3)
+                                                : it.group(2).replace("''", "'")));
         String both = options.getOrDefault("LOCALE", "C");
         return options.containsKey("ENCODING")
                 ? new DatabaseLocale(
@@ -143,7 +175,8 @@ public record PlainScript(Path file) {
                             default -> "c";
                         },
                         options.getOrDefault(
-                                "ICU_LOCALE", options.getOrDefault("BUILTIN_LOCALE", "")))
+                                "ICU_LOCALE", options.getOrDefault("BUILTIN_LOCALE", "")),
+                        options.getOrDefault("ICU_RULES", ""))
                 : null;
     }
 
@@ -159,6 +192,8 @@ public record PlainScript(Path file) {
                 DumpEntry entry = text.startsWith("-- ") ? DumpEntry.ofHeader(text) : null;
                 if (entry != null) {
                     isOmitted = entry.isOmittedBy(plan);
+                } else if (text.equals(LAST_COMMENT)) {
+                    isOmitted = false;
                 } else if (UNWANTED.matcher(text).matches()
                         || (isOmitted && !SETTING.matcher(text).matches())) {
                     blank(channel, line);

@@ -10,8 +10,14 @@ import io.tamada.postgres.sql.SqlSession;
 ///
 /// @param provider `c` for the C library, `i` for ICU, or `b` for the built-in provider.
 /// @param providerLocale the locale of ICU or of the built-in provider; empty for the C library.
+/// @param rules the additional collation rules of ICU; empty if there are none.
 public record DatabaseLocale(
-        String encoding, String collate, String ctype, String provider, String providerLocale) {
+        String encoding,
+        String collate,
+        String ctype,
+        String provider,
+        String providerLocale,
+        String rules) {
 
     private static final int FIRST_WITH_PROVIDERS = 15;
 
@@ -21,10 +27,11 @@ public record DatabaseLocale(
                 session.row(
                         """
                 SELECT getdatabaseencoding(), d ->> 'datcollate', d ->> 'datctype', coalesce(d ->> 'datlocprovider', 'c'),
-                  coalesce(d ->> 'datlocale', d ->> 'daticulocale', '')
+                  coalesce(d ->> 'datlocale', d ->> 'daticulocale', ''), coalesce(d ->> 'daticurules', '')
                 FROM pg_database AS x, to_jsonb(x) AS d WHERE datname = current_database()
                 """);
-        return new DatabaseLocale(row.text(1), row.text(2), row.text(3), row.text(4), row.text(5));
+        return new DatabaseLocale(
+                row.text(1), row.text(2), row.text(3), row.text(4), row.text(5), row.text(6));
     }
 
     /// Returns the options of `CREATE DATABASE` for a server of this version.
@@ -34,7 +41,10 @@ public record DatabaseLocale(
                         .formatted(literal(encoding), literal(collate), literal(ctype));
         return options
                 + switch (provider) {
-                    case "i" -> " LOCALE_PROVIDER icu ICU_LOCALE " + literal(providerLocale);
+                    case "i" ->
+                            " LOCALE_PROVIDER icu ICU_LOCALE "
+                                    + literal(providerLocale)
+                                    + (rules.isEmpty() ? "" : " ICU_RULES " + literal(rules));
                     case "b" ->
                             " LOCALE_PROVIDER builtin BUILTIN_LOCALE " + literal(providerLocale);
                     default -> major < FIRST_WITH_PROVIDERS ? "" : " LOCALE_PROVIDER libc";

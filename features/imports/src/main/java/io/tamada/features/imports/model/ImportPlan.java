@@ -25,6 +25,7 @@ import java.util.stream.Stream;
 /// @param sourceBytes the size of the tables with their indexes; 0 if it is unknown.
 /// @param settings those that the new database gets.
 /// @param searchPath the search path that the source's login has.
+/// @param timeZone that of the source, in which materialized views are refreshed.
 @RecordBuilder
 public record ImportPlan(
         String name,
@@ -42,7 +43,8 @@ public record ImportPlan(
         List<SourceExtension> extensions,
         DatabaseLocale locale,
         Map<String, String> settings,
-        String searchPath)
+        String searchPath,
+        String timeZone)
         implements ImportPlanBuilder.With {
 
     public static final String KIND = "import-database";
@@ -78,7 +80,8 @@ public record ImportPlan(
                                 extensions,
                                 locale,
                                 settings,
-                                searchPath)
+                                searchPath,
+                                timeZone)
                         .noneMatch(Objects::isNull)
                 && name.matches(CopyScope.IMPORT_PREFIX + ID)
                 && jobs >= 1
@@ -96,7 +99,8 @@ public record ImportPlan(
                 replicates(),
                 omittedSchemas,
                 extensions.stream().map(SourceExtension::name).toList(),
-                searchPath);
+                searchPath,
+                timeZone);
     }
 
     /// Returns the name by which `--accept` refers to an object.
@@ -115,7 +119,13 @@ public record ImportPlan(
 
     /// Returns the statement that makes the source accept writes again.
     public String reopening() {
-        return "DROP SCHEMA IF EXISTS %s CASCADE;".formatted(name);
+        return "SELECT setval(to_regclass('%s.block'), 0);".formatted(name);
+    }
+
+    /// Returns the statements that remove the triggers. Without the timeout, one long reader would
+    /// make all others wait.
+    public String schemaRemoval() {
+        return "SET lock_timeout = '1s'; DROP SCHEMA IF EXISTS %s CASCADE;".formatted(name);
     }
 
     /// Returns the statements that end the replication in the source; empty if there is none.
@@ -129,6 +139,8 @@ public record ImportPlan(
     /// Returns the statements that remove everything from the source; empty if the import creates
     /// nothing there.
     public String cleanup() {
-        return locksSource ? (slotRemoval() + " " + reopening()).strip() : "";
+        return locksSource
+                ? (slotRemoval() + " " + reopening() + " " + schemaRemoval()).strip()
+                : "";
     }
 }

@@ -35,7 +35,7 @@ public record SourceAddress(
     private static final List<Pattern> URLS =
             List.of(
                     Pattern.compile(SCHEME + "(?:([^/?]*)@)?" + REST),
-                    Pattern.compile(SCHEME + "(.*)@" + REST));
+                    Pattern.compile(SCHEME + "([^@]*)@" + REST));
 
     /// The other keywords concern the application's driver.
     private static final Set<String> USED =
@@ -105,7 +105,7 @@ public record SourceAddress(
                                 () ->
                                         invalid(
                                                 "other text",
-                                                "a URL such as postgresql://USER:PASSWORD@HOST:5432/DATABASE"));
+                                                "a URL such as postgresql://USER:PASSWORD@HOST:5432/DATABASE, with %40 for each @ in a name or a password"));
         Map<String, String> words = new HashMap<>();
         if (url.group(1) != null) {
             String[] login = url.group(1).split(":", 2);

@@ -74,6 +74,9 @@ record CopyVerification(ImportResources resources) {
                     Thread.sleep(RETRY_INTERVAL);
                     return false;
                 }
+                // The views are refreshed again at the end, where a difference can still be
+                // accepted.
+                var _ = views.refresh();
             } else {
                 String cause =
                         plan.locksSource()
@@ -83,9 +86,9 @@ record CopyVerification(ImportResources resources) {
                         cause, DefinitionComparison.ofImport(pair).ofDatabase(pair, ""));
                 ImportFailure.requireNone(cause, rows.of(rows.unpublished()));
                 ImportFailure.requireNone(cause, largeObjects(pair));
+                ImportFailure.requireNone("", views.refresh());
+                ImportFailure.requireNone("", views.compare());
             }
-            ImportFailure.requireNone("", views.refresh());
-            ImportFailure.requireNone("", views.compare());
             return true;
         }
     }

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What this agent knows about a running import. Nothing here is needed for safety: a new agent
@@ -30,6 +31,7 @@ public final class ImportActivity {
         UNREACHABLE,
         DEFINITIONS,
         KEYS,
+        OLD_TRANSACTION,
         BUSY_TABLE
     }
 
@@ -171,7 +173,11 @@ public final class ImportActivity {
                                 + " "
                                 + (step == null ? leftovers(operation, plan) : step.message()))
                         .strip(),
-                isRunning ? List.copyOf(problems.values()) : List.of(),
+                Stream.concat(
+                                isRunning ? problems.values().stream() : Stream.empty(),
+                                Stream.of(operation.problem()))
+                        .filter(it -> !it.isEmpty())
+                        .toList(),
                 isRunning ? progress : null,
                 usage == null ? null : usage.lagBytes(),
                 usage == null ? null : usage.retainedBytes(),

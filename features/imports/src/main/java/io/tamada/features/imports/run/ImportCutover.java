@@ -75,12 +75,16 @@ record ImportCutover(ImportResources resources) {
             requireNoSubscription(pair.source());
             CopyDifference.requireNone(DefinitionComparison.ofImport(slow).ofDatabase(slow, ""));
             block.prepare();
+            rows.forgetKeyless();
             String signature = rows.signature();
             RowComparison.RowsResult altered = rows.ofPublished();
             CopyDifference.requireNone(altered.differences());
-            if (!altered.busy().isEmpty() || !completion.prepare(slow)) {
+            if (!altered.busy().isEmpty()) {
                 throw new IOException(
-                        "A table has been altered in the source, and is too busy to be compared again.");
+                        "A long transaction or VACUUM in the source keeps %s from being compared again."
+                                .formatted(altered.busy().getFirst()));
+            } else if (!completion.prepare(slow)) {
+                throw new IOException("Another program is comparing the source.");
             }
             CopyProgress.drain(pair, CATCH_UP_TIMEOUT);
             CopyProgress.drain(pair, MAX_DELAY);

@@ -147,8 +147,8 @@ public record ImportOperation(ClusterAccess cluster, Function<ImportPlan, Import
             return "";
         }
         return plan.locksSource()
-                ? " The source rejects writes. To let it accept them again, run there: "
-                        + plan.reopening()
+                ? " The source rejects writes. To let it accept them again, run there: %s To remove its triggers afterward: %s"
+                        .formatted(plan.reopening(), plan.schemaRemoval())
                 : " The source had not changed during the copy, but it still accepts writes, which do not arrive here.";
     }
 

@@ -151,6 +151,7 @@ final class InitialCopy {
         Map<DumpEntry, String> rejections = restore(target, superuser).ofArchive(dump, plan.jobs());
         DurableFiles.deleteTree(dump);
         requireAccepted(rejections);
+        new TargetSchema(plan).applySettings(witness);
         if (plan.replicates()) {
             RowReplication.attach(
                     superuser, plan.name(), source.toolConnection(SessionSettings.of(0)));

@@ -26,6 +26,7 @@ public final class SlotWatch implements AutoCloseable {
     private final ImportResources resources;
     private @Nullable SqlSession source;
     private int failures;
+    private String blockers = "";
 
     public SlotWatch(ImportResources resources) {
         this.resources = resources;
@@ -68,6 +69,14 @@ public final class SlotWatch implements AutoCloseable {
         ImportActivity activity = resources.activity();
         ImportSlot.SlotUsage usage = slot.usage();
         activity.observe(usage);
+        String earlier = blockers;
+        blockers = usage == null ? "" : usage.blockers();
+        activity.note(
+                ImportProblem.OLD_TRANSACTION,
+                blockers.isEmpty() || !blockers.equals(earlier)
+                        ? null
+                        : "The copy begins when the transaction of process %s in the source has ended (0 means a prepared transaction)."
+                                .formatted(blockers));
         long limit = resources.plan().maxWalBytes();
         long retained = usage == null ? 0 : usage.retainedBytes();
         String text =

@@ -29,6 +29,13 @@ public record ForeignServer(ClientLogin login, Path work) implements CopyServer 
 
     public static final Duration TIMEOUT = Duration.ofSeconds(30);
 
+    /// Selects the large objects that the login cannot read, with the statement that solves that.
+    public static final String UNREADABLE_LARGE_OBJECTS =
+            """
+            SELECT oid, format('GRANT %s TO %I;', lomowner::regrole, session_user) FROM pg_largeobject_metadata
+            WHERE NOT pg_has_role(lomowner, 'USAGE') AND NOT EXISTS (
+              SELECT FROM aclexplode(lomacl) WHERE privilege_type = 'SELECT' AND CASE grantee WHEN 0 THEN true ELSE pg_has_role(grantee, 'USAGE') END)""";
+
     private static final List<Path> SYSTEM_CERTIFICATES =
             List.of(
                     Path.of("/etc/ssl/certs/ca-certificates.crt"),
@@ -139,6 +146,10 @@ public record ForeignServer(ClientLogin login, Path work) implements CopyServer 
                         schema ->
                                 arguments.add("--exclude-schema=" + SqlSession.identifier(schema)));
         try (SqlSession session = connect()) {
+            if (plan.accepts("large objects")
+                    && session.value(UNREADABLE_LARGE_OBJECTS + " LIMIT 1") != null) {
+                arguments.add("--no-blobs");
+            }
             session.column(
                             "SELECT unnest(extconfig)::regclass::text FROM pg_extension WHERE extname::text <> ALL (%s)"
                                     .formatted(CopyScope.array(plan.scope().extensions())))

@@ -24,7 +24,9 @@ public record ImportSlot(ImportPlan plan, SqlSession source) {
     private static final String OBJECT_IN_USE = "55006";
 
     /// @param confirmed the position up to which the target has confirmed the changes.
-    public record SlotUsage(long retainedBytes, long lagBytes, String confirmed) {}
+    /// @param blockers the processes for which the creation of the slot waits; 0 is a prepared
+    ///     transaction.
+    public record SlotUsage(long retainedBytes, long lagBytes, String confirmed, String blockers) {}
 
     /// Publishes the tables. A table without a replica identity would reject `UPDATE` and `DELETE`
     /// from then on, so it is never among them.
@@ -92,12 +94,13 @@ public record ImportSlot(ImportPlan plan, SqlSession source) {
         return source
                 .rows(
                         """
-                SELECT greatest(pg_current_wal_lsn() - restart_lsn, 0)::bigint, greatest(pg_current_wal_lsn() - confirmed_flush_lsn, 0)::bigint, coalesce(confirmed_flush_lsn::text, '')
+                SELECT greatest(pg_current_wal_lsn() - restart_lsn, 0)::bigint, greatest(pg_current_wal_lsn() - confirmed_flush_lsn, 0)::bigint, coalesce(confirmed_flush_lsn::text, ''),
+                          coalesce(CASE WHEN confirmed_flush_lsn IS NULL THEN array_to_string(pg_blocking_pids(active_pid), ', ') END, '')
                 FROM pg_replication_slots AS s WHERE slot_name = ? AND restart_lsn IS NOT NULL AND to_jsonb(s) ->> 'wal_status' IS DISTINCT FROM 'lost'
                 """,
                         plan.name())
                 .stream()
-                .map(row -> new SlotUsage(row.number(1), row.number(2), row.text(3)))
+                .map(row -> new SlotUsage(row.number(1), row.number(2), row.text(3), row.text(4)))
                 .findFirst()
                 .orElse(null);
     }
@@ -145,7 +148,7 @@ public record ImportSlot(ImportPlan plan, SqlSession source) {
         block.open(block.current());
         remove();
         block.remove();
-        source.execute(plan.reopening());
+        source.execute(plan.schemaRemoval());
     }
 
     /// Ends the other sessions of the import, which an agent that was killed can have left behind,

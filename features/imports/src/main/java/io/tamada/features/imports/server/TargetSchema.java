@@ -118,7 +118,6 @@ public record TargetSchema(ImportPlan plan) {
                     EXECUTE format('REVOKE EXECUTE ON ROUTINE %s FROM PUBLIC', routine);
                   END LOOP;
                 END $$""");
-        applySettings(owner);
     }
 
     /// `FROM CURRENT` keeps a list as it is. Each value is in effect only within one request,

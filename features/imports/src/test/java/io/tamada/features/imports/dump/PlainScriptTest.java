@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -65,7 +66,8 @@ class PlainScriptTest {
     void quotedTextAndRowsStayAsTheyAre(String form) throws IOException {
         String kept = entry("t", "TABLE", "public") + form.replace("@", HEADER);
         PlainScript script = script(kept + "ALTER TABLE t OWNER TO app;\n");
-        assertThat(script.examine(directory.resolve("definitions.sql")).problem()).isNull();
+        assertThat(script.examine(directory.resolve("definitions.sql"), List.of()).problem())
+                .isNull();
         script.reduceTo(SamplePlans.of(ImportMethod.FILE));
         assertThat(script.file()).content().contains(kept + " ".repeat(27) + "\n");
     }
@@ -91,11 +93,12 @@ class PlainScriptTest {
                                 + "CREATE EVENT TRIGGER watch;\n"
                                 + entry("TABLE t", "ACL", "public")
                                 + "GRANT ALL ON t TO other;\n");
-        PlainScript.ScriptContents contents = script.examine(directory.resolve("definitions.sql"));
+        PlainScript.ScriptContents contents =
+                script.examine(directory.resolve("definitions.sql"), List.of());
         assertThat(contents.extensions())
                 .containsExactly(new SourceExtension("uuid-ossp", "extensions"));
         assertThat(contents.locale())
-                .isEqualTo(new DatabaseLocale("LATIN1", "de_DE", "de_DE", "i", "de"));
+                .isEqualTo(new DatabaseLocale("LATIN1", "de_DE", "de_DE", "i", "de", ""));
         assertThat(contents.leftOut()).containsExactly("event trigger watch");
         script.reduceTo(
                 SamplePlans.of(ImportMethod.FILE)
@@ -105,6 +108,18 @@ class PlainScriptTest {
                         "SET client_encoding = 'UTF8';",
                         "SET row_security = off;",
                         "CREATE TABLE t ();");
+    }
+
+    @Test
+    void aStatementAfterTheEndStaysAndAnExcludedSchemaMustExist() throws IOException {
+        PlainScript script = script(entry("TABLE t", "ACL", "auth") + "GRANT ALL ON t TO other;\n");
+        Files.writeString(script.file(), "INSERT INTO t VALUES (2);\n", StandardOpenOption.APPEND);
+        assertThat(script.examine(directory.resolve("definitions.sql"), List.of("auth")).problem())
+                .isNull();
+        assertThat(script.examine(directory.resolve("definitions.sql"), List.of("atuh")).problem())
+                .contains("--exclude-schema");
+        script.reduceTo(SamplePlans.of(ImportMethod.FILE));
+        assertThat(statements(script)).containsExactly("INSERT INTO t VALUES (2);");
     }
 
     @Test
@@ -119,7 +134,7 @@ class PlainScriptTest {
                                 + entry("i", "INDEX", "public")
                                 + "CREATE INDEX i;\n");
         var definitions = new PlainScript(directory.resolve("definitions.sql"));
-        var _ = script.examine(definitions.file());
+        var _ = script.examine(definitions.file(), List.of());
         assertThat(statements(definitions))
                 .containsExactly("CREATE TABLE t ();", "CREATE INDEX i;");
         assertThat(script.objectsOf(new TreeMap<>(Map.of(8L, "a", 10L, "b"))).keySet())
@@ -134,10 +149,13 @@ class PlainScriptTest {
                 "-- PostgreSQL database dump | truncated",
                 "\\! true | line 2 has a meta-command",
                 "-- PostgreSQL database cluster dump | pg_dumpall",
-                "COPY t FROM stdin; | truncated"
+                "COPY t FROM stdin; | before the first object"
             })
     void refusesWhatIsNoCompleteDump(String line, String problem) throws IOException {
-        assertThat(script(line + "\n").examine(directory.resolve("definitions.sql")).problem())
+        assertThat(
+                        script(line + "\n")
+                                .examine(directory.resolve("definitions.sql"), List.of())
+                                .problem())
                 .contains(problem);
     }
 
@@ -148,10 +166,12 @@ class PlainScriptTest {
             value = {
                 "3; 0 16390 TABLE DATA public orders app|rows of table public.orders",
                 "4; 3256 1 POLICY public t my rule |policy public.t my rule",
+                "6; 1259 1 TABLE a b c app|table a b.c",
                 "5; 2606 1 FK CONSTRAINT public t fk app|fk constraint public.t fk"
             })
     void aListingNamesAnObjectAsItsScriptDoes(String line, String label) {
-        assertThat(Objects.requireNonNull(DumpEntry.ofListing(line)).label()).isEqualTo(label);
+        assertThat(Objects.requireNonNull(DumpEntry.ofListing(line, List.of("a b"))).label())
+                .isEqualTo(label);
     }
 
     @Test

@@ -23,8 +23,9 @@ public final class SamplePlans {
                 List.of(),
                 List.of("_heroku"),
                 List.of(new SourceExtension("citext", "extensions")),
-                new DatabaseLocale("UTF8", "C", "C", "c", ""),
+                new DatabaseLocale("UTF8", "C", "C", "c", "", ""),
                 Map.of(),
-                "public");
+                "public",
+                "UTC");
     }
 }

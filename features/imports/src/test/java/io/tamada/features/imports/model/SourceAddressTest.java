@@ -17,7 +17,7 @@ class SourceAddressTest {
     @ValueSource(
             strings = {
                 "postgresql://app:p%40ss%2F+%25@db.example.com:5432/shop?sslmode=require",
-                " postgres://app:p@ss/+%@db.example.com/shop?sslmode=require&schema=public&pgbouncer=true\r\n",
+                " postgres://app:p%40ss/+%@db.example.com/shop?sslmode=require&schema=public&pgbouncer=true\r\n",
                 "POSTGRESQL+psycopg2://app:p%40ss%2F+%25@db.example.com/shop?ssl=true",
                 "jdbc:postgresql://db.example.com/shop?user=app&password=p@ss/+%&sslmode=no-verify",
                 "host=db.example.com dbname=shop user=app password='p@ss/+%' sslmode = require connect_timeout=3"
@@ -53,6 +53,7 @@ class SourceAddressTest {
             value = {
                 "mysql://app:secret@db/shop | found other text",
                 "postgres://app:secret@/shop?host=/var/run/postgresql | found no host",
+                "postgres://app:secret@db/shop@other | found other text",
                 "postgres://app:secret@db:99999/shop | invalid port",
                 "postgres://app:secret@a:1,b:2/shop | invalid port",
                 "postgres://db/shop?password=secret | found no user",
