@@ -2,20 +2,15 @@ package io.tamada.chaos.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.chaos.cluster.Await;
 import io.tamada.chaos.cluster.HostedServer;
 import io.tamada.chaos.cluster.ImportedShop;
 import io.tamada.chaos.cluster.Launched;
 import io.tamada.chaos.cluster.SetupNodes;
 import io.tamada.chaos.cluster.TestBinaries;
-import io.tamada.postgres.server.Sessions;
 import java.io.IOException;
-import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Locale;
-import java.util.regex.Pattern;
 
 /// Compares both methods of `tamada db import` with `pg_dump -j 2` and `pg_restore -j 2`, and
 /// measures how long writes stop.
@@ -96,37 +91,9 @@ final class ImportSpeed {
                     "import by replication (target: 2 times)",
                     seconds("tamada -c db1.yml db import shop --jobs 2" + from),
                     byHand);
-            measurePause(shop);
+            var _ = shop.move(nodes, "tamada -c db1.yml db import finish shop");
         }
         System.out.printf(Locale.ROOT, "agent: %.0f MiB%n", Round.pssMib(nodes.agentPid(1)));
-    }
-
-    /// The application connects as soon as the command has printed the variables.
-    private void measurePause(ImportedShop shop) throws SQLException {
-        shop.awaitOrders();
-        Launched finish =
-                nodes.start("tamada -c db1.yml db import finish shop --yes --format jdbc");
-        Pattern url = Pattern.compile("JDBC_DATABASE_URL='(.*)'\n");
-        Await.until(
-                "the variables",
-                TIMEOUT,
-                () -> url.matcher(finish.output()).find() || !finish.isAlive(),
-                finish::output);
-        try (Connection imported =
-                DriverManager.getConnection(
-                        url.matcher(finish.output())
-                                .results()
-                                .findFirst()
-                                .orElseThrow(() -> new AssertionError(finish.output()))
-                                .group(1))) {
-            var _ = Sessions.one(imported, "INSERT INTO orders (note) VALUES ('new') RETURNING id");
-            System.out.printf(
-                    Locale.ROOT,
-                    "time without writes (target: 3 s): %.2f s%n",
-                    (System.nanoTime() - shop.lastNanos()) / 1e9);
-            shop.assertArrived(imported);
-        }
-        assertThat(finish.exitWithin(TIMEOUT)).as(finish.output()).isZero();
     }
 
     private void drop(String name) {

@@ -139,7 +139,7 @@ class DatabaseImportTest {
                                 .attempt(
                                         "tamada -c db1.yml db import flawed postgres://master:s3cr@old/flawed")
                                 .output())
-                .contains("Error")
+                .contains("Unmatched")
                 .doesNotContain("s3cr");
         lab.assertNothingLeft("flawed");
     }
@@ -147,7 +147,7 @@ class DatabaseImportTest {
     @Test
     void aCancelledImportLeavesNothingAndATableThatLosesItsKeyStaysWritable() throws Exception {
         lab.createShop("undone");
-        lab.db("import undone --from undone.url");
+        lab.nodes.run("OLD=$(cat undone.url) tamada -c db1.yml db import undone --from-env OLD");
         lab.source.execute(
                 "undone", "ALTER TABLE \"Odd name\".\"a.b\" DROP CONSTRAINT \"a.b_pkey\"");
         lab.awaitStatus("undone", "lost their replica identity");

@@ -96,13 +96,13 @@ final class ImportLab implements AutoCloseable {
 
     /// Finishes an import, and asserts that it has every order, and that the source takes no more.
     String finish(String name, ImportedShop shop, String options) throws SQLException {
-        shop.awaitOrders();
-        String output = db("import finish %s --yes %s".formatted(name, options));
+        String output =
+                shop.move(
+                        nodes,
+                        "tamada -c db%d.yml db import finish %s %s".formatted(node, name, options));
         assertThat(output).contains("DATABASE_URL=", "DROP SCHEMA IF EXISTS tamada_import_");
         assertImported(name, name);
-        try (Connection imported = connect(name)) {
-            shop.assertArrived(imported);
-        }
+
         assertThatThrownBy(
                         () ->
                                 source.execute(

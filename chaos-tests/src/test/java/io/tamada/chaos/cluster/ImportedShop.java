@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.postgres.server.Sessions;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.regex.Pattern;
 
 /// The application whose database is imported. It writes orders until its server refuses them.
 public final class ImportedShop implements AutoCloseable {
@@ -91,7 +94,7 @@ public final class ImportedShop implements AutoCloseable {
         }
     }
 
-    public void awaitOrders() {
+    void awaitOrders() {
         int before = acknowledged.size();
         Await.until(
                 "the source to accept orders",
@@ -100,14 +103,44 @@ public final class ImportedShop implements AutoCloseable {
                 () -> "");
     }
 
-    /// Returns when the source acknowledged its last order, on [System#nanoTime()].
-    public long lastNanos() {
-        return lastNanos;
+    /// Finishes the import, and commits in the new database as soon as the command has printed its
+    /// URL.
+    ///
+    /// @param command `tamada db import finish` with its arguments.
+    /// @return the output of the command.
+    public String move(SetupNodes nodes, String command) throws SQLException {
+        awaitOrders();
+        Launched finish = nodes.start(command + " --yes --format jdbc");
+        Pattern url = Pattern.compile("JDBC_DATABASE_URL='(.*)'\n");
+        long endNanos = System.nanoTime() + SetupNodes.TIMEOUT.toNanos();
+        while (!url.matcher(finish.output()).find()
+                && finish.isAlive()
+                && System.nanoTime() - endNanos < 0) {
+            Await.pause(Duration.ofMillis(20));
+        }
+        try (Connection imported =
+                DriverManager.getConnection(
+                        url.matcher(finish.output())
+                                .results()
+                                .findFirst()
+                                .orElseThrow(() -> new AssertionError(finish.output()))
+                                .group(1))) {
+            var _ =
+                    Sessions.one(
+                            imported, "UPDATE orders SET note = note WHERE id = 1 RETURNING id");
+            System.out.printf(
+                    Locale.ROOT,
+                    "time without writes (target: 3 s): %.2f s%n",
+                    (System.nanoTime() - lastNanos) / 1e9);
+            assertArrived(imported);
+        }
+        assertThat(finish.exitWithin(SetupNodes.TIMEOUT)).as(finish.output()).isZero();
+        return finish.output();
     }
 
     /// Asserts that the database has every acknowledged order, and that its sequence continues
     /// after them.
-    public void assertArrived(Connection imported) throws SQLException {
+    void assertArrived(Connection imported) throws SQLException {
         assertThat(
                         Sessions.one(
                                 imported,

@@ -122,11 +122,12 @@ record CatalogRule(
     /// Returns the rules for the objects that an import copies, without their owners and
     /// privileges.
     static List<CatalogRule> ofImport(int major) {
-        // The additional columns of version 11 repeat others, or contain statistics.
+        // The additional columns of version 11 repeat others or contain statistics, and later
+        // versions have more kinds of those.
         String omitted =
                 ".*owner|.*acl|reltablespace"
                         + (major < 12
-                                ? "|consrc|protransform|relam|stxndistinct|stxdependencies"
+                                ? "|consrc|protransform|relam|stxndistinct|stxdependencies|stxkind"
                                 : "");
         return ofUsers(major).stream()
                 .filter(
