@@ -221,8 +221,7 @@ public final class SupervisedEtcd implements LocalEtcd, SupervisedProgram, AutoC
         return running == null || address == null ? null : whyRestart(running, address);
     }
 
-    /// Returns the reason to restart the process, or null if there is none. A new address of the
-    /// machine is not a reason, because container bridges are created and removed frequently.
+    /// Returns the reason to restart the process, or null if there is none.
     private @Nullable String whyRestart(SupervisedProcess running, NodeAddress address) {
         if (!arguments.clientUrl(address).equals(running.argument("advertise-client-urls"))) {
             return "the node's address has changed";
@@ -233,9 +232,12 @@ public final class SupervisedEtcd implements LocalEtcd, SupervisedProgram, AutoC
         List<String> possible =
                 arguments.clientListeners(address, OwnAddresses.all(address.host()));
         String listens = running.argument("listen-client-urls");
-        return listens != null && !possible.containsAll(Arrays.asList(listens.split(",", -1)))
-                ? "an address that it listens on was removed from this machine"
-                : null;
+        return listens == null
+                ? null
+                : ListenerChange.of(
+                        Arrays.asList(listens.split(",", -1)),
+                        possible,
+                        arguments.clientUrl(address));
     }
 
     @Override
