@@ -208,7 +208,7 @@ class DatabaseImportTest {
             lab.assertRefused(from + " --yes", 1, "add --method dump");
             shop.awaitOrders();
             assertThat(lab.db(from + " --yes --method dump"))
-                    .contains("writes must stop", "DATABASE_URL=", "The source rejects writes");
+                    .contains("writes must stop", "DATABASE_URL=", "made the source reject writes");
             lab.assertImported("hosted", "hosted");
             try (Connection imported = lab.connect("hosted")) {
                 shop.assertArrived(imported);
@@ -238,7 +238,7 @@ class DatabaseImportTest {
         lab.nodes.run(
                 "head -c -2000 plain.dump >short.dump; zcat dumped.sql.gz | head -n 2000 >short.sql");
         lab.assertRefused("import short --from short.sql", 2, "truncated");
-        lab.assertRefused("import short --from short.dump", 1, "end of file");
+        lab.assertRefused("import short --from short.dump", 1, "The dump is damaged");
         lab.assertNoTarget("short");
     }
 

@@ -348,7 +348,7 @@ final class ImportController {
                                 new ProblemException(
                                         404,
                                         "import_not_found",
-                                        "There is no import of a database %s. Run tamada db import status to see the imports."
+                                        "There is no import of a database %s. Run tamada db import status to see the imports, with --cluster NAME for a dedicated cluster."
                                                 .formatted(name)));
     }
 

@@ -150,7 +150,7 @@ final class ImportsFeature implements Feature, OperationKindSource {
                         .filter(it -> isResponsible && !it.state().isFinished())
                         .map(this::statusOf)
                         .toList();
-        boolean hasFiles = sweep(all);
+        boolean hasFiles = sweep(all, isResponsible);
         return all.stream().anyMatch(it -> !it.state().isFinished())
                 ? WATCH_INTERVAL
                 : hasFiles ? SWEEP_INTERVAL : null;
@@ -200,9 +200,14 @@ final class ImportsFeature implements Feature, OperationKindSource {
     }
 
     /// Removes the directories that no import needs, and returns whether one is left.
-    private boolean sweep(List<DurableOperation> all) {
+    private boolean sweep(List<DurableOperation> all, boolean isResponsible) {
+        // A former leader must not keep the password and the dump.
         Map<String, Boolean> hasEnded = new HashMap<>();
-        all.forEach(it -> hasEnded.put(ImportPlan.of(it).name(), it.state().isFinished()));
+        all.forEach(
+                it ->
+                        hasEnded.put(
+                                ImportPlan.of(it).name(),
+                                it.state().isFinished() || !isResponsible));
         Path root = ImportResources.directory(context);
         try (Stream<Path> directories =
                 Files.isDirectory(root) ? Files.list(root) : Stream.empty()) {

@@ -62,7 +62,7 @@ record CheckFindings(Diagnosis diagnosis, String database, AcceptedDifferences a
         warnFor(
                 tables,
                 "row-level security",
-                "the logins here act as the owner, whom the policies of these tables do not restrict",
+                "the logins that write here act as the owner, whom the policies of these tables do not restrict",
                 "if an application relies on the policies, run ALTER TABLE ... FORCE ROW LEVEL SECURITY before it connects");
     }
 }

@@ -261,6 +261,16 @@ public record ImportCheck(
                                 .toList());
                 new ImportRehearsal(findings, plan, tools)
                         .run(definitions, target.local(), foreign);
+                findings.warnFor(
+                        findings.accepted().unmatched().stream()
+                                .filter(
+                                        it ->
+                                                !it.matches(
+                                                        "(rows of|value of|locale|disk space|large objects) .*"))
+                                .toList(),
+                        "--accept",
+                        "the check has found no difference with these names",
+                        "check their spelling");
             }
             return plan;
         }

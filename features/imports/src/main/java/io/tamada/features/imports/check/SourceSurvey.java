@@ -92,9 +92,23 @@ record SourceSurvey(CheckFindings findings, ForeignServer server, SqlSession sou
                             "source",
                             "%s is reached without TLS".formatted(server.login().server()),
                             "add sslmode=verify-full to the URL unless the network is private");
+        } else if (!server.login()
+                .role()
+                .options()
+                .getOrDefault("sslmode", "")
+                .startsWith("verify-")) {
+            findings.diagnosis()
+                    .warn(
+                            "source",
+                            "%s is reached with TLS, but its certificate is not verified"
+                                    .formatted(server.login().server()),
+                            "add sslmode=verify-full and sslrootcert to the URL");
         } else {
             findings.diagnosis()
-                    .ok("source", "%s is reached with TLS".formatted(server.login().server()));
+                    .ok(
+                            "source",
+                            "%s is reached with TLS, and its certificate is verified"
+                                    .formatted(server.login().server()));
         }
     }
 
@@ -290,6 +304,6 @@ record SourceSurvey(CheckFindings findings, ForeignServer server, SqlSession sou
                                 .formatted(CopyScope.IMPORT_PREFIX)),
                 "source",
                 "it has objects of other imports, which may reject writes",
-                "if those have ended, drop the schemas with CASCADE, and the slots and publications of the same names");
+                "if tamada db import status shows that those have ended, drop the schemas with CASCADE, and the slots and publications of the same names");
     }
 }

@@ -176,7 +176,9 @@ final class ImportFollowUps {
 
         @Override
         public void run(DcsOptions options) throws CommandException, InterruptedException {
-            var client = new ImportClient(leader(options), name, this::printLine);
+            var client =
+                    new ImportClient(
+                            leader(options), name, forgetsSource ? _ -> {} : this::printLine);
             if (dryRun.isGiven()
                     && dryRun.shows(
                             this,

@@ -3,6 +3,7 @@ package io.tamada.features.imports.command;
 import io.tamada.command.ReadableUnits;
 import io.tamada.core.text.Quoting;
 import io.tamada.features.imports.model.ImportAssessment;
+import io.tamada.features.imports.model.ImportMethod;
 import io.tamada.features.imports.model.ImportState;
 import io.tamada.features.imports.model.ImportStatus;
 import java.time.Duration;
@@ -19,6 +20,12 @@ final class ImportText {
 
     /// Returns the state with its progress.
     static String line(ImportStatus status) {
+        if (status.state() == ImportState.OPEN) {
+            return "The database is open, and the import is cleaning up.";
+        } else if (status.state() == ImportState.COMPARING
+                && status.method() == ImportMethod.FILE) {
+            return "Collecting statistics.";
+        }
         List<String> parts = new ArrayList<>();
         ImportStatus.ImportProgress progress = status.progress();
         if (progress != null) {

@@ -78,7 +78,7 @@ final class SourceOptions {
     PreparedRequest prepare(String name) throws CommandException, IOException {
         if ((from == null) == (variable == null)) {
             throw CommandException.usage(
-                    "options: found %s, expected either --from or --from-env"
+                    "options: found %s, expected either --from or --from-env, or one of the subcommands check, status, finish and cancel"
                             .formatted(from == null ? "no source" : "two sources"));
         }
         String url =

@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 public record DumpRestore(ImportPlan plan, ImportTools tools, String connection) {
 
     private static final int MAX_REJECTIONS = 1000;
+    private static final Pattern DAMAGE =
+            Pattern.compile(
+                    "could not (find block|read from input|uncompress|decompress|open input)|end of file");
     private static final Pattern SCRIPT_ERROR =
             Pattern.compile("psql:.*?:(\\d+): (?:ERROR|error): +(.*)");
     private static final Pattern ENTRY_OF_ERROR =
@@ -123,7 +126,10 @@ public record DumpRestore(ImportPlan plan, ImportTools tools, String connection)
                     }
                 });
         if (!hasReachedEnd || rejections.isEmpty()) {
-            throw new IOException(tools.failureOf("pg_restore"));
+            String failure = tools.failureOf("pg_restore");
+            throw DAMAGE.matcher(failure).find()
+                    ? new ImportFailure("The dump is damaged. " + failure)
+                    : new IOException(failure);
         }
         return rejections;
     }

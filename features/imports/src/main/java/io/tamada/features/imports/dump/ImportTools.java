@@ -68,7 +68,7 @@ public record ImportTools(Function<String, Path> programs, Path work, ToolWatch 
                                                     "\\S+ (error|FATAL): .*|\\S+ detail: (Error message|server version).*"))
                             .limit(2)
                             .collect(Collectors.joining(" "));
-            return "%s has failed: %s"
+            return "%s has failed: %s."
                     .formatted(program, errors.isEmpty() ? Tool.lastLines(log(), 0) : errors);
         }
     }

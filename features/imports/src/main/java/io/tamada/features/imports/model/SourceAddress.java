@@ -1,12 +1,14 @@
 package io.tamada.features.imports.model;
 
 import io.tamada.core.postgres.Upstream;
+import io.tamada.core.text.Spelling;
 import io.tamada.postgres.config.ConnInfo;
 import io.tamada.rest.api.ProblemException;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -73,6 +75,25 @@ public record SourceAddress(
             throw invalid("no user", "a URL such as postgresql://USER:PASSWORD@HOST:5432/DATABASE");
         } else if (words.values().stream().anyMatch(it -> it.matches("(?s).*\\p{Cntrl}.*"))) {
             throw invalid("a control character", "one line of text");
+        }
+        for (String keyword : words.keySet()) {
+            // A misspelled keyword must not turn the verification of the server off.
+            String meant =
+                    Stream.of("sslmode", "sslrootcert")
+                            .filter(
+                                    it ->
+                                            !USED.contains(keyword)
+                                                    && keyword.length() < 20
+                                                    && Spelling.distance(
+                                                                    keyword.toLowerCase(
+                                                                            Locale.ROOT),
+                                                                    it)
+                                                            <= 2)
+                            .findFirst()
+                            .orElse(null);
+            if (meant != null) {
+                throw invalid("the parameter " + keyword, meant);
+            }
         }
         SortedMap<String, String> keywords = new TreeMap<>(words);
         keywords.keySet().retainAll(USED);

@@ -3,6 +3,7 @@ package io.tamada.features.imports.run;
 import io.tamada.features.databases.shared.ImportTargets.ImportTarget;
 import io.tamada.features.imports.model.ImportFailure;
 import io.tamada.features.imports.model.ImportPlan;
+import io.tamada.features.imports.model.ImportState;
 import io.tamada.features.imports.run.ImportSite.CopyStage;
 import io.tamada.features.imports.run.ImportSite.SourceObjects;
 import io.tamada.features.imports.server.ForeignServer;
@@ -109,6 +110,9 @@ public record AgentImportSite(ImportResources resources) implements ImportSite {
             return new WriteBlock(plan(), source).current() != 0;
         } catch (IOException failure) {
             refuseFinish(String.valueOf(failure.getMessage()));
+            resources
+                    .activity()
+                    .enter(plan().replicates() ? ImportState.CATCHING_UP : ImportState.PREPARING);
             throw failure;
         }
     }

@@ -171,7 +171,11 @@ public final class ImportActivity {
                 shown,
                 (operation.result()
                                 + " "
-                                + (step == null ? leftovers(operation, plan) : step.message()))
+                                + (step == null
+                                        ? leftovers(operation, plan)
+                                        : isRunning || step.state() == StepState.UNDOING
+                                                ? step.message()
+                                                : ""))
                         .strip(),
                 Stream.concat(
                                 isRunning ? problems.values().stream() : Stream.empty(),

@@ -74,6 +74,7 @@ record ImportCutover(ImportResources resources) {
                             pair, DefinitionComparison.ofImport(slow), /* hasRows= */ true);
             requireNoSubscription(pair.source());
             CopyDifference.requireNone(DefinitionComparison.ofImport(slow).ofDatabase(slow, ""));
+            resources.activity().note(ImportActivity.ImportProblem.DEFINITIONS, null);
             block.prepare();
             rows.forgetKeyless();
             String signature = rows.signature();

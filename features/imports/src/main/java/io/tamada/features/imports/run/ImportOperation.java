@@ -147,7 +147,7 @@ public record ImportOperation(ClusterAccess cluster, Function<ImportPlan, Import
             return "";
         }
         return plan.locksSource()
-                ? " The source rejects writes. To let it accept them again, run there: %s To remove its triggers afterward: %s"
+                ? " The import has made the source reject writes. To let it accept them again, run there: %s To remove its triggers afterward: %s"
                         .formatted(plan.reopening(), plan.schemaRemoval())
                 : " The source had not changed during the copy, but it still accepts writes, which do not arrive here.";
     }

@@ -111,6 +111,9 @@ public record ForeignServer(ClientLogin login, Path work) implements CopyServer 
                         ? "the name of the host is unknown"
                         : Objects.requireNonNullElse(
                                 root.getMessage(), String.valueOf(failure.getMessage()));
+        if (text.contains("hostnameverifier")) {
+            return "its certificate does not have this host name";
+        }
         return text.lines()
                 .findFirst()
                 .orElse("")

@@ -54,6 +54,7 @@ class SourceAddressTest {
                 "mysql://app:secret@db/shop | found other text",
                 "postgres://app:secret@/shop?host=/var/run/postgresql | found no host",
                 "postgres://app:secret@db/shop@other | found other text",
+                "postgres://app:secret@db/shop?sslmdoe=verify-full | expected sslmode",
                 "postgres://app:secret@db:99999/shop | invalid port",
                 "postgres://app:secret@a:1,b:2/shop | invalid port",
                 "postgres://db/shop?password=secret | found no user",
