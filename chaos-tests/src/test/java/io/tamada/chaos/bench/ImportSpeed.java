@@ -10,7 +10,10 @@ import io.tamada.chaos.cluster.TestBinaries;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Locale;
+import java.util.Set;
+import java.util.regex.Pattern;
 
 /// Compares both methods of `tamada db import` with `pg_dump -j 2` and `pg_restore -j 2`, and
 /// measures how long writes stop.
@@ -69,7 +72,7 @@ final class ImportSpeed {
                 nodes.run("tamada -c db1.yml db url manual").lastLine().replaceFirst("\\?.*", "");
         double byHand =
                 seconds(
-                        "pg_dump -Fd -j 2 -f manual %s && pg_restore -j 2 --no-owner --no-privileges --no-comments -d %s manual"
+                        "pg_dump -Fd -j 2 -f manual %s && echo Restoring && pg_restore -j 2 --no-owner --no-privileges --no-comments -d %s manual"
                                 .formatted(source.applicationUrl("shop"), target));
         report("pg_dump -j 2 and pg_restore -j 2", byHand, byHand);
         var _ = nodes.run("rm -r manual");
@@ -102,9 +105,19 @@ final class ImportSpeed {
 
     private double seconds(String line) {
         long startNanos = System.nanoTime();
-        Launched command = nodes.start(line);
+        Launched command =
+                nodes.start(
+                        "set -o pipefail; { %s; } 2>&1 | while read -r line; do echo $SECONDS s \"$line\"; done"
+                                .formatted(line));
         assertThat(command.exitWithin(TIMEOUT)).as(command.output()).isZero();
-        return (System.nanoTime() - startNanos) / 1e9;
+        double seconds = (System.nanoTime() - startNanos) / 1e9;
+        Set<String> phases = new HashSet<>();
+        Pattern.compile("(?m)^\\d+ s (Started|Dumping|Restoring|Comparing)")
+                .matcher(command.output())
+                .results()
+                .filter(it -> phases.add(it.group(1)))
+                .forEach(it -> System.out.println("  after " + it.group()));
+        return seconds;
     }
 
     private static void report(String what, double seconds, double byHand) {
