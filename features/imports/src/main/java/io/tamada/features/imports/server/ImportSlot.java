@@ -148,7 +148,7 @@ public record ImportSlot(ImportPlan plan, SqlSession source) {
         block.open(block.current());
         remove();
         block.remove();
-        source.execute(plan.schemaRemoval());
+        source.execute(plan.schemaRemoval() + " RESET lock_timeout");
     }
 
     /// Ends the other sessions of the import, which an agent that was killed can have left behind,
