@@ -11,7 +11,6 @@ import io.tamada.features.api.Feature;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.api.PrimaryTerm;
 import io.tamada.features.databases.change.ChangeSession;
-import io.tamada.features.databases.change.ImportedDatabases;
 import io.tamada.features.databases.connection.ClientRoutes;
 import io.tamada.features.databases.connection.KnownAddresses;
 import io.tamada.features.databases.report.SharedOwner;

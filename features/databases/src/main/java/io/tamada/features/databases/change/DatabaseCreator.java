@@ -74,7 +74,7 @@ public final class DatabaseCreator {
     /// bypasses row-level security until then.
     ///
     /// @param options further options of `CREATE DATABASE`.
-    void createForImport(String name, String importName, String options)
+    public void createForImport(String name, String importName, String options)
             throws SqlFailure, SecretStoreException {
         if (session.catalog().find(name) != null
                 || session.sql().finds("SELECT FROM pg_database WHERE datname = ?", name)) {

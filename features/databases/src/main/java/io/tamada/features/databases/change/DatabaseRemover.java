@@ -229,7 +229,8 @@ public final class DatabaseRemover {
         };
     }
 
-    void dropNow(ManagedDatabase database) throws SqlFailure {
+    /// Drops the database and its roles, without a backup and without a delay.
+    public void dropNow(ManagedDatabase database) throws SqlFailure {
         String name = database.name();
         SqlRunner sql = session.sql();
         if (sql.finds("SELECT FROM pg_database WHERE datname = ? AND datistemplate", name)) {

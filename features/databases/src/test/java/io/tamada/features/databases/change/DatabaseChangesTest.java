@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tamada.dcs.secret.SecretStoreException;
+import io.tamada.features.databases.ImportedDatabases;
 import io.tamada.features.databases.catalog.SqlRunner;
 import io.tamada.features.databases.change.PrimarySite.BackupProgress;
 import io.tamada.features.databases.model.CatalogSite;

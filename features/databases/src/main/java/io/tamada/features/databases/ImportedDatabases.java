@@ -1,10 +1,15 @@
-package io.tamada.features.databases.change;
+package io.tamada.features.databases;
 
 import io.tamada.core.cluster.EventKind;
+import io.tamada.features.databases.change.ChangeSession;
+import io.tamada.features.databases.change.DatabaseCreator;
 import io.tamada.features.databases.change.DatabaseReconciliation.ChangeRunner;
+import io.tamada.features.databases.change.DatabaseRemover;
+import io.tamada.features.databases.change.PrimarySite;
 import io.tamada.features.databases.model.Credential;
 import io.tamada.features.databases.model.ManagedDatabase;
 import io.tamada.features.databases.shared.ImportTargets;
+import io.tamada.features.databases.shared.ImportTargets.ImportTarget;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlRow;
 import io.tamada.postgres.sql.SqlSession;
