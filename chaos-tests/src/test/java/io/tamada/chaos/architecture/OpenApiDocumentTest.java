@@ -125,7 +125,9 @@ class OpenApiDocumentTest {
                         "get /v1/clusters/{name}",
                         "get /v1/config/history",
                         "get /v1/databases",
-                        "get /v1/databases/{name}");
+                        "get /v1/databases/{name}",
+                        "get /v1/imports",
+                        "get /v1/imports/{name}");
         assertThat(protectedEndpoints("operator"))
                 .containsExactlyInAnyOrder(
                         "post /switchover",
