@@ -29,7 +29,7 @@ public record MaterializedViews(DatabasePair pair) {
                 UNION SELECT refobjid, depth + 1 FROM used JOIN pg_rewrite AS r ON ev_class = used.oid AND rulename = '_RETURN'
                     JOIN pg_depend ON classid = 'pg_rewrite'::regclass AND objid = r.oid AND refclassid = 'pg_class'::regclass
                 WHERE refobjid <> used.oid AND depth < 100)
-            SELECT c.oid::regclass::text, pg_get_userbyid(relowner), relispopulated FROM used JOIN pg_class AS c USING (oid)
+            SELECT c.oid::regclass::text, pg_get_userbyid(relowner), relispopulated FROM used JOIN pg_class AS c ON c.oid = used.oid
             WHERE relkind = 'm' GROUP BY c.oid, relowner, relispopulated ORDER BY max(depth) DESC, 1
             """;
 

@@ -26,6 +26,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 
@@ -120,10 +121,15 @@ public record ImportOperation(ClusterAccess cluster, Function<ImportPlan, Import
         return StepDefinition.ofRule(
                         operation -> {
                             ImportPlan plan = ImportPlan.of(operation);
+                            ImportSite site = sites.apply(plan);
                             try {
-                                return rule.decide(operation, plan, sites.apply(plan));
+                                return rule.decide(operation, plan, site);
                             } catch (ImportFailure failure) {
-                                return StepMove.fail(String.valueOf(failure.getMessage()));
+                                // The watch of the slot may have recorded the cause just now.
+                                return StepMove.fail(
+                                        Objects.requireNonNullElse(
+                                                site.failure(),
+                                                String.valueOf(failure.getMessage())));
                             }
                         })
                 .runsIf((_, _) -> cluster.isPrimaryLeader());
