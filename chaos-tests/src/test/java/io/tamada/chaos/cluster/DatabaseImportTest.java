@@ -327,8 +327,9 @@ class DatabaseImportTest {
         lab.source.administer("stuck", wal.formatted(22));
         lab.awaitStatus("stuck", "State: *Failed");
         assertThat(lab.db("import status stuck")).contains("given up its slot");
-        lab.nodes.await("tamada -c db1.yml events | grep 'import of stuck has failed'");
-        assertThat(lab.nodes.tamada(1, "events")).contains("import of stuck needs attention");
+        lab.nodes.await("tamada -c db1.yml events --shared | grep 'import of stuck has failed'");
+        assertThat(lab.nodes.tamada(1, "events --shared"))
+                .contains("import of stuck needs attention");
         lab.assertNothingLeft("stuck");
     }
 
