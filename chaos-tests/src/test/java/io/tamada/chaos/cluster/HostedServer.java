@@ -12,8 +12,6 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 
 /// A server as a provider hosts it. It requires TLS, and its login `master` has the rights that RDS
@@ -62,13 +60,7 @@ public final class HostedServer implements AutoCloseable {
     }
 
     private void run(String program, String... arguments) {
-        List<String> line =
-                new ArrayList<>(
-                        List.of(
-                                binaries.resolve(program).toString(),
-                                "--pgdata=" + directory.resolve("data")));
-        Collections.addAll(line, arguments);
-        var _ = Launched.run(Launched.As.POSTGRES, directory, TIMEOUT, line);
+        Launched.runOnData(binaries.resolve(program), directory, TIMEOUT, arguments);
     }
 
     void start() {

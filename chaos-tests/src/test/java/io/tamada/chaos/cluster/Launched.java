@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -94,6 +95,15 @@ public final class Launched {
         List<String> full = new ArrayList<>(program);
         full.add(argument);
         return full;
+    }
+
+    /// Runs `initdb` or `pg_ctl` as the user of PostgreSQL, for the subdirectory `data`.
+    static void runOnData(Path program, Path directory, Duration timeout, String... arguments) {
+        List<String> line =
+                new ArrayList<>(
+                        List.of(program.toString(), "--pgdata=" + directory.resolve("data")));
+        Collections.addAll(line, arguments);
+        var _ = run(As.POSTGRES, directory, timeout, line);
     }
 
     /// Gives a file or directory, not what is in it, to the user that PostgreSQL runs as.

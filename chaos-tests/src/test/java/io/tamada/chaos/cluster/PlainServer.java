@@ -11,9 +11,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.List;
 
 /// A server that no agent manages, as the source or the target of a logical copy. It listens only
 /// on a socket in its directory.
@@ -48,13 +45,7 @@ final class PlainServer implements CopyServer, ToolAccess, AutoCloseable {
     }
 
     private void run(String program, String... arguments) {
-        List<String> line =
-                new ArrayList<>(
-                        List.of(
-                                binaries.resolve(program).toString(),
-                                "--pgdata=" + directory.resolve("data")));
-        Collections.addAll(line, arguments);
-        var _ = Launched.run(Launched.As.POSTGRES, directory, TIMEOUT, line);
+        Launched.runOnData(binaries.resolve(program), directory, TIMEOUT, arguments);
     }
 
     CopyTools tools(PlainServer source) throws IOException {

@@ -38,14 +38,7 @@ public record ImportedDatabases(PrimarySite site, ChangeRunner reader, ChangeRun
         } else if (site.settings().declares(name)) {
             return "the database %s is listed in tamada.databases".formatted(name);
         }
-        boolean exists =
-                reader.change(
-                        session ->
-                                session.catalog().find(name) != null
-                                        || session.sql()
-                                                .finds(
-                                                        "SELECT FROM pg_database WHERE datname = ?",
-                                                        name));
+        boolean exists = reader.change(session -> session.catalog().isTaken(name));
         return exists ? "the database %s exists already".formatted(name) : null;
     }
 

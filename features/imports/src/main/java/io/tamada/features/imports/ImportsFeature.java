@@ -202,10 +202,10 @@ final class ImportsFeature implements Feature, OperationKindSource {
     /// Removes the directories that no import needs, and returns whether one is left.
     private boolean sweep(List<DurableOperation> all, boolean isResponsible) {
         // A former leader must not keep the password and the dump.
-        Map<String, Boolean> hasEnded = new HashMap<>();
+        Map<String, Boolean> isObsolete = new HashMap<>();
         all.forEach(
                 it ->
-                        hasEnded.put(
+                        isObsolete.put(
                                 ImportPlan.of(it).name(),
                                 it.state().isFinished() || !isResponsible));
         Path root = ImportResources.directory(context);
@@ -219,7 +219,7 @@ final class ImportsFeature implements Feature, OperationKindSource {
                                         .toInstant()
                                         .plus(UPLOAD_TIMEOUT)
                                         .isBefore(Instant.now());
-                if (hasEnded.getOrDefault(name, isAbandoned)) {
+                if (isObsolete.getOrDefault(name, isAbandoned)) {
                     DurableFiles.deleteTree(directory);
                 }
             }

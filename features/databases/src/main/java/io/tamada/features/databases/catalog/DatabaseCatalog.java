@@ -67,6 +67,11 @@ public final class DatabaseCatalog {
         return select("document -> 'drop' IS NOT NULL");
     }
 
+    /// Whether a record or a database has this name.
+    public boolean isTaken(String name) throws SqlFailure {
+        return find(name) != null || sql.finds("SELECT FROM pg_database WHERE datname = ?", name);
+    }
+
     public @Nullable ManagedDatabase find(String name) throws SqlFailure {
         List<ManagedDatabase> found = select("name = " + literal(name));
         return found.isEmpty() ? null : found.getFirst();

@@ -76,8 +76,7 @@ public final class DatabaseCreator {
     /// @param options further options of `CREATE DATABASE`.
     public void createForImport(String name, String importName, String options)
             throws SqlFailure, SecretStoreException {
-        if (session.catalog().find(name) != null
-                || session.sql().finds("SELECT FROM pg_database WHERE datname = ?", name)) {
+        if (session.catalog().isTaken(name)) {
             throw new ProblemException(
                     409, "database_exists", "The database %s exists already.".formatted(name));
         }

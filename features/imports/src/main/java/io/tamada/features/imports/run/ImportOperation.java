@@ -39,7 +39,7 @@ public record ImportOperation(ClusterAccess cluster, Function<ImportPlan, Import
 
     static final String COPY = "copy";
     static final String VERIFY = "verify";
-    public static final String SEAL = "seal";
+    static final String SEAL = "seal";
     static final String OPEN = "open";
     public static final String CLEAN = "clean";
 

@@ -129,7 +129,6 @@ final class InitialCopy {
         Path dump = resources.work().resolve("dump");
         try (SqlSession session = source.connect(plan.database(), DatabasePair.LONG_TIMEOUT)) {
             var slot = new ImportSlot(plan, session);
-            slot.remove();
             if (plan.replicates()) {
                 slot.removeAll();
                 slot.publish();
@@ -138,6 +137,8 @@ final class InitialCopy {
                     dump(source, dump, List.of("--snapshot=" + slot.create(replication)));
                 }
             } else {
+                // A block of an earlier attempt stays, so that no write gets in between.
+                slot.remove();
                 if (plan.locksSource()) {
                     var block = new WriteBlock(plan, session);
                     block.prepare();
