@@ -45,6 +45,9 @@
     <module>features/upgrade</module>
     <module>features/topology</module>
     <module>features/kubernetes</module>
+    <module>features/tuning</module>
+    <module>features/health</module>
+    <module>features/maintenance</module>
     <module>agent</module>
     <module>cli</module>
     <module>chaos-tests</module>
@@ -173,6 +176,21 @@
       <dependency>
         <groupId>io.tamada</groupId>
         <artifactId>tamada-rotation</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tamada</groupId>
+        <artifactId>tamada-tuning</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tamada</groupId>
+        <artifactId>tamada-health</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tamada</groupId>
+        <artifactId>tamada-maintenance</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

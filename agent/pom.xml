@@ -104,6 +104,21 @@
     </dependency>
     <dependency>
       <groupId>io.tamada</groupId>
+      <artifactId>tamada-tuning</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.tamada</groupId>
+      <artifactId>tamada-health</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.tamada</groupId>
+      <artifactId>tamada-maintenance</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.tamada</groupId>
       <artifactId>tamada-access</artifactId>
       <version>${project.version}</version>
       <scope>runtime</scope>
