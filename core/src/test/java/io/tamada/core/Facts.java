@@ -9,6 +9,7 @@ import io.tamada.core.cluster.SynchronousMode;
 import io.tamada.core.cluster.SystemIdentifier;
 import io.tamada.core.failover.PeerReport;
 import io.tamada.core.fencing.FencingStatus;
+import io.tamada.core.member.CollationVersions;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberProfile;
@@ -296,7 +297,8 @@ public final class Facts {
                 ServerStatus.SyncStatus.NONE,
                 false,
                 ServerStatus.Replay.UNDER_WAY,
-                ServerStatus.ReplayWait.NONE);
+                ServerStatus.ReplayWait.NONE,
+                CollationVersions.UNKNOWN);
     }
 
     public static ServerProcess answering(ServerStatus status) {

@@ -27,6 +27,7 @@ import io.tamada.core.decision.SynchronousMemory;
 import io.tamada.core.failover.PeerReport;
 import io.tamada.core.fencing.FencingStatus;
 import io.tamada.core.lease.LeaderLease;
+import io.tamada.core.member.CollationVersions;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberTags;
@@ -408,6 +409,11 @@ public final class Scene {
         return this;
     }
 
+    public Scene leaderCollations(CollationVersions value) {
+        status = status.withCollations(value);
+        return this;
+    }
+
     public Scene rejoinState(RejoinState value) {
         rejoinState = value;
         return this;
@@ -454,7 +460,7 @@ public final class Scene {
                         .config(configInStore ? config : null)
                         .history(history)
                         .historyRevision(50)
-                        .status(new ClusterStatus(optime, status.slots(), status.retainSlots()))
+                        .status(status.withOptime(optime))
                         .sync(sync)
                         .syncRevision(sync == null ? 0 : 60)
                         .failover(failover)

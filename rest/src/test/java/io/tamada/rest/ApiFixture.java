@@ -24,6 +24,7 @@ import io.tamada.core.lease.LeaseTiming;
 import io.tamada.core.lease.WriteDeadline;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.loop.SnapshotHolder;
+import io.tamada.core.member.CollationVersions;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberRole;
@@ -58,6 +59,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -107,6 +109,7 @@ public final class ApiFixture implements TimeSource {
     public MemberTags tags = MemberTags.NONE;
     public SynchronousMode synchronousMode = SynchronousMode.OFF;
     public FencingStatus fencing = FencingStatus.OFF;
+    public Map<String, CollationVersions> collations = Map.of();
     public boolean pause;
     public PauseNote pauseNote = PauseNote.NONE;
     public boolean standbyCluster;
@@ -266,6 +269,7 @@ public final class ApiFixture implements TimeSource {
         return Member.at(new MemberName(name), "http://" + host + ":8008/patroni")
                 .with()
                 .connUrl("postgres://" + host + ":5432/postgres")
+                .collations(collations.getOrDefault(name, CollationVersions.UNKNOWN))
                 .state(MemberState.RUNNING)
                 .role(role)
                 .version("4.1.3")
@@ -315,7 +319,8 @@ public final class ApiFixture implements TimeSource {
                 synchronous,
                 false,
                 ServerStatus.Replay.UNDER_WAY,
-                ServerStatus.ReplayWait.NONE);
+                ServerStatus.ReplayWait.NONE,
+                CollationVersions.UNKNOWN);
     }
 
     public ServerStatus standbyStatus() {
@@ -340,7 +345,8 @@ public final class ApiFixture implements TimeSource {
                 synchronous,
                 false,
                 replaysOwn ? ServerStatus.Replay.OWN : ServerStatus.Replay.UNDER_WAY,
-                ServerStatus.ReplayWait.NONE);
+                ServerStatus.ReplayWait.NONE,
+                CollationVersions.UNKNOWN);
     }
 
     public RestServerSettings settings() {

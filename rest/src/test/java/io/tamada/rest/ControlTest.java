@@ -9,6 +9,7 @@ import io.tamada.core.cluster.SynchronousMode;
 import io.tamada.core.cluster.SystemIdentifier;
 import io.tamada.core.cluster.VersionChange;
 import io.tamada.core.failover.PeerReport;
+import io.tamada.core.member.CollationVersions;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberTags;
 import io.tamada.core.order.ServerRequest;
@@ -26,6 +27,7 @@ import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -101,6 +103,28 @@ class ControlTest {
                 "Successfully switched over to \"node-b\"");
         assertThat(world.store.requests).containsExactly("node-a -> node-b");
         assertThat(world.askedMembers).extracting(m -> m.name()).containsExactly(B);
+    }
+
+    @Test
+    void aSwitchoverToOtherCollationVersionsWarns() throws IOException {
+        world.collations =
+                Map.of(
+                        "node-a",
+                        new CollationVersions("2.36", null),
+                        "node-b",
+                        new CollationVersions("2.41", null));
+        world.publish();
+        world.store.thenShows(ledBy(B));
+        assertReply(
+                "POST",
+                "/switchover",
+                "{\"leader\":\"node-a\"}",
+                200,
+                """
+                Successfully switched over to "node-b"
+                Warning: node-b has other collation versions (C library 2.41) than the previous \
+                primary (C library 2.36). Indexes on text may return wrong results on node-b until \
+                you rebuild them with REINDEX.""");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.tamada.chaos.simulation;
 
 import io.tamada.core.cluster.SystemIdentifier;
+import io.tamada.core.member.CollationVersions;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.member.PendingRestart;
 import io.tamada.core.postgres.ClientAdmission;
@@ -110,6 +111,8 @@ final class SimInstance {
     private long serverRun;
     private long changedAtNanos;
     private long startedAtNanos;
+    private CollationVersions installedCollations = CollationVersions.UNKNOWN;
+    private CollationVersions collations = CollationVersions.UNKNOWN;
     private long primaryBegunAtNanos;
     private int claimedTimeline;
     private List<SimInstance> followersAtStop = List.of();
@@ -333,7 +336,13 @@ final class SimInstance {
                 synchronous.status(),
                 false,
                 ServerStatus.Replay.UNDER_WAY,
-                ServerStatus.ReplayWait.NONE);
+                ServerStatus.ReplayWait.NONE,
+                collations);
+    }
+
+    /// A package update, which takes effect at the next start of the server.
+    void install(CollationVersions versions) {
+        installedCollations = versions;
     }
 
     List<SimInstance> followers() {
@@ -580,6 +589,7 @@ final class SimInstance {
         change(Server.STARTING);
         serverRun++;
         startedAtNanos = world.nowNanos();
+        collations = installedCollations;
         dying = false;
         checkpointing = false;
     }

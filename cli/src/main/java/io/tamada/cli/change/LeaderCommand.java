@@ -11,6 +11,7 @@ import io.tamada.command.TimeArgument;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.cluster.SynchronousMode;
+import io.tamada.core.failover.CollationPreference;
 import io.tamada.core.member.Member;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.control.RequestOptions;
@@ -263,6 +264,11 @@ public abstract class LeaderCommand extends ControlCommand {
                     1,
                     "Member %s does not exist in cluster %s or is tagged as nofailover"
                             .formatted(to, place.scope()));
+        }
+        // Without a prompt, the response of the member contains the warning.
+        String collations = CollationPreference.warning(to, place.view());
+        if (collations != null && prompts()) {
+            warn(collations);
         }
         return to;
     }

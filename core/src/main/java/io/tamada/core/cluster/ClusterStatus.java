@@ -1,5 +1,7 @@
 package io.tamada.core.cluster;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+import io.tamada.core.member.CollationVersions;
 import io.tamada.core.wal.Lsn;
 import java.util.Collections;
 import java.util.List;
@@ -11,7 +13,14 @@ import java.util.TreeMap;
 /// @param optime the leader's position; zero when nobody has said.
 /// @param slots positions by slot name.
 /// @param retainSlots slots of absent members that are still kept.
-public record ClusterStatus(Lsn optime, SortedMap<String, Lsn> slots, List<String> retainSlots) {
+/// @param collations those of the leader's server. They outlast the leader's member key.
+@RecordBuilder
+public record ClusterStatus(
+        Lsn optime,
+        SortedMap<String, Lsn> slots,
+        List<String> retainSlots,
+        CollationVersions collations)
+        implements ClusterStatusBuilder.With {
 
     public static final ClusterStatus EMPTY =
             new ClusterStatus(Lsn.ZERO, new TreeMap<>(), List.of());
@@ -19,5 +28,9 @@ public record ClusterStatus(Lsn optime, SortedMap<String, Lsn> slots, List<Strin
     public ClusterStatus {
         slots = Collections.unmodifiableSortedMap(new TreeMap<>(slots));
         retainSlots = List.copyOf(retainSlots);
+    }
+
+    public ClusterStatus(Lsn optime, SortedMap<String, Lsn> slots, List<String> retainSlots) {
+        this(optime, slots, retainSlots, CollationVersions.UNKNOWN);
     }
 }

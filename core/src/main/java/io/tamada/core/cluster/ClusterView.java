@@ -1,6 +1,7 @@
 package io.tamada.core.cluster;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
+import io.tamada.core.member.CollationVersions;
 import io.tamada.core.member.FoldedName;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
@@ -109,6 +110,14 @@ public record ClusterView(
         return leader == null || leader.walLocation() == null
                 ? status.optime()
                 : Lsn.max(leader.walLocation(), status.optime());
+    }
+
+    /// The collation versions of the leader, or of the last leader if none is running.
+    public CollationVersions leaderCollations() {
+        Member member = leaderMember();
+        return member != null && member.collations().isKnown()
+                ? member.collations()
+                : status.collations();
     }
 
     /// The leader's own record, or null when there is no leader or it has not published itself.

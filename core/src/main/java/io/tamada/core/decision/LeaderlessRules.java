@@ -4,6 +4,7 @@ import io.tamada.core.cluster.ClusterRecord;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.FailoverRequest;
 import io.tamada.core.cluster.Initialization;
+import io.tamada.core.failover.CollationPreference;
 import io.tamada.core.failover.FailsafeRaceRule;
 import io.tamada.core.failover.LeaderRace;
 import io.tamada.core.failover.ManualFailoverOnly;
@@ -176,8 +177,26 @@ final class LeaderlessRules {
         }
         String whyNot = unfit == null ? whyNot(seen, situation, status) : unfit;
         return whyNot == null
-                ? acquire(seen, RuleId.RACE_WON_BY_RIGHT)
+                ? compete(seen, situation.view(), status)
                 : waiting(seen, RuleId.RACE_NOT_OURS, whyNot);
+    }
+
+    /// An eligible standby acquires the leader lock, unless it defers briefly to an equal one.
+    private static Decision compete(Observation seen, ClusterView view, ServerStatus status) {
+        Monotonic since = seen.memory().leaderlessSince();
+        MemberName preferred =
+                since == null || Plans.passed(seen, since, CollationPreference.TIMEOUT)
+                        ? null
+                        : CollationPreference.preferredPeer(
+                                seen.self().name(), seen.config(), view, status, seen.peers());
+        return preferred == null
+                ? acquire(seen, RuleId.RACE_WON_BY_RIGHT)
+                : waiting(
+                        seen,
+                        RuleId.RACE_PREFERS_COLLATION,
+                        "%s has %s, and this member has %s"
+                                .formatted(
+                                        preferred, view.leaderCollations(), status.collations()));
     }
 
     /// Returns why a failsafe acknowledgement keeps this member out of the leader race, or null if

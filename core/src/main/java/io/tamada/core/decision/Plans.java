@@ -1,8 +1,8 @@
 package io.tamada.core.decision;
 
-import io.tamada.core.cluster.ClusterStatus;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.lease.LeaderLease;
+import io.tamada.core.member.CollationVersions;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberRole;
 import io.tamada.core.member.MemberState;
@@ -112,11 +112,7 @@ final class Plans {
                 && control.checkpoint().isAfter(view.status().optime())) {
             // Candidates compare their positions with the shutdown checkpoint. Any other checkpoint
             // is older than the end of the WAL and would let a lagging candidate pass.
-            ClusterStatus last = view.status();
-            plan.add(
-                    new Action.WriteStatus(
-                            new ClusterStatus(
-                                    control.checkpoint(), last.slots(), last.retainSlots())));
+            plan.add(new Action.WriteStatus(view.status().withOptime(control.checkpoint())));
         }
         // The record is updated first, because the other members wait for a former leader whose
         // record shows that its server may still be running.
@@ -207,6 +203,7 @@ final class Plans {
                 .usableSlots(
                         SlotReadiness.usable(
                                 seen.config(), seen.postgres(), seen.memory().slots().copies()))
+                .collations(status == null ? CollationVersions.UNKNOWN : status.collations())
                 .rejoin(seen.memory().rejoinState().note())
                 .build();
     }

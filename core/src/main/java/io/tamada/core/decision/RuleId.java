@@ -134,6 +134,9 @@ public enum RuleId {
             "E720",
             "no leader, and this member is running as the primary; acquiring the leader lock"),
     RACE_NOT_OURS("E730", "no leader, but this member is not eligible"),
+    RACE_PREFERS_COLLATION(
+            "E731",
+            "no leader; letting a standby with the collation versions of the last leader go first"),
     RACE_OUTDATED_PRIMARY("E740", "no leader, and this primary may be outdated; stopping it"),
     RACE_SERVER_NOT_READY("E750", "no leader; the local server is not ready"),
     RACE_UNFENCED(

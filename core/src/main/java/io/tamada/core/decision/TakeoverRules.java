@@ -6,6 +6,7 @@ import io.tamada.core.cluster.SyncState;
 import io.tamada.core.cluster.TakeoverState;
 import io.tamada.core.cluster.TakeoverState.TakeoverPhase;
 import io.tamada.core.cluster.TakeoverState.TakeoverPledge;
+import io.tamada.core.failover.CollationPreference;
 import io.tamada.core.failover.FailsafeRaceRule;
 import io.tamada.core.fencing.FencingStatus;
 import io.tamada.core.lease.LeaderLease;
@@ -35,6 +36,10 @@ final class TakeoverRules {
     private static final Duration VETO_TIMEOUT = Duration.ofMillis(100);
 
     private static final Duration PROPOSAL_TIMEOUT = Duration.ofSeconds(2);
+
+    /// A standby defers for this long to one with the leader's collation versions, and can then
+    /// still take over before the proposal expires.
+    private static final Duration COLLATION_TIMEOUT = PROPOSAL_TIMEOUT.dividedBy(2);
 
     /// A new leader allows no takeover for this long, so that overload cannot cause a series of
     /// them.
@@ -103,7 +108,7 @@ final class TakeoverRules {
         List<TakeoverPledge> pledges = view.takeover().pledges();
         if (mayLead(seen, view)
                 && TakeoverCheck.hasEnoughPledges(sync, own, pledges)
-                && !isOtherPreferred(seen, view, own)) {
+                && !isOtherPreferred(seen, view, own, age)) {
             return new Decision(
                     RuleId.TAKEOVER_DEPOSES, "", List.of(new Action.TakeOver()), Plans.NO_DELAY);
         }
@@ -155,14 +160,18 @@ final class TakeoverRules {
     }
 
     private static boolean isOtherPreferred(
-            Observation seen, ClusterView view, TakeoverPledge own) {
+            Observation seen, ClusterView view, TakeoverPledge own, Duration age) {
+        boolean defers = age.compareTo(COLLATION_TIMEOUT) < 0;
         return view.takeover().pledges().stream()
                 .filter(it -> !it.position().isBefore(own.position()))
                 .flatMap(it -> Stream.ofNullable(view.member(it.member())))
                 .anyMatch(
                         other ->
                                 other.tags().failoverPriority()
-                                        > seen.self().tags().failoverPriority());
+                                                > seen.self().tags().failoverPriority()
+                                        || (defers
+                                                && CollationPreference.isPreferred(
+                                                        other.name(), own.member(), view)));
     }
 
     /// Adds the steps that apply whichever rule has matched: the end of a pledge, and the leader's

@@ -62,6 +62,7 @@ public final class TermCauses {
     private static final Set<RuleId> DECLINES =
             EnumSet.of(
                     RuleId.RACE_NOT_OURS,
+                    RuleId.RACE_PREFERS_COLLATION,
                     RuleId.RACE_SERVER_NOT_READY,
                     RuleId.RACE_UNFENCED,
                     RuleId.RACE_CONSENTED,

@@ -110,10 +110,7 @@ final class LastLeaderKeys {
                 all.put(name, logicalSlots.get(name));
             }
         }
-        ClusterStatus status = view.status();
-        return all.equals(told)
-                ? view
-                : view.withStatus(new ClusterStatus(status.optime(), all, status.retainSlots()));
+        return all.equals(told) ? view : view.withStatus(view.status().withSlots(all));
     }
 
     private ClusterRecord.LastLeaderState recorded(ClusterView view, SystemIdentifier shown) {

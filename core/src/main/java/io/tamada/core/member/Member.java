@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 ///     does not say. Set by Tamada only.
 /// @param rejoin where it stands on its way back; null when it is not on one. Set by Tamada only.
 /// @param takeover how its agent takes part in fast failover.
+/// @param collations the versions that its running server uses. Set by Tamada only.
 @RecordBuilder
 public record Member(
         MemberName name,
@@ -49,7 +50,8 @@ public record Member(
         @Nullable String scheduledRestart,
         @Nullable List<String> usableSlots,
         @Nullable String proxyUrl,
-        TakeoverSupport takeover)
+        TakeoverSupport takeover,
+        CollationVersions collations)
         implements MemberBuilder.With {
 
     /// Patroni's words for how a standby replicates.
@@ -81,7 +83,8 @@ public record Member(
                 null,
                 null,
                 null,
-                TakeoverSupport.NONE);
+                TakeoverSupport.NONE,
+                CollationVersions.UNKNOWN);
     }
 
     public boolean pendingRestart() {

@@ -1,6 +1,7 @@
 package io.tamada.core.postgres;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
+import io.tamada.core.member.CollationVersions;
 import io.tamada.core.member.PendingRestart;
 import io.tamada.core.time.Monotonic;
 import io.tamada.core.wal.Lsn;
@@ -51,7 +52,8 @@ public record ServerStatus(
         SyncStatus synchronous,
         boolean decodes,
         Replay replay,
-        ReplayWait replayWait)
+        ReplayWait replayWait,
+        CollationVersions collations)
         implements ServerStatusBuilder.With {
 
     /// A wait of the startup process that the operator has asked for. PostgreSQL does not start a

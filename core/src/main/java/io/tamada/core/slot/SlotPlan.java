@@ -328,7 +328,10 @@ public record SlotPlan(List<PostgresCommand> commands, List<Notice> notices) {
             positions.put(SlotName.of(facts.self()), written);
         }
         return new ClusterStatus(
-                written, positions, List.copyOf(facts.memory().claimedAt().keySet()));
+                written,
+                positions,
+                List.copyOf(facts.memory().claimedAt().keySet()),
+                facts.status().collations());
     }
 
     /// A logical slot that was left behind keeps its last position, as a sign that there was one.

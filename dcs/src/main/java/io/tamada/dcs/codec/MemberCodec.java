@@ -81,6 +81,7 @@ public final class MemberCodec {
             if (member.usableSlots() != null) {
                 member.usableSlots().forEach(own.putArray("usable_slots")::add);
             }
+            CollationCodec.put(json, member.collations());
             RejoinNote note = member.rejoin();
             if (note != null) {
                 ObjectNode rejoin = own.putObject("rejoin");
@@ -148,6 +149,7 @@ public final class MemberCodec {
                 .restart(restart(json))
                 .pause(DcsJson.isTrue(json, "pause"))
                 .rejoin(rejoin(own))
+                .collations(CollationCodec.read(json))
                 .usableSlots(usableSlots(own))
                 .takeover(
                         Stream.of(TakeoverSupport.values())

@@ -33,6 +33,7 @@ public final class StatusCodec {
                 retain.add(slot);
             }
         }
+        CollationCodec.put(json, status.collations());
         return DcsJson.write(json);
     }
 
@@ -61,7 +62,11 @@ public final class StatusCodec {
                 }
             }
         }
-        return new ClusterStatus(optime == null ? Lsn.ZERO : new Lsn(optime), slots, retain);
+        return new ClusterStatus(
+                optime == null ? Lsn.ZERO : new Lsn(optime),
+                slots,
+                retain,
+                CollationCodec.read(json));
     }
 
     /// The value of the `optime/leader` key, which leaders before Patroni 2.1 write.

@@ -1,5 +1,6 @@
 package io.tamada.postgres.server;
 
+import io.tamada.core.member.CollationVersions;
 import io.tamada.core.member.PendingRestart;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.postgres.ServerStatus.Replay;
@@ -135,6 +136,7 @@ final class StatusQuery {
     private final TimelineFiles timelines;
     private final ApplyDelay applyDelay;
     private @Nullable Connection preparedOn;
+    private CollationVersions collations = CollationVersions.UNKNOWN;
 
     /// The highest timeline that this run of the standby has been seen on: once the WAL receiver
     /// is gone the server no longer says, and the control file lags behind.
@@ -173,6 +175,7 @@ final class StatusQuery {
                 statement.execute(
                         "PREPARE replay AS %s PREPARE server AS %s PREPARE slots AS %s PREPARE standbys AS %s"
                                 .formatted(REPLAY, SERVER, SLOTS, CONNECTIONS));
+                collations = CollationQuery.run(statement);
                 preparedOn = connection;
             }
             statement.execute("EXECUTE replay; EXECUTE server; EXECUTE slots; EXECUTE standbys");
@@ -208,7 +211,8 @@ final class StatusQuery {
                     row.synchronous(),
                     row.decodes(),
                     inRecovery ? replay : Replay.COMPLETE,
-                    inRecovery ? replayWait(startup, row) : ReplayWait.NONE);
+                    inRecovery ? replayWait(startup, row) : ReplayWait.NONE,
+                    collations);
         }
     }
 

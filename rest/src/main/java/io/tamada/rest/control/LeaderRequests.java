@@ -6,6 +6,7 @@ import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.FailoverRequest;
 import io.tamada.core.cluster.LeaderKey;
+import io.tamada.core.failover.CollationPreference;
 import io.tamada.core.failover.FailsafeRaceRule;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.loop.SnapshotHolder;
@@ -239,7 +240,11 @@ final class LeaderRequests {
             return CommandResponse.ofMessage(503, "failed to write failover key into DCS");
         }
         if (wanted.scheduledAt() != null) {
-            return CommandResponse.ofMessage(202, wanted.action().title() + " scheduled");
+            return CommandResponse.ofMessage(
+                    202,
+                    wanted.action().title()
+                            + " scheduled"
+                            + collationWarning(wanted.candidate(), view));
         }
         CommandResponse response = result(wanted, view, config);
         Member stopped = view.leaderMember();
@@ -273,7 +278,9 @@ final class LeaderRequests {
             LeaderKey leader = view.leader();
             if (leader != null
                     && (before.leader() == null || !leader.name().equals(before.leader().name()))) {
-                return CommandResponse.ofMessage(200, success(wanted, leader.name().value()));
+                String name = leader.name().value();
+                return CommandResponse.ofMessage(
+                        200, success(wanted, name) + collationWarning(name, before));
             }
             if (view.failover() == null && leader != null) {
                 return CommandResponse.ofMessage(
@@ -282,6 +289,15 @@ final class LeaderRequests {
         }
         return CommandResponse.ofMessage(
                 503, wanted.action().title() + " status unknown" + whyPending(wanted));
+    }
+
+    private static String collationWarning(@Nullable String candidate, ClusterView before) {
+        String warning = candidate == null ? null : CollationPreference.warning(candidate, before);
+        if (warning == null) {
+            return "";
+        }
+        LOG.warn("{}", warning);
+        return "\nWarning: " + CommandResponse.plain(warning);
     }
 
     /// The leader has removed the request. The checks are repeated to find its reason.

@@ -4,6 +4,7 @@ import io.tamada.config.AgentSettings;
 import io.tamada.config.mapping.SettingsMapping;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterPoolingSettings;
+import io.tamada.core.member.CollationVersions;
 import io.tamada.core.member.PendingRestart;
 import io.tamada.core.postgres.LocalPostgres;
 import io.tamada.core.postgres.ServerProcess;
@@ -122,7 +123,8 @@ final class FakeNode implements PoolerSetup.PooledInstance {
                                 ServerStatus.SyncStatus.NONE,
                                 false,
                                 ServerStatus.Replay.UNDER_WAY,
-                                ServerStatus.ReplayWait.NONE)));
+                                ServerStatus.ReplayWait.NONE,
+                                CollationVersions.UNKNOWN)));
     }
 
     void stopServer() {

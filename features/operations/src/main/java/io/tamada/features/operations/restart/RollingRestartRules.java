@@ -240,6 +240,11 @@ final class RollingRestartRules {
                 .min(
                         Comparator.comparing((Member candidate) -> !isRestarted(candidate))
                                 .thenComparingInt(candidate -> -candidate.tags().failoverPriority())
+                                .thenComparing(
+                                        candidate ->
+                                                !candidate
+                                                        .collations()
+                                                        .matches(view.leaderCollations()))
                                 .thenComparing(Member::name))
                 .map(
                         candidate ->
