@@ -88,6 +88,9 @@ public final class ClusterKeys {
     /// The prefix of the claims to the virtual IP address, which the cluster's watch reports too.
     public final Bytes virtualIp;
 
+    /// The key with the progress of the latest maintenance window.
+    public final Bytes maintenance;
+
     public ClusterKeys(String namespace, String scope) {
         prefix = ("/" + namespace + "/" + scope + "/").replaceAll("/+", "/");
         leader = key("leader");
@@ -109,6 +112,7 @@ public final class ClusterKeys {
         membershipLock = key("tamada/turn");
         eventsChanged = key("tamada/events_changed");
         activeOperations = key(OPERATIONS);
+        maintenance = key("tamada/maintenance");
         virtualIp = key(VIRTUAL_IP);
         String sibling = prefix.substring(0, prefix.length() - 1);
         events = Bytes.utf8(sibling + ".tamada-events");
@@ -200,6 +204,7 @@ public final class ClusterKeys {
                     "timeline",
                     "tamada/leaders",
                     "tamada/config_history",
+                    "tamada/maintenance",
                     "tamada/turn" ->
                     false;
             // Written all the time, and of no concern to who leads.

@@ -82,6 +82,12 @@ public final class MetricsPage {
                             These metrics describe [durable operations](../how-to/maintenance.md#durable-operations).
                             """),
                     new PageSection(
+                            "features/maintenance",
+                            "Package updates",
+                            """
+                            Every member checks its own server for [replaced binaries](../how-to/maintenance.md#after-a-package-update) every ten seconds.
+                            """),
+                    new PageSection(
                             "features/backup",
                             "Backups",
                             """

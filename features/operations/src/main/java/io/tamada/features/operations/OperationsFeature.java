@@ -180,10 +180,14 @@ public final class OperationsFeature implements Feature {
     ///
     /// @throws ProblemException if etcd is unreachable.
     public List<DurableOperation> listOfKind(String kind) {
-        return request(store()::list).stream()
-                .map(StoredOperation::operation)
-                .filter(operation -> operation.kind().equals(kind))
-                .toList();
+        return list().stream().filter(operation -> operation.kind().equals(kind)).toList();
+    }
+
+    /// Returns the active and the recently finished operations, the oldest first.
+    ///
+    /// @throws ProblemException if etcd is unreachable.
+    public List<DurableOperation> list() {
+        return request(store()::list).stream().map(StoredOperation::operation).toList();
     }
 
     /// Returns the ID of the active operation that holds the lock, or null if none does.

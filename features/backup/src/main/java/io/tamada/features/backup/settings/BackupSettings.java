@@ -7,7 +7,7 @@ import io.tamada.platform.settings.RetentionSetting;
 import io.tamada.platform.settings.SettingDefinition;
 import io.tamada.platform.settings.SettingType;
 import io.tamada.platform.settings.SettingValues;
-import java.time.DateTimeException;
+import io.tamada.platform.settings.TimeZoneSetting;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.List;
@@ -101,12 +101,7 @@ public record BackupSettings(
                             "Determines when a full backup is taken, as in a crontab, or is `off`. Backups expire only after a later full backup has been taken.");
 
     public static final SettingDefinition<String> TIME_ZONE =
-            SettingDefinition.cluster(
-                            "tamada.backup.time_zone",
-                            SettingType.checkedText(
-                                    "time zone",
-                                    "a time zone such as UTC or Europe/Berlin",
-                                    name -> zone(name) != null))
+            SettingDefinition.cluster("tamada.backup.time_zone", TimeZoneSetting.TYPE)
                     .withDefault("UTC")
                     .describedAs("Sets the time zone of the schedules, such as `Europe/Berlin`.");
 
@@ -156,7 +151,7 @@ public record BackupSettings(
                                 Objects.requireNonNullElse(values.find(CREDENTIALS), "")),
                 values.get(SCHEDULE),
                 values.get(FULL_SCHEDULE),
-                Objects.requireNonNull(zone(values.get(TIME_ZONE))),
+                Objects.requireNonNull(TimeZoneSetting.parse(values.get(TIME_ZONE))),
                 values.get(RETENTION),
                 values.get(PROCESSES));
     }
@@ -169,17 +164,5 @@ public record BackupSettings(
     private static SettingValues values(@Nullable ClusterConfig config) {
         return ClusterConfigCodec.values(
                 Objects.requireNonNullElse(config, ClusterConfig.DEFAULTS));
-    }
-
-    private static @Nullable ZoneId zone(String name) {
-        try {
-            return ZoneId.of(name);
-        } catch (DateTimeException _) {
-            return ZoneId.getAvailableZoneIds().stream()
-                    .filter(name::equalsIgnoreCase)
-                    .findFirst()
-                    .map(ZoneId::of)
-                    .orElse(null);
-        }
     }
 }

@@ -142,6 +142,14 @@ class EventsPageTest {
                     "`tamada rotate secret --finish` has replaced the cluster secret and the CA. The event does not contain the secret.";
             case CLUSTER_CREATED ->
                     "A [dedicated cluster](../how-to/dedicated-clusters.md) has been created on the machines of this cluster.";
+            case MAINTENANCE_STARTED ->
+                    "The [maintenance window](../how-to/maintenance.md#the-maintenance-window) has started a rolling restart of the servers that run replaced binaries.";
+            case MAINTENANCE_COMPLETED ->
+                    "The rolling restart of the maintenance window has succeeded.";
+            case MAINTENANCE_FAILED ->
+                    "The rolling restart of the maintenance window has failed or was cancelled. It is not repeated before the next window.";
+            case MAINTENANCE_SKIPPED ->
+                    "The maintenance window has closed without a restart that was needed. The event gives the reason.";
             case TOPOLOGY_CHANGED ->
                     "The cluster has been expanded or shrunk. The event names the change and the stages.";
             case TOPOLOGY_ROLLED_BACK ->
