@@ -69,6 +69,8 @@ class ReplacedBinariesTest {
                                         "-s",
                                         "tamada.maintenance.day=someday"))
                 .hasMessageContaining("a day of the week such as sunday");
+        assertThat(cluster.tamada("config", "edit", "--yes", "-s", "tamada.maintenance.time=22:30"))
+                .contains("22:30");
         ZonedDateTime now = ZonedDateTime.now(ZoneId.of("Asia/Tokyo"));
         cluster.tamada(
                 "config",
@@ -105,7 +107,10 @@ class ReplacedBinariesTest {
             Await.until(
                     "the collation versions in " + key,
                     TIMEOUT,
-                    () -> cluster.etcd().value(cluster.key(key)).contains("\"icu\":\"" + icu + "\""),
+                    () ->
+                            cluster.etcd()
+                                    .value(cluster.key(key))
+                                    .contains("\"icu\":\"" + icu + "\""),
                     () -> cluster.etcd().value(cluster.key(key)));
         }
     }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.tamada.command.DcsOptions;
 import io.tamada.config.YamlDocument;
 import io.tamada.config.YamlText;
@@ -79,7 +80,10 @@ final class ConfigEdit {
                 path.subList(deep, path.size()).clear();
                 path.add(name);
             }
-            set(changed, path, node(pair.substring(equals + 1), pair));
+            String value = pair.substring(equals + 1);
+            // YAML 1.1 would read a time of day such as 22:30 as a number in base 60.
+            boolean isTime = path.getLast().equals("time") && value.strip().matches("\\d+(:\\d+)+");
+            set(changed, path, isTime ? TextNode.valueOf(value.strip()) : node(value, pair));
         }
         return changed;
     }
