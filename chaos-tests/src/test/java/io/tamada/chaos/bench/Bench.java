@@ -25,6 +25,7 @@ public final class Bench {
                     + "       bench --pooling tamada|patroni SWITCHOVERS RESTARTS_AND_DEATHS\n"
                     + "       bench --application virtual-ip|fast-failover|default|patroni[,...] ROUNDS [PATRONI]\n"
                     + "       bench --backups GIGABYTES ROUNDS\n"
+                    + "       bench --archiving GIGABYTES\n"
                     + "       bench --idle-load asynchronous|heartbeats\n"
                     + "       bench --needless-takeovers MINUTES\n"
                     + "       bench --databases COUNT\n"
@@ -148,6 +149,10 @@ public final class Bench {
         }
         if (arguments.length == 3 && arguments[0].equals("--backups")) {
             BackupSpeed.run(Double.parseDouble(arguments[1]), Integer.parseInt(arguments[2]));
+            return;
+        }
+        if (arguments.length == 2 && arguments[0].equals("--archiving")) {
+            ArchiveSpeed.run(Double.parseDouble(arguments[1]));
             return;
         }
         if (arguments.length == 4 && arguments[0].equals("--pooling")) {

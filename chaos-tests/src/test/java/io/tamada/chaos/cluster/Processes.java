@@ -88,7 +88,7 @@ public final class Processes {
     }
 
     /// Every process whose command line contains the text.
-    static List<Long> withArgument(String text) {
+    public static List<Long> withArgument(String text) {
         return ProcessHandle.allProcesses()
                 .map(ProcessHandle::pid)
                 .filter(pid -> title(pid).contains(text))

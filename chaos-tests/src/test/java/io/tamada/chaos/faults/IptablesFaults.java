@@ -1,6 +1,7 @@
 package io.tamada.chaos.faults;
 
 import io.tamada.chaos.cluster.Launched;
+import io.tamada.chaos.faults.NetworkFaults.Direction;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -117,7 +118,7 @@ final class IptablesFaults implements NetworkFaults {
         insert(rule(which, address, whichPort, port, List.of("-j", "DROP")));
     }
 
-    private static List<String> rule(
+    static List<String> rule(
             String which, String address, String whichPort, int port, List<String> target) {
         List<String> rule =
                 new ArrayList<>(
@@ -148,7 +149,7 @@ final class IptablesFaults implements NetworkFaults {
         delays.clear();
     }
 
-    private static void iptables(String command, List<String> rule) {
+    static void iptables(String command, List<String> rule) {
         List<String> line = new ArrayList<>(List.of("/usr/sbin/iptables", "-w", "5", command));
         line.addAll(rule);
         var _ = Launched.run(Launched.As.CALLER, Path.of("/"), ONE_COMMAND, line);

@@ -61,6 +61,20 @@ public final class BackedUpCluster {
         return start(clusters.planned(plan));
     }
 
+    /// Starts a cluster whose backups will read from a standby. That needs an API password.
+    static BackedUpCluster startWithStandbyPort(Clusters clusters, ClusterPlan plan, int port) {
+        TestCluster cluster =
+                clusters.planned(
+                        plan.withDcs(
+                                "tamada",
+                                "{backup: {proof_interval: 0, from_standby: true, standby_port: %d}}"
+                                        .formatted(port)));
+        String section = "restapi:\n  authentication: {username: api, password: api-secret}\n";
+        cluster.nodes()
+                .forEach(node -> node.editConfig(text -> text.replace("restapi:\n", section)));
+        return start(cluster);
+    }
+
     /// Starts a planned cluster, which the caller closes.
     public static BackedUpCluster start(TestCluster cluster) {
         var started = new BackedUpCluster(cluster);

@@ -3,7 +3,9 @@ package io.tamada.chaos.cluster.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.chaos.cluster.Await;
+import io.tamada.chaos.cluster.ClusterPlan;
 import io.tamada.chaos.cluster.Clusters;
+import io.tamada.chaos.cluster.Ports;
 import io.tamada.chaos.cluster.backup.CommitHistory.Target;
 import io.tamada.chaos.cluster.backup.HistoryRun.HistoryEvent;
 import io.tamada.chaos.cluster.backup.HistoryRun.RepositoryCopy;
@@ -33,8 +35,9 @@ class GeneratedHistoryTest {
     private static final int RESTORES = Integer.getInteger("tamada.history.restores", 2);
     private static final int REFUSED = 2;
 
-    /// With two restores, this seed has a switchover and an in-place restore.
-    private static final String DEFAULT_SEED = "10";
+    /// With two restores, this seed has backups from a standby, a failover while WAL is queued, and
+    /// an in-place restore.
+    private static final String DEFAULT_SEED = "1";
 
     private final List<String> wrong = new ArrayList<>();
     private SplittableRandom random;
@@ -66,10 +69,15 @@ class GeneratedHistoryTest {
         long startNanos = System.nanoTime();
         random = new SplittableRandom(seed);
         List<HistoryEvent> events = events(random);
+        ClusterPlan plan = BackedUpCluster.plan(2).withDcs("synchronous_mode", "true");
+        boolean usesStandby = seed % 3 != 0;
         BackedUpCluster backups =
-                BackedUpCluster.start(
-                        CLUSTERS, BackedUpCluster.plan(2).withDcs("synchronous_mode", "true"));
+                usesStandby
+                        ? BackedUpCluster.startWithStandbyPort(CLUSTERS, plan, Ports.free())
+                        : BackedUpCluster.start(CLUSTERS, plan);
         run = new HistoryRun(backups, random.split());
+        assertThat(backups.awaitOverview("a listing", _ -> true).at("/backups/0").has("standby"))
+                .isEqualTo(usesStandby);
         forms = new RestoreForms(backups, HistoryRun.ROWS);
 
         for (HistoryEvent event : events) {

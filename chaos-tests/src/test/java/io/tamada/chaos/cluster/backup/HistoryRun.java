@@ -3,12 +3,15 @@ package io.tamada.chaos.cluster.backup;
 import static io.tamada.chaos.cluster.backup.BackedUpCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.chaos.cluster.Await;
 import io.tamada.chaos.cluster.Launched;
 import io.tamada.chaos.cluster.Sql;
 import io.tamada.chaos.cluster.TestCluster;
 import io.tamada.chaos.cluster.TestNode;
 import io.tamada.chaos.cluster.TestSignal;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -35,7 +38,8 @@ final class HistoryRun {
         FAILOVER,
         RESTORE_IN_PLACE,
         COPY,
-        EXPIRY
+        EXPIRY,
+        FAILOVER_WITH_QUEUED_WAL
     }
 
     /// A copy of the repository, and the window that the cluster reported when it was made.
@@ -71,7 +75,7 @@ final class HistoryRun {
     }
 
     /// Applies an event, with some commits before and after it.
-    void apply(HistoryEvent event) throws SQLException {
+    void apply(HistoryEvent event) throws SQLException, IOException {
         write();
         switch (event) {
             case FULL_BACKUP -> backups.succeed("backup", "create", "--full");
@@ -82,6 +86,7 @@ final class HistoryRun {
             case RESTORE_IN_PLACE -> restoreInPlace();
             case COPY -> copy();
             case EXPIRY -> expire();
+            case FAILOVER_WITH_QUEUED_WAL -> failOverWithQueuedWal();
         }
         write();
     }
@@ -165,7 +170,7 @@ final class HistoryRun {
 
     private void switchOver() {
         TestNode leader = awaitSynchronousStandby();
-        assertThat(cluster.switchOver(leader).status()).isEqualTo(200);
+        backups.succeed("switchover", "--force");
         var _ = cluster.awaitPrimaryOtherThan(leader, TIMEOUT);
     }
 
@@ -177,6 +182,24 @@ final class HistoryRun {
         var _ = leader.killHard();
         insert();
         var _ = leader.start();
+    }
+
+    /// The archive has a hole when the leader fails, and the leader's queue survives its server.
+    private void failOverWithQueuedWal() throws SQLException, IOException {
+        TestNode leader = awaitSynchronousStandby();
+        var _ = awaitWindow();
+        QueuedWal queued = QueuedWal.block(leader, backups.files(), this::insert);
+        JsonNode overview = backups.awaitOverview("a listing", _ -> true);
+        assertThat(overview.path("recoverable").asBoolean()).as("%s", overview).isTrue();
+        leader.signalAll(TestSignal.STOP);
+        Files.delete(queued.pipe());
+        var _ = cluster.awaitPrimaryOtherThan(leader, TIMEOUT);
+        var _ = leader.killHard();
+        insert();
+        assertThat(queued.workers()).isNotEmpty();
+        var _ = leader.start();
+        var _ = awaitSynchronousStandby();
+        assertThat(queued.workers()).isEmpty();
     }
 
     private void restoreInPlace() throws SQLException {

@@ -82,6 +82,10 @@ public final class TestS3 implements AutoCloseable {
         return directory.resolve("data/backups/tamada");
     }
 
+    public int port() {
+        return port;
+    }
+
     /// Returns the `--s3-` options of a command.
     public List<String> options() {
         return List.of(

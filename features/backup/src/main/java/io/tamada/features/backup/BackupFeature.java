@@ -28,7 +28,9 @@ import io.tamada.features.backup.setup.AutomaticSetup;
 import io.tamada.features.backup.setup.BackupSetupOperation;
 import io.tamada.features.backup.setup.InitialBackupSettings;
 import io.tamada.features.backup.shared.SharedRepository;
+import io.tamada.features.backup.shared.SharedRepository.SetupInvocation;
 import io.tamada.features.backup.shared.UpgradeBackups;
+import io.tamada.features.backup.standby.StandbyServer;
 import io.tamada.features.operations.OperationKindSource;
 import io.tamada.features.operations.model.OperationKind;
 import io.tamada.postgres.settings.InstanceSettings;
@@ -57,6 +59,7 @@ final class BackupFeature
     private final ReadinessProbe readiness;
     private final AutomaticSetup automaticSetup;
     private final BackupMeters meters;
+    private final StandbyServer standbyServer;
 
     private @Nullable ClusterConfig observedConfig;
     private boolean hasThreads;
@@ -70,6 +73,7 @@ final class BackupFeature
         this.archive = new ArchiveKeeper(services);
         this.readiness = new ReadinessProbe(services);
         this.automaticSetup = new AutomaticSetup(services);
+        this.standbyServer = new StandbyServer(services);
         this.meters = new BackupMeters(services, archive::status);
     }
 
@@ -79,6 +83,10 @@ final class BackupFeature
 
     ArchiveKeeper archive() {
         return archive;
+    }
+
+    StandbyServer standbyServer() {
+        return standbyServer;
     }
 
     ReadinessProbe readiness() {

@@ -13,6 +13,8 @@ import io.tamada.features.backup.catalog.RestoreTarget;
 import io.tamada.features.backup.catalog.RestoreTargets;
 import io.tamada.features.backup.command.BackupCommand;
 import io.tamada.features.backup.command.RestoreCommand;
+import io.tamada.features.backup.create.BlockBackups;
+import io.tamada.features.backup.member.ArchiveQueue;
 import io.tamada.features.backup.monitoring.BackupChecks;
 import io.tamada.features.backup.newnode.NodeRestoreCommand;
 import io.tamada.features.backup.proof.ProofSettings;
@@ -20,6 +22,7 @@ import io.tamada.features.backup.repository.RepositoryPlacement;
 import io.tamada.features.backup.settings.BackupSettings;
 import io.tamada.features.backup.setup.InitialBackupSettings;
 import io.tamada.features.backup.shared.RestoreTargetSyntax;
+import io.tamada.features.backup.standby.StandbySettings;
 import io.tamada.platform.settings.SettingDefinition;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -44,6 +47,9 @@ public final class BackupProvider implements FeatureProvider, RestoreTargetSynta
     public List<SettingDefinition<?>> settings() {
         List<SettingDefinition<?>> all = new ArrayList<>(BackupSettings.DEFINITIONS);
         all.addAll(ArchiveSettings.DEFINITIONS);
+        all.add(ArchiveQueue.PROCESSES);
+        all.add(BlockBackups.ENABLED);
+        all.addAll(StandbySettings.DEFINITIONS);
         all.addAll(ProofSettings.DEFINITIONS);
         all.addAll(InitialBackupSettings.DEFINITIONS);
         all.add(SecretStores.SECRET_FILE);

@@ -235,7 +235,7 @@ public abstract class BackupClusterModel implements OperationModel {
                 repositoryInUse() == null
                         ? MemberReadiness.CUSTOM_COMMAND
                         : MemberReadiness.MANAGED_COMMAND;
-        return new MemberReadiness(member.name().value(), null, "on", command, null);
+        return new MemberReadiness(member.name().value(), null, "on", command, null, null);
     }
 
     @Override

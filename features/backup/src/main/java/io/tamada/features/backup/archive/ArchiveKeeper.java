@@ -4,6 +4,7 @@ import io.tamada.core.postgres.ServerStatus;
 import io.tamada.features.api.FeatureThreads;
 import io.tamada.features.backup.archive.ArchiveSession.ArchiveObservation;
 import io.tamada.features.backup.catalog.Ancestry;
+import io.tamada.features.backup.member.ArchiveQueue;
 import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.report.ArchiverStatus;
 import io.tamada.features.backup.repository.Repository;
@@ -81,8 +82,12 @@ public final class ArchiveKeeper {
         }
     }
 
-    private void observe(StandbyRetention standby) {
+    private void observe(StandbyRetention standby) throws IOException, InterruptedException {
         Repository repository = services.settings().repository();
+        if (current() == null) {
+            // A queue belongs to one primary, one timeline and one repository.
+            ArchiveQueue.stop(services.context().stateDirectory());
+        }
         if (services.serverStatus() == null || (repository == null && isSlotDropped)) {
             session.close();
             return;

@@ -6,6 +6,7 @@ import io.tamada.core.wal.Lsn;
 import io.tamada.features.backup.archive.ArchiveSession.ArchiveObservation;
 import io.tamada.features.backup.catalog.Ancestry;
 import io.tamada.features.backup.catalog.WalSegment;
+import io.tamada.features.backup.member.ArchiveQueue;
 import io.tamada.features.backup.member.ArchiveScript;
 import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.report.ArchiverStatus;
@@ -82,7 +83,7 @@ final class PrimaryArchiver {
 
     /// @param refusal why this cluster may not write to the repository; null if it may.
     void update(ArchiveObservation server, ArchiveSettings settings, @Nullable String refusal)
-            throws IOException {
+            throws IOException, InterruptedException {
         WalDirectory wal = server.wal();
         List<String> waiting = wal.waiting();
         List<WalSegment> backlog = wal.segmentsAmong(waiting);
@@ -166,7 +167,7 @@ final class PrimaryArchiver {
             List<WalSegment> backlog,
             ArchiveSettings settings,
             boolean isFailing)
-            throws IOException {
+            throws IOException, InterruptedException {
         WalDirectory wal = server.wal();
         long size = wal.segmentSize();
         long next =
@@ -193,6 +194,8 @@ final class PrimaryArchiver {
         }
         repair.giveUpBefore(next);
         wal.discard(discardable);
+        // The slot still retains the segments that the queue may be reading.
+        ArchiveQueue.stop(services.context().stateDirectory());
         WalSegment kept = ancestry.segment(next, size);
         archivedLsn = kept.start();
         session.maintainSlot(server, archivedLsn);

@@ -46,6 +46,22 @@ public final class ArchiveIndex {
                 : null;
     }
 
+    /// Returns a copy in which the segment's timeline ends at the first missing segment that is not
+    /// earlier than this one.
+    ArchiveIndex endingAtGapFrom(WalSegment segment) {
+        SegmentRun run = run(segment);
+        long missing = run == null ? segment.number() : run.last() + 1;
+        var copy = new ArchiveIndex();
+        runs.forEach(
+                (timeline, all) -> {
+                    var kept = timeline == segment.timeline() ? all.headMap(missing, false) : all;
+                    if (!kept.isEmpty()) {
+                        copy.runs.put(timeline, new TreeMap<>(kept));
+                    }
+                });
+        return copy;
+    }
+
     /// Returns the timelines that have at least one segment.
     public NavigableSet<Integer> timelines() {
         return new TreeSet<>(runs.keySet());

@@ -32,6 +32,13 @@ public record BackupEntry(
     public static final String KEEP = "keep";
     public static final String OPERATION = "operation";
     public static final String SEGMENT_SIZE = "wal-segment-size";
+    public static final String BLOCKS = "block-incremental";
+
+    /// Names the standby whose files were read.
+    public static final String STANDBY = "standby";
+
+    /// Says why the primary's files were read although backups from a standby are enabled.
+    public static final String FALLBACK = "fallback";
 
     public BackupEntry {
         references = List.copyOf(references);

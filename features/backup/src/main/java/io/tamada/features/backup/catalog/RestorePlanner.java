@@ -202,6 +202,15 @@ public final class RestorePlanner {
                     " The archive lacks the WAL from %s to %s."
                             .formatted(gaps.getLast().first(), gaps.getLast().last()));
         }
+        if (target instanceof RestoreTarget.Latest
+                && !gaps.isEmpty()
+                && !window.ranges().isEmpty()) {
+            text.append(
+                    " This is expected if the primary was lost while it was archiving several segments at once. The target %s restores everything before the missing WAL."
+                            .formatted(
+                                    new RestoreTarget.AtTime(window.ranges().getLast().to())
+                                            .text()));
+        }
         if (target instanceof RestoreTarget.AtTime(Instant time)
                 && window.reachesEnd()
                 && window.ranges().stream().allMatch(range -> time.isAfter(range.to()))) {

@@ -7,6 +7,7 @@ import io.tamada.command.DocumentFormatOption;
 import io.tamada.command.NodeOnly;
 import io.tamada.command.TextTable;
 import io.tamada.config.SafeText;
+import io.tamada.features.backup.catalog.ArchivedPosition;
 import io.tamada.features.backup.catalog.Catalog;
 import io.tamada.features.backup.catalog.RestoreTarget;
 import io.tamada.features.backup.catalog.RestoreTargets;
@@ -123,7 +124,7 @@ final class ChangesCommand extends DcsCommand {
             LocalNode node, PgBackRest pgBackRest, Instant start, Instant end, boolean endsNow)
             throws CommandException, BackupException, InterruptedException {
         WalMarker marker = node.writeMarker("tamada backup changes", this::progress);
-        Catalog catalog = new CatalogReader(pgBackRest).read();
+        Catalog catalog = new CatalogReader(pgBackRest).read(ArchivedPosition.after(marker));
         Set<Integer> timelines = new TreeSet<>();
         catalog.all().forEach(version -> timelines.addAll(version.archive().timelines()));
         if (timeline != null && !timelines.contains(timeline)) {

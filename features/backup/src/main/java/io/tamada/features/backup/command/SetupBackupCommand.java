@@ -190,10 +190,16 @@ final class SetupBackupCommand extends BackupSubcommand {
                                                 : "The member runs Patroni or a release of Tamada without backups. Upgrade it.",
                                         "",
                                         "",
+                                        null,
                                         null);
                         case ApiResult.Unanswered(var reason, _) ->
                                 new MemberReadiness(
-                                        name, "The agent is unreachable: " + reason, "", "", null);
+                                        name,
+                                        "The agent is unreachable: " + reason,
+                                        "",
+                                        "",
+                                        null,
+                                        null);
                     });
         }
         return members;

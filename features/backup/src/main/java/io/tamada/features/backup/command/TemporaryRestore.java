@@ -3,6 +3,7 @@ package io.tamada.features.backup.command;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.OperatorCommand;
 import io.tamada.command.ReadableUnits;
+import io.tamada.features.backup.catalog.ArchivedPosition;
 import io.tamada.features.backup.catalog.BackupEntry;
 import io.tamada.features.backup.catalog.Catalog;
 import io.tamada.features.backup.catalog.RestorePlan;
@@ -119,7 +120,7 @@ final class TemporaryRestore {
                 target instanceof RestoreTarget.AtBackup
                         ? null
                         : node.writeMarker("tamada restore", command::print);
-        Catalog catalog = new CatalogReader(pgBackRest).read();
+        Catalog catalog = new CatalogReader(pgBackRest).read(ArchivedPosition.after(marker));
         if (marker != null && !catalog.archive().contains(marker.segment())) {
             command.warn("The primary's latest WAL has not reached the repository.");
             marker = null;

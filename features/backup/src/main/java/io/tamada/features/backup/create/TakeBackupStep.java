@@ -7,6 +7,8 @@ import io.tamada.features.backup.catalog.Catalog;
 import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.PgBackRest;
+import io.tamada.features.backup.standby.StandbyBackup;
+import io.tamada.features.backup.standby.StandbySettings;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.StepAction;
@@ -16,9 +18,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/// Takes a backup on the primary. The backup is annotated with the ID of the operation, so a member
+/// Takes a backup on the leader. The backup is annotated with the ID of the operation, so a member
 /// that takes over can tell whether it was completed. pgBackRest resumes an interrupted backup.
 ///
 /// @param request derives the kind of backup from the operation that has this step.
@@ -30,6 +35,8 @@ public record TakeBackupStep(
 
     /// The note of the operation that holds the label of the backup.
     public static final String LABEL = "backup";
+
+    private static final Logger LOG = LoggerFactory.getLogger(TakeBackupStep.class);
 
     public static OperationStep planned(String description) {
         return OperationStep.of(ACTION, "", description, PgBackRest.LONG_TIMEOUT);
@@ -111,24 +118,59 @@ public record TakeBackupStep(
         if (wanted.note() != null && !wanted.note().isBlank()) {
             arguments.add(annotation(BackupEntry.NOTE, wanted.note().strip()));
         }
+        if (BlockBackups.areUsed(services)) {
+            arguments.addAll(List.of("--repo1-block", annotation(BackupEntry.BLOCKS, "true")));
+        }
+        if (StandbySettings.isEnabled(services.clusterConfig())) {
+            try {
+                new StandbyBackup(services).run(options -> run(arguments, options));
+                return;
+            } catch (BackupException failure) {
+                LOG.warn(
+                        "The backup reads the files of the primary, because no standby can be used. {}",
+                        failure.reason());
+                arguments.add(annotation(BackupEntry.FALLBACK, failure.reason()));
+            }
+            // The failure may have come after pgBackRest had completed the backup.
+            if (backupOf(operation, services.catalogs().require(Duration.ZERO)) != null) {
+                return;
+            }
+        }
+        run(arguments, List.of());
+    }
+
+    private void run(List<String> arguments, List<String> options)
+            throws BackupException, InterruptedException {
         var _ =
                 services.runConnected(
                         services.pgBackRest().withLowPriority(),
                         PgBackRest.LONG_TIMEOUT,
-                        arguments);
+                        Stream.concat(arguments.stream(), options.stream()).toList());
     }
 
     private static String annotation(String key, String value) {
         return "--annotation=" + key + "=" + value;
     }
 
+    private static String source(BackupEntry backup) {
+        String standby = backup.annotations().get(BackupEntry.STANDBY);
+        String fallback = backup.annotations().get(BackupEntry.FALLBACK);
+        if (standby != null) {
+            return " It was read from the standby %s.".formatted(standby);
+        }
+        return fallback == null
+                ? ""
+                : " It was read from the primary, because no standby could be used. " + fallback;
+    }
+
     private static String describe(BackupEntry backup) {
-        return "The %s backup %s is complete: %s of data, stored in %s.%s"
+        return "The %s backup %s is complete: %s of data, stored in %s.%s%s"
                 .formatted(
                         backup.isFull() ? "full" : "differential",
                         backup.label(),
                         ReadableUnits.bytes(backup.databaseBytes()),
                         ReadableUnits.bytes(backup.storedBytes()),
+                        source(backup),
                         backup.hasPageErrors()
                                 ? " Some pages of the database have invalid checksums."
                                 : "");

@@ -37,10 +37,9 @@ public final class ArchiveScript {
     private ArchiveScript() {}
 
     /// @param script the file in the state directory that `archive_command` names.
-    static void write(Path script, PgBackRest pgBackRest) throws IOException {
-        DurableFiles.replace(
-                script,
-                HEADER + text(ShellWord.of(errorFile(pgBackRest)), pgBackRest.shellCommand()));
+    /// @param processes the number of files that are archived at the same time.
+    static void write(Path script, PgBackRest pgBackRest, int processes) throws IOException {
+        DurableFiles.replace(script, HEADER + text(pgBackRest, processes));
         // The latest check may have been one of another repository.
         Files.deleteIfExists(pgBackRest.workDirectory().resolve("owner-checked"));
         Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
@@ -56,13 +55,19 @@ public final class ArchiveScript {
         }
     }
 
-    private static String text(String errorFile, String command) {
+    private static String text(PgBackRest pgBackRest, int processes) {
         return """
             error_file=%s
+            directory=${error_file%%/*}
+            stanza=%s
             name=${1##*/}
 
+            call() {
+                %s --log-level-console=off --log-level-stderr=warn "$@" 2>&1
+            }
+
             run() {
-                output=$(%s --log-level-console=off --log-level-stderr=warn "$@" 2>&1)
+                output=$(call "$@")
                 status=$?
             }
 
@@ -70,6 +75,7 @@ public final class ArchiveScript {
                 if [ "$status" -eq 0 ]; then
                     rm -f "$error_file"
                 else
+                    stop_queue
                     printf '%%s\\n' "$output" >"$error_file"
                     # The details of a failed request can contain the S3 key.
                     printf '%%s\\n' "$output" | sed '/\\*\\*\\* /,$d' >&2
@@ -79,7 +85,6 @@ public final class ArchiveScript {
 
             # Only the owner of the repository writes to it. A check is valid for up to two seconds.
             require_owner() {
-                directory=${error_file%%/*}
                 now=$(($(date +%%s) / 2))
                 [ "$(cat "$directory/owner-checked" 2>/dev/null)" = "$now" ] && return
                 # An agent that has just started or been promoted needs a moment to get the token.
@@ -103,8 +108,11 @@ public final class ArchiveScript {
                 status=1
                 finish
             }
+
+            %s
             case $name in
             *.history)
+                stop_queue
                 # pgBackRest overwrites history files. The placeholder of a skipped timeline has
                 # only a comment, and must not replace the real history of that timeline.
                 if ! grep -q '^[0-9]' "$1"; then
@@ -124,10 +132,19 @@ public final class ArchiveScript {
             esac
 
             require_owner
-            run archive-push "$1"
+            if ! push_through_queue "$1"; then
+                stop_queue
+                run archive-push "$1"
+            fi
             finish
             """
-                .formatted(errorFile, command, OwnerRecord.FILE, TokenStore.FILE);
+                .formatted(
+                        ShellWord.of(errorFile(pgBackRest)),
+                        pgBackRest.config().stanza(),
+                        pgBackRest.shellCommand(),
+                        OwnerRecord.FILE,
+                        TokenStore.FILE,
+                        ArchiveQueue.functions(processes));
     }
 
     /// Returns why the latest run of the script has failed, as one line without secrets, or null if

@@ -15,8 +15,10 @@ import io.tamada.features.api.EtcdRecord;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.api.LocalInstance;
 import io.tamada.features.backup.catalog.Ancestry;
+import io.tamada.features.backup.catalog.ArchivedPosition;
 import io.tamada.features.backup.catalog.Catalog;
 import io.tamada.features.backup.owner.OwnerRules;
+import io.tamada.features.backup.report.ArchiverStatus;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.PgBackRest;
 import io.tamada.features.backup.repository.PgBackRestProgram;
@@ -31,6 +33,7 @@ import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlRow;
 import io.tamada.postgres.sql.SqlSession;
 import io.tamada.rest.api.ProblemException;
+import io.tamada.rest.api.UnavailableException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -81,7 +84,8 @@ public class BackupServices {
         this.context = context;
         this.ownership = new RepositoryOwnership(this, context.stateDirectory());
         this.localRepository = new LocalRepository(this, context);
-        this.catalogs = new CatalogCache(this::pgBackRest, context.threads());
+        this.catalogs =
+                new CatalogCache(this::pgBackRest, this::archivedPosition, context.threads());
     }
 
     public FeatureContext context() {
@@ -146,13 +150,23 @@ public class BackupServices {
     }
 
     /// Runs a command of pgBackRest that connects to the local server, in the way in which the
-    /// agent connects. pgBackRest has no option for a host or a password, but libpq reads them
-    /// from the environment.
+    /// agent connects.
     public String runConnected(PgBackRest pgBackRest, Duration timeout, List<String> arguments)
             throws BackupException, InterruptedException {
         Sessions sessions = context.server().sessions();
         InstanceSettings.DatabaseRole role = serverSettings().roles().superuser();
         Upstream server = sessions.localPlace();
+        List<String> all = new ArrayList<>(arguments);
+        all.add("--pg1-port=" + server.port());
+        all.add("--pg1-user=" + role.name());
+        all.add("--pg1-database=" + sessions.database());
+        return pgBackRest.withVariables(connectionVariables()).run(timeout, all);
+    }
+
+    /// pgBackRest has no option for a host or a password, but libpq reads them from the
+    /// environment.
+    public Map<String, String> connectionVariables() throws BackupException {
+        InstanceSettings.DatabaseRole role = serverSettings().roles().superuser();
         Map<String, String> variables = new HashMap<>();
         LIBPQ_VARIABLES.forEach(
                 (option, variable) -> {
@@ -163,16 +177,31 @@ public class BackupServices {
                 });
         // A certificate rarely names the loopback address.
         var _ = variables.replace("PGSSLMODE", "verify-full", "verify-ca");
-        variables.put("PGHOST", server.host());
+        variables.put("PGHOST", context.server().sessions().localPlace().host());
         variables.put("PGOPTIONS", SessionSettings.of(localRepository.postgresMajor()));
         if (role.password() != null) {
             variables.put("PGPASSWORD", role.password());
         }
-        List<String> all = new ArrayList<>(arguments);
-        all.add("--pg1-port=" + server.port());
-        all.add("--pg1-user=" + role.name());
-        all.add("--pg1-database=" + sessions.database());
-        return pgBackRest.withVariables(variables).run(timeout, all);
+        return variables;
+    }
+
+    /// Returns how far the leader has archived its WAL without a gap, or null if that is unknown.
+    private @Nullable ArchivedPosition archivedPosition() {
+        Member leader = cluster().lastView().leaderMember();
+        Timeline timeline = leader == null ? null : leader.timeline();
+        if (leader == null || timeline == null) {
+            return null;
+        }
+        try {
+            String lsn =
+                    cluster()
+                            .members()
+                            .get(leader, ArchiverStatus.PATH, ArchiverStatus.class)
+                            .archivedLsn();
+            return lsn == null ? null : new ArchivedPosition(timeline.id(), Lsn.parse(lsn));
+        } catch (UnavailableException _) {
+            return null;
+        }
     }
 
     public CatalogCache catalogs() {

@@ -1,7 +1,9 @@
 package io.tamada.features.backup.member;
 
 import io.tamada.features.api.FeatureThreads;
+import io.tamada.features.backup.catalog.ArchivedPosition;
 import io.tamada.features.backup.catalog.Catalog;
+import io.tamada.features.backup.catalog.RecoveryWindow;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.CatalogReader;
 import io.tamada.features.backup.repository.PgBackRest;
@@ -9,6 +11,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Holds the latest [Catalog]. One thread at a time reads the repository in the background, so a
@@ -46,6 +49,7 @@ public final class CatalogCache {
     private static final Duration READ_TIMEOUT = Duration.ofMinutes(10);
 
     private final RepositorySource source;
+    private final Supplier<@Nullable ArchivedPosition> archived;
     private final FeatureThreads threads;
 
     private CachedCatalog latest = new CachedCatalog(null, null, null, false);
@@ -57,7 +61,11 @@ public final class CatalogCache {
 
     private @Nullable CatalogReader reader;
 
-    CatalogCache(RepositorySource source, FeatureThreads threads) {
+    CatalogCache(
+            RepositorySource source,
+            Supplier<@Nullable ArchivedPosition> archived,
+            FeatureThreads threads) {
+        this.archived = archived;
         this.source = source;
         this.threads = threads;
     }
@@ -91,6 +99,15 @@ public final class CatalogCache {
         return get(maxAge, READ_TIMEOUT).require("The repository is not responding.");
     }
 
+    /// A gap after the newest backup may be a segment that the leader is archiving at this moment.
+    private Catalog readSettled(CatalogReader from) throws BackupException, InterruptedException {
+        Catalog catalog = from.read();
+        RecoveryWindow window = RecoveryWindow.of(catalog, catalog.newestTimeline());
+        ArchivedPosition position =
+                window.reachesEnd() || window.gaps().isEmpty() ? null : archived.get();
+        return position == null ? catalog : from.read(position);
+    }
+
     private void read() throws InterruptedException {
         long startNanos = System.nanoTime();
         Instant startedAt = Instant.now();
@@ -103,7 +120,7 @@ public final class CatalogCache {
                 readerSource = pgBackRest;
                 result = new CachedCatalog(null, null, null, true);
             }
-            result = new CachedCatalog(reader.read(), startedAt, null, true);
+            result = new CachedCatalog(readSettled(reader), startedAt, null, true);
             problem = null;
         } catch (BackupException failure) {
             problem = failure.reason();

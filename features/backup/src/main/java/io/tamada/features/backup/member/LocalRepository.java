@@ -2,6 +2,7 @@ package io.tamada.features.backup.member;
 
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.time.Monotonic;
+import io.tamada.dcs.codec.ClusterConfigCodec;
 import io.tamada.dcs.secret.SecretStoreException;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.api.SecretStores;
@@ -37,6 +38,7 @@ public final class LocalRepository {
     private final BackupServices services;
 
     private volatile @Nullable PgBackRest configured;
+    private int archiveProcesses;
     private @Nullable FailedAttempt failed;
 
     LocalRepository(BackupServices services, FeatureContext context) {
@@ -56,8 +58,11 @@ public final class LocalRepository {
             throw new BackupException(NOT_CONFIGURED);
         }
         Path script = context.stateDirectory().resolve(ManagedArchiveCommand.SCRIPT);
+        int processes =
+                ClusterConfigCodec.values(services.clusterConfig()).get(ArchiveQueue.PROCESSES);
         PgBackRest known = configured;
         if (known != null
+                && archiveProcesses == processes
                 && known.config().repository().equals(repository)
                 && Files.exists(known.configFile())
                 && Files.exists(script)) {
@@ -80,7 +85,8 @@ public final class LocalRepository {
             PgBackRest fresh =
                     prepare(repository, directory()).guardedBy(services.ownership()::require);
             RestoreScript.write(context.stateDirectory(), fresh);
-            ArchiveScript.write(script, fresh);
+            ArchiveScript.write(script, fresh, processes);
+            archiveProcesses = processes;
             configured = fresh;
             String misplaced = RepositoryPlacement.problem(repository, context.settings());
             if (misplaced != null) {

@@ -52,20 +52,21 @@ public final class ReadinessProbe {
     private MemberReadiness probe() {
         String problem;
         try (SqlSession connection = services.connect(QUERY_TIMEOUT)) {
-            var _ = services.localRepository().program();
+            int minor = services.localRepository().program().minor();
             SqlRow row = connection.row(QUERY);
             return new MemberReadiness(
                     services.name(),
                     null,
                     row.text(1),
                     classify(row.text(2)),
-                    override(row.text(3), row.textOrNull(4)));
+                    override(row.text(3), row.textOrNull(4)),
+                    minor);
         } catch (SqlFailure failure) {
             problem = "PostgreSQL does not accept the agent's connection: " + failure.getMessage();
         } catch (BackupException failure) {
             problem = failure.reason();
         }
-        return new MemberReadiness(services.name(), problem, "", "", null);
+        return new MemberReadiness(services.name(), problem, "", "", null, null);
     }
 
     private String classify(String command) {

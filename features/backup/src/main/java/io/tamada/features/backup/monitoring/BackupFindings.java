@@ -186,6 +186,13 @@ final class BackupFindings {
             diagnosis.ok(
                     BACKUPS, "the last backup finished %s ago".formatted(age(last.finishedAt())));
         }
+        if (last.fallbackReason() != null) {
+            diagnosis.warn(
+                    BACKUPS,
+                    "the last backup was read from the primary instead of a standby: "
+                            + clause(last.fallbackReason()),
+                    "check that the leader reaches the port tamada.backup.standby_port of a streaming standby, and run tamada backup create");
+        }
         // A differential backup reads only the files that have changed, so it can miss an error.
         overview.backups().reversed().stream()
                 .filter(backup -> backup.equals(last) || last.references().contains(backup.label()))

@@ -1,5 +1,6 @@
 package io.tamada.features.backup.rebuild;
 
+import io.tamada.features.backup.catalog.ArchivedPosition;
 import io.tamada.features.backup.catalog.Catalog;
 import io.tamada.features.backup.catalog.RestorePlan;
 import io.tamada.features.backup.catalog.RestorePlanner;
@@ -44,7 +45,8 @@ public record CopyRestore(InstanceSettings member, Path data, Path log) {
                     primary == null || target instanceof RestoreTarget.AtBackup
                             ? null
                             : mark(primary);
-            Catalog catalog = new CatalogReader(source.pgBackRest()).read();
+            Catalog catalog =
+                    new CatalogReader(source.pgBackRest()).read(ArchivedPosition.after(marker));
             if (marker != null && !catalog.archive().contains(marker.segment())) {
                 marker = null;
             }

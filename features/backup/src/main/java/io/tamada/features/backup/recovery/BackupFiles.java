@@ -3,6 +3,7 @@ package io.tamada.features.backup.recovery;
 import io.tamada.features.backup.catalog.BackupEntry;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.PgBackRest;
+import io.tamada.features.backup.repository.PgBackRestProgram;
 import io.tamada.platform.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -37,6 +38,17 @@ record BackupFiles(RecoverySite site) {
                 String reason =
                         "The files of the backup %s cannot be restored. %s"
                                 .formatted(label, failure.reason());
+                PgBackRestProgram program = site.pgBackRest().program();
+                if (backups.get(i).annotations().containsKey(BackupEntry.BLOCKS)
+                        && program.minor() < PgBackRestProgram.BLOCKS_MINOR) {
+                    throw new BackupException(
+                            "The backup %s is block-level, and pgBackRest %s has not been able to restore it. Install pgBackRest 2.%d or later. %s"
+                                    .formatted(
+                                            label,
+                                            program.version(),
+                                            PgBackRestProgram.BLOCKS_MINOR,
+                                            failure.reason()));
+                }
                 if (i + 1 == backups.size()
                         || NOT_DAMAGE.matcher(failure.reason()).find()
                         || Thread.currentThread().isInterrupted()) {

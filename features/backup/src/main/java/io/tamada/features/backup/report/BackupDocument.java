@@ -3,6 +3,7 @@ package io.tamada.features.backup.report;
 import io.tamada.features.backup.catalog.BackupEntry;
 import java.time.Instant;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// One base backup.
 ///
@@ -13,6 +14,8 @@ import java.util.List;
 /// @param keep whether the backup is exempt from the retention period.
 /// @param pageErrors whether a page of the database had an invalid checksum.
 /// @param postgresMajor the major version of PostgreSQL; 0 if the member does not report it.
+/// @param standby the standby whose files were read; absent if those of the primary were read.
+/// @param fallbackReason why no standby was used although `tamada.backup.from_standby` was on.
 public record BackupDocument(
         String label,
         String type,
@@ -28,7 +31,9 @@ public record BackupDocument(
         boolean keep,
         boolean pageErrors,
         String note,
-        int postgresMajor) {
+        int postgresMajor,
+        @Nullable String standby,
+        @Nullable String fallbackReason) {
 
     public static BackupDocument of(BackupEntry backup, int postgresMajor) {
         return new BackupDocument(
@@ -46,6 +51,8 @@ public record BackupDocument(
                 backup.isKept(),
                 backup.hasPageErrors(),
                 backup.note(),
-                postgresMajor);
+                postgresMajor,
+                backup.annotations().get(BackupEntry.STANDBY),
+                backup.annotations().get(BackupEntry.FALLBACK));
     }
 }

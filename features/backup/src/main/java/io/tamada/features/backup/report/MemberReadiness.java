@@ -10,12 +10,14 @@ import org.jspecify.annotations.Nullable;
 ///     itself is not shown, because it may contain a password.
 /// @param override the setting on this member that overrides the archive settings of the dynamic
 ///     configuration.
+/// @param pgbackrestMinor the second number of the version of pgBackRest, such as 55 for 2.55.
 public record MemberReadiness(
         String member,
         @Nullable String problem,
         String archiveMode,
         String archiveCommand,
-        @Nullable String override) {
+        @Nullable String override,
+        @Nullable Integer pgbackrestMinor) {
 
     public static final String PATH = "/v1/backups/member";
 

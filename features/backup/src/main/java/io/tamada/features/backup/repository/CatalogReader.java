@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.wal.Lsn;
 import io.tamada.features.backup.catalog.Ancestry;
 import io.tamada.features.backup.catalog.ArchiveIndex;
+import io.tamada.features.backup.catalog.ArchivedPosition;
 import io.tamada.features.backup.catalog.BackupEntry;
 import io.tamada.features.backup.catalog.Catalog;
 import io.tamada.features.backup.catalog.WalSegment;
@@ -26,6 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// Reads the [Catalog] of a repository. It lists the archive itself, because `pgbackrest info`
 /// names only the first and the last segment, and `pgbackrest verify` accepts a missing one.
@@ -58,6 +60,12 @@ public final class CatalogReader {
 
     /// Only one thread at a time may call this method.
     public Catalog read() throws BackupException, InterruptedException {
+        return read(null);
+    }
+
+    /// @param archived from before this call; null if it is not known.
+    public Catalog read(@Nullable ArchivedPosition archived)
+            throws BackupException, InterruptedException {
         StanzaInfo info = StanzaInfo.of(pgBackRest);
         requireReadable(info.stanza());
         // After a major upgrade, the repository has one entry for each version.
@@ -65,13 +73,17 @@ public final class CatalogReader {
         List<Catalog> former = new ArrayList<>();
         for (JsonNode version : versions.subList(0, versions.size() - 1)) {
             if (!info.backupsOf(version).isEmpty()) {
-                former.add(read(info, version, List.of()));
+                former.add(read(info, version, List.of(), null));
             }
         }
-        return read(info, versions.getLast(), former);
+        return read(info, versions.getLast(), former, archived);
     }
 
-    private Catalog read(StanzaInfo info, JsonNode database, List<Catalog> former)
+    private Catalog read(
+            StanzaInfo info,
+            JsonNode database,
+            List<Catalog> former,
+            @Nullable ArchivedPosition archived)
             throws BackupException, InterruptedException {
         List<ListedBackup> backups = info.backupsOf(database);
         long size =
@@ -98,7 +110,7 @@ public final class CatalogReader {
         for (ListedBackup backup : backups) {
             entries.add(entry(backup, size));
         }
-        var catalog =
+        var listed =
                 new Catalog(
                         database.path("system-id").asText(),
                         database.path("version").asInt(),
@@ -109,6 +121,7 @@ public final class CatalogReader {
                         WalTimes.NONE,
                         directory,
                         former);
+        Catalog catalog = archived == null || entries.isEmpty() ? listed : archived.limit(listed);
         // Without a backup there is no window, and the size of a segment is unknown.
         return entries.isEmpty()
                 ? catalog

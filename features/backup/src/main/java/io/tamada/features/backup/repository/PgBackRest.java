@@ -35,7 +35,8 @@ public final class PgBackRest {
     private static final Set<String> READING_COMMANDS =
             Set.of("archive-get", "info", "repo-get", "repo-ls", "restore", "verify");
 
-    private static final Pattern ERROR = Pattern.compile("ERROR: +\\[\\d+]: *");
+    private static final Pattern ERROR =
+            Pattern.compile("ERROR: +\\[\\d+]: *|WARN: unable to check pg2: \\[\\w+] *");
     private static final int MAX_MESSAGE_LENGTH = 600;
 
     /// Reads the output of a command, which can be too large for the heap.
@@ -193,7 +194,12 @@ public final class PgBackRest {
 
     int launch(List<String> arguments, Path output, Duration timeout)
             throws BackupException, IOException, InterruptedException {
-        Tool tool = Tool.start(commandLine(arguments), environment(), workDirectory, output);
+        Tool tool =
+                Tool.start(
+                        commandLine(commandPrefix(), arguments),
+                        environment(),
+                        workDirectory,
+                        output);
         try {
             if (!tool.await(timeout)) {
                 throw new BackupException(
@@ -209,16 +215,27 @@ public final class PgBackRest {
         return tool.result().exitCode();
     }
 
-    private List<String> commandLine(List<String> arguments) {
+    /// Starts the TLS server, which is killed when the calling thread ends.
+    public Tool startServer(List<String> options, Path output) throws IOException {
+        List<String> prefix =
+                List.of(program.path().toString(), "--config=" + configFile(), "server");
+        return Tool.start(commandLine(prefix, options), environment(), workDirectory, output);
+    }
+
+    private List<String> commandLine(List<String> prefix, List<String> arguments) {
         // The signal is sent when the calling thread ends, and that thread waits for the command.
         List<String> line =
                 new ArrayList<>(ShortCommand.as(user, "setpriv", "--pdeathsig", "KILL"));
         if (hasLowPriority) {
             line.addAll(List.of("nice", "-n", "10", "ionice", "-t", "-c", "2", "-n", "7"));
         }
-        line.addAll(commandPrefix());
+        line.addAll(prefix);
         // Both streams go to one file, so a command that succeeds must not print a log line.
-        line.addAll(List.of("--log-level-console=off", "--log-level-stderr=error"));
+        line.add("--log-level-console=off");
+        // Only a warning says why the standby is unreachable, and nobody reads a backup's output.
+        line.add(
+                "--log-level-stderr="
+                        + (arguments.contains("--backup-standby") ? "warn" : "error"));
         line.addAll(arguments);
         return line;
     }

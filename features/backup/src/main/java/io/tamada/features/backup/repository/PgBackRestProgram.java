@@ -18,6 +18,10 @@ import java.util.stream.Stream;
 /// @param minor the second number of its version, such as 45 for 2.45.
 public record PgBackRestProgram(Path path, int minor, PgBackRest.CommandLauncher launcher) {
 
+    /// Block-level backups exist since 2.46, but their faults in restores and in backups from a
+    /// standby were corrected only between 2.48 and 2.52.1.
+    public static final int BLOCKS_MINOR = 53;
+
     private static final int OLDEST_MINOR = 45;
 
     /// The first release of pgBackRest 2 that supports each major version of PostgreSQL.

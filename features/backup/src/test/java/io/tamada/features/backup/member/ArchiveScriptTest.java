@@ -69,7 +69,7 @@ class ArchiveScriptTest {
                         work);
         var _ = pgBackRest.run(PgBackRest.SHORT_TIMEOUT, "stanza-create", "--no-online");
         script = work.resolve("pgbackrest-archive");
-        ArchiveScript.write(script, pgBackRest);
+        ArchiveScript.write(script, pgBackRest, 4);
         Files.writeString(work.resolve(TokenStore.FILE), ApiJson.text(TOKENS));
         nameOwner(TOKENS.at("here").getLast());
     }
@@ -161,6 +161,73 @@ class ArchiveScriptTest {
         assertThat(files(SEGMENT)).isEmpty();
         assertThat(archive(SEGMENT)).isZero();
         assertThat(files(SEGMENT)).hasSize(1);
+    }
+
+    @Test
+    void aBacklogIsArchivedAheadByAQueueThatEndsWithItsServer() throws Exception {
+        Path wal = data.resolve("pg_wal");
+        Path pidFile = data.resolve("postmaster.pid");
+        List<String> names =
+                Stream.of("A", "B", "C", "D").map("00000009000000000000000"::concat).toList();
+        String history = "00000009.history";
+        assertThat(archive(history, REAL)).isZero();
+        Files.writeString(pidFile, ProcessHandle.current().pid() + "\n/data\n100\n");
+        try {
+            for (String name : names) {
+                Files.createFile(wal.resolve("archive_status/" + name + ".ready"));
+                Files.copy(wal.resolve(SEGMENT), wal.resolve(name));
+            }
+            // The process that reads this segment hangs.
+            Files.delete(wal.resolve(names.get(2)));
+            assertThat(run(new ProcessBuilder("mkfifo", wal.resolve(names.get(2)).toString())))
+                    .isZero();
+
+            // A placeholder that waits must not be pushed over the real history.
+            Files.writeString(wal.resolve(history), PLACEHOLDER);
+            Path ready = Files.createFile(wal.resolve("archive_status/" + history + ".ready"));
+            assertThat(archive(names.getFirst())).isZero();
+            assertThat(queueProcesses()).isZero();
+            assertThat(archived(history)).containsExactly(REAL);
+            Files.delete(ready);
+
+            assertThat(archive(names.get(1))).isZero();
+            assertThat(archive(names.get(3))).isZero();
+            assertThat(queueProcesses()).isPositive();
+
+            // The next server does not trust what the queue of the former one has stored.
+            Files.delete(files(names.get(3)).getFirst());
+            Files.writeString(pidFile, ProcessHandle.current().pid() + "\n/data\n200\n");
+            assertThat(archive(names.get(3))).isZero();
+            assertThat(files(names.get(3))).hasSize(1);
+            assertThat(queueProcesses()).isPositive();
+
+            Files.writeString(pgBackRest.workDirectory().resolve("archive-error"), "");
+            nameOwner("000000000001-other");
+            assertThat(archive(names.get(3))).isEqualTo(1);
+            assertThat(queueProcesses()).as("after a takeover").isZero();
+            nameOwner(TOKENS.at("here").getLast());
+            assertThat(archive(names.get(1))).isZero();
+
+            assertThat(archive(names.get(1))).isZero();
+            assertThat(queueProcesses()).isPositive();
+            Files.delete(pidFile);
+            assertThat(archive(names.get(1))).isZero();
+            assertThat(queueProcesses()).as("before a rewind").isZero();
+        } finally {
+            nameOwner(TOKENS.at("here").getLast());
+            Files.deleteIfExists(pidFile);
+            var _ = run(new ProcessBuilder(script.toString(), "--stop-queue"));
+        }
+    }
+
+    private static long queueProcesses() {
+        return ProcessHandle.allProcesses()
+                .map(process -> process.info().commandLine().orElse(""))
+                .filter(
+                        line ->
+                                line.contains(directory.toString())
+                                        && line.contains("archive-push:"))
+                .count();
     }
 
     private static int archive(String name, String contents) throws Exception {

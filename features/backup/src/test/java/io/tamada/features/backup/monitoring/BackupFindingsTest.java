@@ -137,7 +137,9 @@ class BackupFindingsTest {
                         mode,
                         "archive_command",
                         command.replace("managed", ManagedArchiveCommand.ARCHIVE)),
-                reported == null ? null : new MemberReadiness("db1", null, mode, reported, null));
+                reported == null
+                        ? null
+                        : new MemberReadiness("db1", null, mode, reported, null, null));
 
         assertThat(diagnosis.text()).startsWith(line).hasLineCount(1);
     }
@@ -158,7 +160,7 @@ class BackupFindingsTest {
             String text) {
         var response =
                 new ApiResult.Succeeded<>(
-                        new MemberReadiness("db", problem, mode, command, override));
+                        new MemberReadiness("db", problem, mode, command, override, null));
 
         findings.member("db1", true, response);
         findings.member("db2", false, response);
@@ -180,7 +182,8 @@ class BackupFindingsTest {
         findings.member(
                 "db1",
                 true,
-                new ApiResult.Succeeded<>(new MemberReadiness("db1", null, "on", "tamada", null)));
+                new ApiResult.Succeeded<>(
+                        new MemberReadiness("db1", null, "on", "tamada", null, null)));
         findings.member(
                 "db2", false, new ApiResult.Rejected<>(Problem.of(status, code, "Starting.")));
 

@@ -139,7 +139,10 @@ class InitialBackupSettingsTest {
             String location, String mode, String command, @Nullable String expected) {
         String obstacle =
                 of("REPOSITORY=" + location)
-                        .obstacle(List.of(new MemberReadiness("db1", null, mode, command, null)));
+                        .obstacle(
+                                List.of(
+                                        new MemberReadiness(
+                                                "db1", null, mode, command, null, null)));
 
         if (expected == null) {
             assertThat(obstacle).isNull();

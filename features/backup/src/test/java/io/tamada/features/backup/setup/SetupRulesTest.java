@@ -15,11 +15,12 @@ class SetupRulesTest {
 
     @Test
     void aCommandOfTheUserIsReplacedOnlyOnRequestAndAnOverrideNever() {
-        var custom = new MemberReadiness("db1", null, "on", MemberReadiness.CUSTOM_COMMAND, null);
-        var plain = new MemberReadiness("db2", null, "off", MemberReadiness.NO_COMMAND, null);
+        var custom =
+                new MemberReadiness("db1", null, "on", MemberReadiness.CUSTOM_COMMAND, null, null);
+        var plain = new MemberReadiness("db2", null, "off", MemberReadiness.NO_COMMAND, null, null);
         var library =
                 new MemberReadiness(
-                        "db3", null, "on", MemberReadiness.NO_COMMAND, "archive_library");
+                        "db3", null, "on", MemberReadiness.NO_COMMAND, "archive_library", null);
 
         assertThat(SetupRules.obstacles(List.of(custom, plain), false))
                 .singleElement()
