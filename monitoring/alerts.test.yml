@@ -523,3 +523,274 @@ tests:
     input_series:
       - {series: 'tamada_backup_configured{scope="s",name="a"}', values: 0+0x30}
     promql_expr_test: [{expr: ALERTS, eval_time: 30m, exp_samples: []}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'tamada_wraparound_age{scope="s",name="a",counter="xid"}', values: 450000000+0x70}
+      - {series: 'tamada_wraparound_warning_age{scope="s",name="a",counter="xid"}', values: 400000000+0x70}
+    alert_rule_test:
+      - eval_time: 35m
+        alertname: WraparoundAgeHigh
+        exp_alerts:
+          - exp_labels: {severity: warning, scope: s, name: a, counter: xid}
+            exp_annotations:
+              summary: Autovacuum does not keep up with the xid age of s
+              runbook_url: monitoring/runbooks/WraparoundAgeHigh.md
+  - interval: 1m
+    input_series:
+      - {series: 'tamada_wraparound_age{scope="s",name="a",counter="xid"}', values: 250000000+0x70}
+      - {series: 'tamada_wraparound_warning_age{scope="s",name="a",counter="xid"}', values: 400000000+0x70}
+    alert_rule_test: [{eval_time: 35m, alertname: WraparoundAgeHigh, exp_alerts: []}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'tamada_wraparound_age{scope="s",name="a",counter="xid"}', values: 1600000000+0x70}
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: WraparoundImminent
+        exp_alerts:
+          - exp_labels: {severity: critical, scope: s, name: a, counter: xid}
+            exp_annotations:
+              summary: The xid age of s is near the wraparound limit
+              runbook_url: monitoring/runbooks/WraparoundImminent.md
+  - interval: 1m
+    input_series:
+      - {series: 'tamada_wraparound_age{scope="s",name="a",counter="xid"}', values: 1400000000+0x70}
+    alert_rule_test: [{eval_time: 20m, alertname: WraparoundImminent, exp_alerts: []}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'tamada_vacuum_horizon_age{scope="s",name="a",holder="slot"}', values: 120000000+0x70}
+      - {series: 'tamada_wraparound_warning_age{scope="s",name="a",counter="xid"}', values: 400000000+0x70}
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: VacuumHorizonHeld
+        exp_alerts:
+          - exp_labels: {severity: warning, scope: s, name: a}
+            exp_annotations:
+              summary: A transaction, a slot or a standby holds back VACUUM in s
+              runbook_url: monitoring/runbooks/VacuumHorizonHeld.md
+  - interval: 1m
+    input_series:
+      - {series: 'tamada_vacuum_horizon_age{scope="s",name="a",holder="slot"}', values: 80000000+0x70}
+      - {series: 'tamada_wraparound_warning_age{scope="s",name="a",counter="xid"}', values: 400000000+0x70}
+    alert_rule_test: [{eval_time: 20m, alertname: VacuumHorizonHeld, exp_alerts: []}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'tamada_disk_until_full_seconds{scope="s",name="a",filesystem="data"}', values: 3600+0x70}
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: DiskFullImminent
+        exp_alerts:
+          - exp_labels: {severity: critical, scope: s, name: a, filesystem: data}
+            exp_annotations:
+              summary: The disk of a is predicted to be full within two hours
+              runbook_url: monitoring/runbooks/DiskFullImminent.md
+  - interval: 1m
+    input_series:
+      - {series: 'tamada_disk_until_full_seconds{scope="s",name="a",filesystem="data"}', values: 90000x15 3600x20}
+    alert_rule_test: [{eval_time: 20m, alertname: DiskFullImminent, exp_alerts: []}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'tamada_sequence_used_ratio{scope="s",name="a"}', values: 0.8+0x70}
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: SequenceNearLimit
+        exp_alerts:
+          - exp_labels: {severity: warning, scope: s, name: a}
+            exp_annotations:
+              summary: A sequence in s has used 75% of its range
+              runbook_url: monitoring/runbooks/SequenceNearLimit.md
+  - interval: 1m
+    input_series:
+      - {series: 'tamada_sequence_used_ratio{scope="s",name="a"}', values: 0.7+0x70}
+    alert_rule_test: [{eval_time: 20m, alertname: SequenceNearLimit, exp_alerts: []}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'tamada_sequence_used_ratio{scope="s",name="a"}', values: 0.95+0x70}
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: SequenceAlmostExhausted
+        exp_alerts:
+          - exp_labels: {severity: critical, scope: s, name: a}
+            exp_annotations:
+              summary: A sequence in s has used 90% of its range
+              runbook_url: monitoring/runbooks/SequenceAlmostExhausted.md
+  - interval: 1m
+    input_series:
+      - {series: 'tamada_sequence_used_ratio{scope="s",name="a"}', values: 0.8+0x70}
+    alert_rule_test: [{eval_time: 20m, alertname: SequenceAlmostExhausted, exp_alerts: []}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'tamada_checksum_failures_total{scope="s",name="a"}', values: 1+0x70}
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: ChecksumFailures
+        exp_alerts:
+          - exp_labels: {severity: critical, scope: s, name: a}
+            exp_annotations:
+              summary: PostgreSQL on a has read damaged pages
+              runbook_url: monitoring/runbooks/ChecksumFailures.md
+  - interval: 1m
+    input_series:
+      - {series: 'tamada_checksum_failures_total{scope="s",name="a"}', values: 0+0x70}
+    alert_rule_test: [{eval_time: 20m, alertname: ChecksumFailures, exp_alerts: []}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'tamada_collation_outdated_databases{scope="s",name="a"}', values: 2+0x70}
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: CollationVersionOutdated
+        exp_alerts:
+          - exp_labels: {severity: warning, scope: s, name: a}
+            exp_annotations:
+              summary: Indexes in s were built with another version of a collation
+              runbook_url: monitoring/runbooks/CollationVersionOutdated.md
+  - interval: 1m
+    input_series:
+      - {series: 'tamada_collation_outdated_databases{scope="s",name="a"}', values: 0+0x70}
+    alert_rule_test: [{eval_time: 20m, alertname: CollationVersionOutdated, exp_alerts: []}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'tamada_collation_differs_from_leader{scope="s",name="a"}', values: 1+0x70}
+    alert_rule_test:
+      - eval_time: 65m
+        alertname: CollationVersionsDiffer
+        exp_alerts:
+          - exp_labels: {severity: warning, scope: s, name: a}
+            exp_annotations:
+              summary: a has other collation versions than the leader
+              runbook_url: monitoring/runbooks/CollationVersionsDiffer.md
+  - interval: 1m
+    input_series:
+      - {series: 'tamada_collation_differs_from_leader{scope="s",name="a"}', values: 0+0x70}
+    alert_rule_test: [{eval_time: 65m, alertname: CollationVersionsDiffer, exp_alerts: []}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'tamada_standby_lag_seconds{scope="s",name="a",node="b",in_service="true"}', values: 90+0x70}
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: ReplicationDelayHigh
+        exp_alerts:
+          - exp_labels: {severity: warning, scope: s, node: b}
+            exp_annotations:
+              summary: b has a replication lag of more than a minute
+              runbook_url: monitoring/runbooks/ReplicationDelayHigh.md
+  - interval: 1m
+    input_series:
+      - {series: 'tamada_standby_lag_seconds{scope="s",name="a",node="b",in_service="true"}', values: 30+0x70}
+      - {series: 'tamada_standby_lag_seconds{scope="s",name="a",node="c",in_service="false"}', values: 3600+0x70}
+    alert_rule_test: [{eval_time: 20m, alertname: ReplicationDelayHigh, exp_alerts: []}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'etcd_server_has_leader{scope="s",name="a"}', values: 0+0x70}
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: etcdNoLeader
+        exp_alerts:
+          - exp_labels: {severity: critical, scope: s, name: a}
+            exp_annotations:
+              summary: The etcd member of a has no leader
+              runbook_url: monitoring/runbooks/etcdNoLeader.md
+  - interval: 1m
+    input_series:
+      - {series: 'etcd_server_has_leader{scope="s",name="a"}', values: 1+0x70}
+    alert_rule_test: [{eval_time: 20m, alertname: etcdNoLeader, exp_alerts: []}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'etcd_server_leader_changes_seen_total{scope="s",name="a"}', values: 0+1x70}
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: etcdLeaderChangesHigh
+        exp_alerts:
+          - exp_labels: {severity: warning, scope: s}
+            exp_annotations:
+              summary: The etcd of s changes its leader frequently
+              runbook_url: monitoring/runbooks/etcdLeaderChangesHigh.md
+  - interval: 1m
+    input_series:
+      - {series: 'etcd_server_leader_changes_seen_total{scope="s",name="a"}', values: 1x10 2 3 4x20}
+    alert_rule_test: [{eval_time: 20m, alertname: etcdLeaderChangesHigh, exp_alerts: []}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{scope="s",name="a",le="0.256"}', values: 0+90x70}
+      - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{scope="s",name="a",le="0.512"}', values: 0+90x70}
+      - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{scope="s",name="a",le="1.024"}', values: 0+100x70}
+      - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{scope="s",name="a",le="+Inf"}', values: 0+100x70}
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: etcdFsyncSlow
+        exp_alerts:
+          - exp_labels: {severity: warning, scope: s, name: a}
+            exp_annotations:
+              summary: The etcd member of a flushes its WAL slowly
+              runbook_url: monitoring/runbooks/etcdFsyncSlow.md
+  - interval: 1m
+    input_series:
+      - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{scope="s",name="a",le="0.256"}', values: 0+100x70}
+      - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{scope="s",name="a",le="0.512"}', values: 0+100x70}
+      - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{scope="s",name="a",le="1.024"}', values: 0+100x70}
+      - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{scope="s",name="a",le="+Inf"}', values: 0+100x70}
+    alert_rule_test: [{eval_time: 20m, alertname: etcdFsyncSlow, exp_alerts: []}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'etcd_server_proposals_committed_total{scope="s",name="a"}', values: 0+1x70}
+      - {series: 'etcd_server_proposals_committed_total{scope="s",name="b"}', values: 0+200x30}
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: etcdMemberBehind
+        exp_alerts:
+          - exp_labels: {severity: warning, scope: s, name: a}
+            exp_annotations:
+              summary: The etcd member of a is falling behind
+              runbook_url: monitoring/runbooks/etcdMemberBehind.md
+  - interval: 1m
+    input_series:
+      - {series: 'etcd_server_proposals_committed_total{scope="s",name="a"}', values: 0+199x30}
+      - {series: 'etcd_server_proposals_committed_total{scope="s",name="b"}', values: 0+200x30}
+    alert_rule_test: [{eval_time: 20m, alertname: etcdMemberBehind, exp_alerts: []}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'tamada_health_check_failing{scope="s",name="a"}', values: 0+0x370}
+      - {series: 'tamada_health_unchecked_databases{scope="s",name="a"}', values: 3+0x370}
+    alert_rule_test:
+      - eval_time: 365m
+        alertname: HealthChecksIncomplete
+        exp_alerts:
+          - exp_labels: {severity: warning, scope: s, name: a}
+            exp_annotations:
+              summary: The health checks on a are incomplete
+              runbook_url: monitoring/runbooks/HealthChecksIncomplete.md
+  - interval: 1m
+    input_series:
+      - {series: 'tamada_health_check_failing{scope="s",name="a"}', values: 0+0x370}
+      - {series: 'tamada_health_unchecked_databases{scope="s",name="a"}', values: 3x200 0x200}
+    alert_rule_test: [{eval_time: 365m, alertname: HealthChecksIncomplete, exp_alerts: []}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'tamada_postgres_binaries_replaced{scope="s",name="a"}', values: 1+0x70}
+    alert_rule_test:
+      - eval_time: 65m
+        alertname: BinariesReplaced
+        exp_alerts:
+          - exp_labels: {severity: info, scope: s, name: a}
+            exp_annotations:
+              summary: PostgreSQL on a runs binaries that a package update has replaced
+              runbook_url: monitoring/runbooks/BinariesReplaced.md
+  - interval: 1m
+    input_series:
+      - {series: 'tamada_postgres_binaries_replaced{scope="s",name="a"}', values: 1x50 0x50}
+    alert_rule_test: [{eval_time: 65m, alertname: BinariesReplaced, exp_alerts: []}]

@@ -201,3 +201,112 @@ groups:
         annotations:
           summary: "A durable operation in {{ $labels.scope }} is stuck"
           runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/OperationStuck.md'
+      - alert: WraparoundAgeHigh
+        expr: tamada_wraparound_age > tamada_wraparound_warning_age
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "Autovacuum does not keep up with the {{ $labels.counter }} age of {{ $labels.scope }}"
+          runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/WraparoundAgeHigh.md'
+      - alert: WraparoundImminent
+        expr: tamada_wraparound_age > 1.5e9
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "The {{ $labels.counter }} age of {{ $labels.scope }} is near the wraparound limit"
+          runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/WraparoundImminent.md'
+      - alert: VacuumHorizonHeld
+        expr: max by (scope, name) (tamada_vacuum_horizon_age) > max by (scope, name) (tamada_wraparound_warning_age{counter="xid"}) / 4
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "A transaction, a slot or a standby holds back VACUUM in {{ $labels.scope }}"
+          runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/VacuumHorizonHeld.md'
+      - alert: DiskFullImminent
+        expr: max_over_time(tamada_disk_until_full_seconds[10m]) < 7200
+        labels: {severity: critical}
+        annotations:
+          summary: "The disk of {{ $labels.name }} is predicted to be full within two hours"
+          runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/DiskFullImminent.md'
+      - alert: SequenceNearLimit
+        expr: tamada_sequence_used_ratio >= 0.75 < 0.9
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A sequence in {{ $labels.scope }} has used 75% of its range"
+          runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/SequenceNearLimit.md'
+      - alert: SequenceAlmostExhausted
+        expr: tamada_sequence_used_ratio >= 0.9
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "A sequence in {{ $labels.scope }} has used 90% of its range"
+          runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/SequenceAlmostExhausted.md'
+      - alert: ChecksumFailures
+        expr: tamada_checksum_failures_total > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "PostgreSQL on {{ $labels.name }} has read damaged pages"
+          runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/ChecksumFailures.md'
+      - alert: CollationVersionOutdated
+        expr: tamada_collation_outdated_databases > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Indexes in {{ $labels.scope }} were built with another version of a collation"
+          runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/CollationVersionOutdated.md'
+      - alert: CollationVersionsDiffer
+        expr: tamada_collation_differs_from_leader == 1
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.name }} has other collation versions than the leader"
+          runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/CollationVersionsDiffer.md'
+      - alert: ReplicationDelayHigh
+        expr: max by (scope, node) (tamada_standby_lag_seconds{in_service="true"}) > 60
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node }} has a replication lag of more than a minute"
+          runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/ReplicationDelayHigh.md'
+      - alert: etcdNoLeader
+        expr: etcd_server_has_leader{scope!=""} == 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "The etcd member of {{ $labels.name }} has no leader"
+          runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/etcdNoLeader.md'
+      - alert: etcdLeaderChangesHigh
+        expr: max by (scope) (increase(etcd_server_leader_changes_seen_total{scope!=""}[15m])) > 3.5
+        labels: {severity: warning}
+        annotations:
+          summary: "The etcd of {{ $labels.scope }} changes its leader frequently"
+          runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/etcdLeaderChangesHigh.md'
+      - alert: etcdFsyncSlow
+        expr: histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds_bucket{scope!=""}[5m])) > 0.5
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The etcd member of {{ $labels.name }} flushes its WAL slowly"
+          runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/etcdFsyncSlow.md'
+      - alert: etcdMemberBehind
+        expr: max by (scope) (etcd_server_proposals_committed_total{scope!=""}) - on (scope) group_right etcd_server_proposals_committed_total > 1000
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The etcd member of {{ $labels.name }} is falling behind"
+          runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/etcdMemberBehind.md'
+      - alert: HealthChecksIncomplete
+        expr: tamada_health_check_failing == 1 or tamada_health_unchecked_databases > 0
+        for: 6h
+        labels: {severity: warning}
+        annotations:
+          summary: "The health checks on {{ $labels.name }} are incomplete"
+          runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/HealthChecksIncomplete.md'
+      - alert: BinariesReplaced
+        expr: tamada_postgres_binaries_replaced == 1
+        for: 1h
+        labels: {severity: info}
+        annotations:
+          summary: "PostgreSQL on {{ $labels.name }} runs binaries that a package update has replaced"
+          runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/BinariesReplaced.md'

@@ -14,14 +14,10 @@
   <dependencies>
     <dependency>
       <groupId>io.tamada</groupId>
-      <artifactId>tamada-operations</artifactId>
+      <artifactId>tamada-rest</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.tamada</groupId>
-      <artifactId>tamada-operations</artifactId>
     </dependency>
   </dependencies>
 </project>

@@ -30,6 +30,7 @@ public final class Bench {
                     + "       bench --needless-takeovers MINUTES\n"
                     + "       bench --databases COUNT\n"
                     + "       bench --import GIGABYTES\n"
+                    + "       bench --health DATABASES\n"
                     + "       bench --clusters [ROUNDS]\n"
                     + "       bench --topology GIGABYTES\n"
                     + "       bench --upgrade GIGABYTES TABLES\n"
@@ -137,6 +138,10 @@ public final class Bench {
         }
         if (arguments.length == 2 && arguments[0].equals("--databases")) {
             DatabaseSpeed.run(Integer.parseInt(arguments[1]));
+            return;
+        }
+        if (arguments.length == 2 && arguments[0].equals("--health")) {
+            HealthCheckCost.run(Integer.parseInt(arguments[1]));
             return;
         }
         if (arguments.length == 2 && arguments[0].equals("--topology")) {

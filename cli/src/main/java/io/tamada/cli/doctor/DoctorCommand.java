@@ -51,7 +51,7 @@ import picocli.CommandLine.Option;
         name = "doctor",
         description = {
             "Check the cluster for problems and recommend fixes.",
-            "The checks cover etcd, the members, clocks, disks, replication slots, roles, certificates and the configuration. Each line starts with OK, WARN or FAIL. The exit code is 1 if any check fails."
+            "The checks cover etcd, the members, clocks, disks, replication, wraparound, sequences, checksums, collations, roles, certificates and the configuration. Each line starts with OK, WARN or FAIL. The exit code is 1 if any check fails."
         },
         footerHeading = "%nExamples:%n",
         footer = {"  tamada doctor", "  tamada doctor --haproxy-socket /run/haproxy/admin.sock"})

@@ -44,6 +44,8 @@ public final class Sessions {
 
     public enum SessionKind {
         ORDINARY,
+        /// A local session of the superuser that runs no login trigger or preloaded library.
+        WITHOUT_USERS_CODE,
         /// An ordinary session that logs in as a client does: with TLS if it is offered, with the
         /// code that users run at each login, and with the whole timeout for the login.
         LOGIN_CHECK,
@@ -208,7 +210,8 @@ public final class Sessions {
             @Nullable String database)
             throws SQLException {
         Properties properties = properties(role, kind, responseTimeout);
-        if (endpoint != LoginPath.USUAL && kind != SessionKind.LOGIN_CHECK) {
+        if (kind == SessionKind.WITHOUT_USERS_CODE
+                || (endpoint != LoginPath.USUAL && kind != SessionKind.LOGIN_CHECK)) {
             int version = SessionSettings.major(settings.dataDirectory());
             properties.setProperty("options", SessionSettings.withoutUsersCode(version));
         }

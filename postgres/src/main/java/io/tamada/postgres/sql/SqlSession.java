@@ -63,6 +63,24 @@ public final class SqlSession implements AutoCloseable {
                 () -> sessions.local(role, Sessions.SessionKind.ORDINARY, timeout, database));
     }
 
+    /// Connects to the member's own server without running login triggers or preloaded libraries.
+    ///
+    /// @param database null for the agent's own.
+    public static SqlSession withoutUsersCode(
+            Sessions sessions,
+            InstanceSettings.DatabaseRole superuser,
+            Duration timeout,
+            @Nullable String database)
+            throws SqlFailure {
+        return new SqlSession(
+                () ->
+                        sessions.local(
+                                superuser,
+                                Sessions.SessionKind.WITHOUT_USERS_CODE,
+                                timeout,
+                                database));
+    }
+
     /// Connects to the server of another member.
     public static SqlSession remote(
             Sessions sessions,

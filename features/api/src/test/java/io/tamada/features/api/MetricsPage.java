@@ -69,6 +69,16 @@ public final class MetricsPage {
                             For an [email destination](../how-to/monitoring.md#send-events-by-webhook-or-email), the label `webhook` is `email:NAME`.
                             """),
                     new PageSection(
+                            "features/health",
+                            "Health checks",
+                            """
+                            The [health checks](../how-to/health-checks.md) query PostgreSQL and the managed etcd once a minute. Only the primary exports the
+                            ages, the horizon and the metrics of databases, and only the leader exports the lag, with one series for each standby (`node`).
+                            `in_service` is `false` for a standby with both of the tags `nofailover` and `noloadbalance`.
+
+                            The `etcd_` metrics exist only on a node that runs a member of the managed etcd. Scrape an external etcd directly.
+                            """),
+                    new PageSection(
                             "features/pooler",
                             "Connection pooling",
                             """

@@ -3,6 +3,7 @@ package io.tamada.features.insights;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.features.api.Feature;
 import io.tamada.features.api.FeatureContext;
+import io.tamada.features.api.MemberRouter;
 import java.time.Duration;
 import java.time.Instant;
 

@@ -1,11 +1,9 @@
-package io.tamada.features.insights;
+package io.tamada.features.api;
 
 import io.micronaut.http.HttpRequest;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
-import io.tamada.features.api.FeatureContext;
-import io.tamada.features.api.MemberClient;
 import io.tamada.rest.api.Caller;
 import io.tamada.rest.api.ProblemException;
 import java.time.Duration;
@@ -14,7 +12,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Answers a read on this member, or relays it to the member that the client has named.
-final class MemberRouter {
+public final class MemberRouter {
 
     private static final Duration RELAY_TIMEOUT = Duration.ofSeconds(10);
 
@@ -25,12 +23,12 @@ final class MemberRouter {
     private final FeatureContext context;
     private final Semaphore free = new Semaphore(MAX_CONCURRENT);
 
-    MemberRouter(FeatureContext context) {
+    public MemberRouter(FeatureContext context) {
         this.context = context;
     }
 
     /// @param name null for the leader, or for this member if there is no leader.
-    <T> T route(
+    public <T> T route(
             Caller caller,
             HttpRequest<?> request,
             @Nullable String name,

@@ -1,0 +1,92 @@
+package io.tamada.features.health;
+
+import io.tamada.command.ReadableUnits;
+import io.tamada.core.postgres.Storage;
+import io.tamada.core.time.Monotonic;
+import io.tamada.features.api.Diagnosis.Grade;
+import io.tamada.features.health.HealthReport.HealthFinding;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import org.jspecify.annotations.Nullable;
+
+/// Predicts when one file system will be full, from the growth of its used space.
+final class DiskTrend {
+
+    private static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(10);
+    private static final Duration SHORTEST_SPAN = Duration.ofSeconds(30);
+
+    /// The short window sees a sudden growth, and the long one a slow growth.
+    private static final Duration SHORT_WINDOW = Duration.ofMinutes(5);
+
+    private static final Duration LONG_WINDOW = Duration.ofHours(1);
+
+    /// A growth is a reason to warn if it fills the disk within this multiple of the time for which
+    /// it was observed. That is a day for the long window.
+    private static final int WARNING_FACTOR = 24;
+
+    private record DiskSample(Monotonic at, long usedBytes, long freeBytes) {}
+
+    /// @param secondsUntilFull infinite if the used space is not growing.
+    record DiskForecast(double secondsUntilFull, boolean isSoon) {}
+
+    private final ArrayDeque<DiskSample> samples = new ArrayDeque<>();
+
+    /// @param space null if it is not known.
+    synchronized void observe(Monotonic now, Storage.@Nullable Space space) {
+        if (space == null) {
+            samples.clear();
+        } else if (samples.isEmpty()
+                || now.isAtOrAfter(samples.getLast().at().plus(SAMPLE_INTERVAL))) {
+            samples.add(
+                    new DiskSample(now, space.totalBytes() - space.freeBytes(), space.freeBytes()));
+            samples.removeIf(sample -> sample.at().plus(LONG_WINDOW).isBefore(now));
+        }
+    }
+
+    /// Returns null if the space is not known.
+    synchronized @Nullable DiskForecast forecast() {
+        if (samples.isEmpty()) {
+            return null;
+        }
+        DiskForecast recent = forecast(SHORT_WINDOW);
+        DiskForecast overall = forecast(LONG_WINDOW);
+        return new DiskForecast(
+                Math.min(recent.secondsUntilFull(), overall.secondsUntilFull()),
+                recent.isSoon() || overall.isSoon());
+    }
+
+    private DiskForecast forecast(Duration window) {
+        DiskSample last = samples.getLast();
+        DiskSample first =
+                samples.stream()
+                        .filter(it -> it.at().plus(window).isAtOrAfter(last.at()))
+                        .findFirst()
+                        .orElse(last);
+        long span = first.at().until(last.at()).toSeconds();
+        long growth = last.usedBytes() - first.usedBytes();
+        if (span < SHORTEST_SPAN.toSeconds() || growth <= 0) {
+            return new DiskForecast(Double.POSITIVE_INFINITY, false);
+        }
+        double seconds = (double) last.freeBytes() * span / growth;
+        return new DiskForecast(seconds, seconds < (double) span * WARNING_FACTOR);
+    }
+
+    static HealthFinding finding(String filesystem, DiskForecast forecast) {
+        String check = filesystem.equals("wal") ? "WAL disk" : "data disk";
+        if (Double.isInfinite(forecast.secondsUntilFull())) {
+            return HealthFinding.ok(check, "no growth has been measured");
+        }
+        String summary =
+                "full in %s at the present rate"
+                        .formatted(
+                                ReadableUnits.duration(
+                                        Duration.ofSeconds((long) forecast.secondsUntilFull())));
+        return forecast.isSoon()
+                ? HealthFinding.problem(
+                        check,
+                        Grade.WARN,
+                        summary,
+                        "enlarge the disk or free space on it, and check whether a replication slot or failing archiving retains WAL")
+                : HealthFinding.ok(check, summary);
+    }
+}

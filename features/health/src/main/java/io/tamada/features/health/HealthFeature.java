@@ -1,0 +1,121 @@
+package io.tamada.features.health;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.loop.Snapshot;
+import io.tamada.core.member.MemberName;
+import io.tamada.core.net.HostPort;
+import io.tamada.core.postgres.ServerStatus;
+import io.tamada.core.postgres.Storage;
+import io.tamada.features.api.Diagnosis;
+import io.tamada.features.api.Feature;
+import io.tamada.features.api.FeatureContext;
+import io.tamada.features.api.MemberRouter;
+import io.tamada.postgres.settings.InstanceSettings;
+import io.tamada.rest.MonitoringState;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// Feeds the checks with the snapshots of the HA loop, and collects their results.
+final class HealthFeature implements Feature {
+
+    private final FeatureContext context;
+    private final ServerCheckRunner server;
+    private final EtcdMetricsPoller etcd;
+    private final Map<String, DiskTrend> disks =
+            Map.of("data", new DiskTrend(), "wal", new DiskTrend());
+    private final StandbyLagTracker lags = new StandbyLagTracker();
+
+    /// Public requests have their own limit, so that they cannot displace authenticated ones.
+    final MemberRouter publicRouter;
+
+    final MemberRouter router;
+
+    HealthFeature(FeatureContext context) {
+        this.context = context;
+        this.server = new ServerCheckRunner(context);
+        this.etcd = new EtcdMetricsPoller(context);
+        this.publicRouter = new MemberRouter(context);
+        this.router = new MemberRouter(context);
+    }
+
+    @Override
+    public void observe(Snapshot snapshot) {
+        server.observe(snapshot);
+        etcd.observe(snapshot.at());
+        Storage storage = snapshot.postgres().storage();
+        disks.forEach(
+                (name, trend) ->
+                        trend.observe(
+                                snapshot.at(),
+                                name.equals("wal") ? storage.wal() : storage.data()));
+
+        ClusterView view = snapshot.view();
+        ServerStatus status = snapshot.postgres().status();
+        MemberName self = context.settings().name();
+        if (view == null
+                || view.leader() == null
+                || !view.leader().name().equals(self)
+                || snapshot.postgres().isDown()) {
+            lags.reset();
+        } else if (status != null) {
+            MonitoringState.EventTotals totals = context.monitoring().eventTotals();
+            Set<String> standbys = new HashSet<>(totals == null ? Set.of() : totals.members());
+            view.members().forEach(member -> standbys.add(member.name().value()));
+            standbys.remove(self.value());
+            lags.observe(status, view, standbys);
+        }
+    }
+
+    @Override
+    public void bindMetrics(MeterRegistry registry) {
+        HealthMetrics.bind(registry, context.settings().scope(), this::state);
+    }
+
+    /// `tamada doctor` asks for the other findings only while etcd is available.
+    @Override
+    public void check(Diagnosis diagnosis) {
+        EtcdMetricsPoller.EtcdResults results = etcd.results();
+        if (results != null) {
+            diagnosis.add(results.finding().forDoctor(""));
+        }
+    }
+
+    /// @param refreshes whether to query PostgreSQL first.
+    HealthReport report(boolean refreshes) {
+        try {
+            if (refreshes) {
+                server.refresh();
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+        return state().report();
+    }
+
+    private MemberHealthState state() {
+        SortedMap<String, DiskTrend.DiskForecast> forecasts = new TreeMap<>();
+        disks.forEach((name, trend) -> forecasts.compute(name, (_, _) -> trend.forecast()));
+        Snapshot snapshot = context.snapshot();
+        InstanceSettings instance = context.server().settings();
+        var commands =
+                new RemedyCommands(
+                        new HostPort("localhost", instance.listen().port()),
+                        instance.roles().superuser().name(),
+                        context.server().sessions().database());
+        return new MemberHealthState(
+                context.settings().name().value(),
+                context.cluster().lastView(),
+                snapshot == null ? null : snapshot.postgres().status(),
+                snapshot == null || snapshot.self() == null
+                        ? commands
+                        : commands.on(snapshot.self()),
+                server.results(),
+                forecasts,
+                lags.lags(),
+                etcd.results());
+    }
+}

@@ -1,0 +1,50 @@
+package io.tamada.features.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.core.postgres.Storage;
+import io.tamada.core.time.Monotonic;
+import java.time.Duration;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+
+class DiskTrendTest {
+
+    private static final long GB = 1_000_000_000;
+
+    private final DiskTrend trend = new DiskTrend();
+    private Monotonic now = new Monotonic(0);
+    private long used = 0;
+    private long total = 100 * GB;
+
+    private DiskTrend.DiskForecast grow(int seconds, long bytesPerSecond) {
+        for (int passed = 0; passed < seconds; passed += 10) {
+            now = now.plus(Duration.ofSeconds(10));
+            used += 10 * bytesPerSecond;
+            trend.observe(now, new Storage.Space(total - used, total));
+        }
+        return Objects.requireNonNull(trend.forecast());
+    }
+
+    @Test
+    void aSlowGrowthIsReportedOnlyAfterItHasLasted() {
+        assertThat(grow(20, 2_000_000).secondsUntilFull()).isInfinite();
+        assertThat(grow(280, 2_000_000)).isEqualTo(new DiskTrend.DiskForecast(49_700, false));
+        assertThat(grow(3300, 2_000_000)).isEqualTo(new DiskTrend.DiskForecast(46_400, true));
+    }
+
+    @Test
+    void aSuddenGrowthIsNotAveragedAway() {
+        assertThat(grow(7200, 0).secondsUntilFull()).isInfinite();
+        assertThat(grow(300, 100_000_000)).isEqualTo(new DiskTrend.DiskForecast(700, true));
+    }
+
+    @Test
+    void aLargerDiskEndsTheWarningButNotTheForecast() {
+        assertThat(grow(600, 100_000_000).isSoon()).isTrue();
+        total *= 100;
+        DiskTrend.DiskForecast forecast = grow(10, 100_000_000);
+        assertThat(forecast.isSoon()).isFalse();
+        assertThat(forecast.secondsUntilFull()).isFinite();
+    }
+}

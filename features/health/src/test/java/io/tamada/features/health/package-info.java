@@ -1,0 +1,4 @@
+@NullMarked
+package io.tamada.features.health;
+
+import org.jspecify.annotations.NullMarked;
