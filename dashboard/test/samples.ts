@@ -347,6 +347,15 @@ function clusterInfo(name: string, port: number, state: string): Api.ClusterInfo
   return { name, state, version: 17, plan, limits_enforced: true, port, members, followers: [] };
 }
 
+export const HEALTH: Api.HealthReport = {
+  member: "db1",
+  checked_at: ago(1),
+  findings: [
+    { check: "transaction ID age", grade: "OK", summary: "120,000,000, which is 5% of the wraparound limit" },
+    { check: "checksums", grade: "OK", summary: "no failures" },
+  ],
+};
+
 /** The responses to GET requests, by path. */
 export const DOCUMENTS: Record<string, object> = {
   "/ui/overview": CLUSTER,
@@ -356,8 +365,11 @@ export const DOCUMENTS: Record<string, object> = {
   "/v1/config/history": HISTORY,
   "/v1/config/schema": { settings: SETTINGS },
   "/v1/databases": { databases: [SHOP] },
+  "/v1/health": HEALTH,
+  "/v1/health/details": HEALTH,
   "/v1/imports": { imports: [] },
   "/v1/logs": LOG,
+  "/v1/maintenance": { members: [{ member: "db1", replaced_files: [] }] },
   "/v1/metrics/history": METRICS,
   "/v1/operations": { operations: [] },
   "/v1/queries/heaviest": HEAVIEST,

@@ -25,6 +25,7 @@ import {
   costOf,
   EXPANSIONS,
   FAILING_OVER,
+  HEALTH,
   HIGH_AVAILABILITY,
   IMPORT,
   LOG,
@@ -41,6 +42,7 @@ const VIEWS = {
   overview: "of 200 GiB",
   "overview/events": "The configuration has changed",
   metrics: "Commits and rollbacks",
+  health: "no failures",
   queries: "blocked by 4711",
   "queries/heaviest": "60.0%",
   "queries/logs": "division by zero",
@@ -88,6 +90,44 @@ async function checkAllViews() {
   }
 }
 
+async function checkHealth() {
+  const summary = "a sequence has used 93% of its column's range";
+  const problem = { check: "sequences", grade: "FAIL", summary, remedy: "widen the column" } as const;
+  const command = `psql -X postgresql://postgres@192.0.2.11:5432/shop -c 'ALTER TABLE "public"."orders" ALTER COLUMN "id" TYPE bigint'`;
+  const ofLeader =
+    (finding: Api.HealthFinding) =>
+    ({ url }: MockRequest): Response => [
+      200,
+      url.endsWith("member=db1") ? { ...HEALTH, findings: [...HEALTH.findings, finding] } : HEALTH,
+    ];
+  const maintenance: Api.Maintenance = {
+    members: [{ member: "db2", replaced_files: ["/usr/lib/postgresql/17/bin/postgres"] }],
+    window: { day: "sunday", time: "03:00", time_zone: "UTC", open: false, start: ago(-600), end: ago(-720) },
+  };
+  responses = {
+    "/v1/health": ofLeader(problem),
+    "/v1/health/details": ofLeader({ ...problem, detail: HOSTILE, command }),
+    "/v1/maintenance": [200, maintenance],
+  };
+  await visit("settings");
+  await visit("overview");
+  await see(page, "db1 needs attention: sequences.");
+  await see(page, "db2 needs attention: replaced binaries.");
+  await look(page, "overview-health");
+  await page.getByRole("link", { name: "Show the remedies" }).first().click();
+  await card(page, "db1").getByRole("listitem").first().getByText(HOSTILE).waitFor();
+  await see(page, command);
+  await see(page, "tamada restart --rolling --member db2");
+  await see(page, "The next maintenance window");
+  await lookInAllModes("health-problems");
+
+  responses["/v1/health/details"] = [403, { detail: "The API has no password." }];
+  await visit("settings");
+  await visit("health");
+  await see(page, "Log in with a password or a token");
+  await see(page, summary);
+}
+
 async function checkFailover() {
   const unavailable: Response = [503, { detail: "The member db1 is not responding." }];
   responses = { "/ui/overview": [200, FAILING_OVER], "/v1/queries/running": unavailable, "/v1/databases": unavailable };
@@ -97,7 +137,7 @@ async function checkFailover() {
   await choose(page, "Actions: db2", "Make leader…");
   await see(page, "A failover is in progress. Wait until it has finished.");
   assert.ok(await page.getByRole("button", { name: "Switch over" }).isDisabled());
-  for (const view of ["metrics", "queries", "databases", "backups", "scale", "settings"]) {
+  for (const view of ["metrics", "health", "queries", "databases", "backups", "scale", "settings"]) {
     await visit(view);
     await page.getByText("Loading…").waitFor({ state: "detached" });
     await see(page, FAILING_OVER.sentence);
@@ -366,6 +406,7 @@ try {
     checkAllViews,
     checkKeyboardAndShell,
     checkMetrics,
+    checkHealth,
     checkQueries,
     checkImports,
     checkSettings,

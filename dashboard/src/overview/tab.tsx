@@ -3,6 +3,7 @@
 import { resume, rollingRestart } from "../actions/cluster";
 import { ActionForm } from "../actions/form";
 import { ActiveOperations, OperationHistory } from "../actions/operation";
+import { HealthNotices } from "../health/reports";
 import { useTopology } from "../scale/stages";
 import { useConsole } from "../shell/context";
 import { Allowed } from "../shell/roles";
@@ -75,6 +76,7 @@ export function OverviewTab({ route }: { route: Route }) {
   return (
     <Page title="Overview" actions={<ClusterActions />} stale={Boolean(error)}>
       <State topology={topology} />
+      <HealthNotices />
       <ActiveOperations />
       <Tiles />
       <Card title="Topology" actions={LEGEND}>

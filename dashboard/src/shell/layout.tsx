@@ -6,6 +6,7 @@ import { isActive, titleOf } from "../actions/operation";
 import type { Overview } from "../api/types";
 import { BackupsTab } from "../backups/tab";
 import { DatabasesTab } from "../databases/tab";
+import { HealthTab } from "../health/tab";
 import { MetricsTab } from "../metrics/tab";
 import { OverviewTab } from "../overview/tab";
 import { QueriesTab } from "../queries/tab";
@@ -27,6 +28,7 @@ const OVERVIEW: Tab = ["overview", OverviewTab];
 const TABS: Tab[] = [
   OVERVIEW,
   ["metrics", MetricsTab],
+  ["health", HealthTab],
   ["queries", QueriesTab],
   ["databases", DatabasesTab],
   ["backups", BackupsTab],

@@ -3,6 +3,7 @@
 const PATHS = {
   overview: "M9 3h6v6H9zM3 15h6v6H3zM15 15h6v6h-6zM12 9v3M6 15v-3h12v3",
   metrics: "M3 3v18h18M7 15l4-5 4 3 5-7",
+  health: "M3 12h4l3-7 4 14 3-7h4",
   queries: "M3 4h18v16H3zM7 9l3 3-3 3M13 15h4",
   databases: "M4 6c0-4 16-4 16 0s-16 4-16 0v12c0 4 16 4 16 0V6M4 12c0 4 16 4 16 0",
   backups: "M3.5 13a8.6 8.6 0 1 0 1.5-6M4 3v5h5M12 8v4l3 2",
