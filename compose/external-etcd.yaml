@@ -30,6 +30,7 @@ x-environment: &environment
   POSTGRES_SUPERUSER_PASSWORD: ${POSTGRES_SUPERUSER_PASSWORD:?see compose/.env.example}
   POSTGRES_REPLICATION_PASSWORD: ${POSTGRES_REPLICATION_PASSWORD:?see compose/.env.example}
   CLUSTER_SECRET: ${CLUSTER_SECRET:?see compose/.env.example}
+  TAMADA_TUNING_MEMORY: ${TAMADA_TUNING_MEMORY:-2GB}
   ETCD_HOSTS: etcd-1:2379,etcd-2:2379,etcd-3:2379
 
 x-proxy: &proxy

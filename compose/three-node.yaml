@@ -19,6 +19,8 @@ x-environment: &environment
   MIN_NODES: ${MIN_NODES:-3}
   SYNCHRONOUS_MODE: ${SYNCHRONOUS_MODE:-}
   POOLING_ENABLED: ${POOLING_ENABLED:-}
+  # The nodes share this machine, so each is tuned for a part of its memory.
+  TAMADA_TUNING_MEMORY: ${TAMADA_TUNING_MEMORY:-2GB}
 
 x-node: &node
   image: tamada

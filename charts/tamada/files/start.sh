@@ -29,4 +29,9 @@ ordinal=${NODE_NAME##*-}
 size=$(cat "$TAMADA_KUBERNETES_RELEASE_DIRECTORY/replicas")
 export MIN_NODES=$((size > 3 || ordinal >= size ? 3 : size)) ETCD_VOTE=$((ordinal < 3))
 
+# A pod without a memory limit is tuned for its request, because it shares the machine with other pods.
+if [ -n "${POD_MEMORY_REQUEST_MB:-}" ]; then
+    export TAMADA_TUNING_MEMORY="${TAMADA_TUNING_MEMORY:-$((POD_MEMORY_REQUEST_MB < 256 ? 256 : POD_MEMORY_REQUEST_MB))MB}"
+fi
+
 exec /opt/tamada/libexec/tamada-init /usr/local/bin/tamada node

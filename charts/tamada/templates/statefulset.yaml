@@ -55,6 +55,9 @@ spec:
             - {name: POSTGRES_PASSWORD_FILE, value: /etc/tamada/release/password}
             - {name: TAMADA_KUBERNETES_RELEASE_DIRECTORY, value: /etc/tamada/release}
             - {name: TAMADA_KUBERNETES_POOLED, value: {{ quote .Values.pooling.enabled }}}
+            {{- if and ((.Values.resources).requests).memory (not ((.Values.resources).limits).memory) }}
+            - {name: POD_MEMORY_REQUEST_MB, valueFrom: {resourceFieldRef: {resource: requests.memory, divisor: 1Mi}}}
+            {{- end }}
             {{- range $section, $values := $repositories }}
             {{- include "tamada.repositoryEnv" (list $section $values) | indent 12 }}
             {{- end }}

@@ -4,8 +4,6 @@ import io.tamada.config.NewCluster;
 import io.tamada.config.Secret;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -135,15 +133,5 @@ public record ServiceRequest(String name, @Nullable NodeParameters node) {
         words.add(node.secret().reveal());
         words.addAll(node.hosts());
         return words.stream().map(String::valueOf).collect(Collectors.joining(" ", "", "\n"));
-    }
-
-    /// Returns PostgreSQL's initial memory settings for a limit.
-    public static Map<String, String> memorySettings(int memoryMb) {
-        return new TreeMap<>(
-                Map.of(
-                        "shared_buffers", memoryMb / 4 + "MB",
-                        "effective_cache_size", memoryMb / 2 + "MB",
-                        "maintenance_work_mem", Math.min(memoryMb / 16, 2048) + "MB",
-                        "work_mem", Math.clamp(memoryMb / 512, 2, 256) + "MB"));
     }
 }

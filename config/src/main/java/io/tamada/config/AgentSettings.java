@@ -45,6 +45,7 @@ public record AgentSettings(
                 .bootstrap(bootstrap)
                 .postgresql(postgresql.reloadedInto(running.postgresql))
                 .tags(tags)
+                .tamada(tamada.reloadedInto(running.tamada))
                 .log(log)
                 .rotated(rotated)
                 .values(values.reloadedInto(running.values))

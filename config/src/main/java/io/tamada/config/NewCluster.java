@@ -76,9 +76,19 @@ public record NewCluster(int ttl, SyncPreset synchronous, boolean pooling) {
     /// that discards WAL, so that backups can be set up without a restart.
     ///
     /// @param hasData whether the cluster begins with an existing server, whose own archive
-    ///     settings must stay in effect.
+    ///     settings must stay in effect, and which is not tuned.
     public Map<String, Object> bootstrap(boolean hasData) {
         return bootstrap(hasData, List.of());
+    }
+
+    /// Returns an initial dynamic configuration without `tamada.tuning`, for restored data.
+    public static Map<?, ?> untuned(Map<?, ?> dynamic) {
+        Map<Object, Object> own = new LinkedHashMap<>(SettingTrees.section(dynamic, "tamada"));
+        Map<Object, Object> result = new LinkedHashMap<>(dynamic);
+        if (own.remove("tuning") != null) {
+            result.put("tamada", own);
+        }
+        return result;
     }
 
     /// @param databases the value of `tamada.databases`.
@@ -105,6 +115,9 @@ public record NewCluster(int ttl, SyncPreset synchronous, boolean pooling) {
         own.put("pooling", poolers);
         if (!databases.isEmpty()) {
             own.put("databases", databases);
+        }
+        if (!hasData) {
+            own.put("tuning", Map.of("enabled", true));
         }
         dynamic.put("tamada", own);
         switch (synchronous) {

@@ -98,6 +98,7 @@ public record SettingsChange(List<String> changed, List<String> needRestart) {
                             s -> s.postgresql().overrides()),
                     section("tags", AgentSettings::tags),
                     section("ctl", AgentSettings::ctl),
+                    setting(TamadaSchema.TUNING_MEMORY, s -> s.tamada().tuningMemoryMb()),
                     section("watchdog", AgentSettings::watchdog),
                     setting(TamadaSchema.GUARD, s -> s.tamada().guard()),
                     section("tamada.node", s -> s.tamada().node()),

@@ -2,6 +2,7 @@ package io.tamada.config;
 
 import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberTags;
+import io.tamada.platform.settings.ClusterSettings;
 import io.tamada.platform.settings.SettingDefinition;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -151,12 +152,16 @@ public final class SettingsReader {
     private static TamadaSettings tamada(Section section, boolean nodesEtcd, Path data) {
         var guard = section.get(TamadaSchema.GUARD);
         TamadaSettings.Node node = NodeReader.read(section, nodesEtcd);
+        Section tuning = section.section("tuning");
+        long memoryMb = ClusterSettings.megabytes(tuning.find(TamadaSchema.TUNING_MEMORY));
+        tuning.warnAboutTheRest();
         return new TamadaSettings(
                 guard,
                 node,
                 nodesEtcd && !Files.exists(NodeDirectory.of(data).begin()),
                 NodePoolerSettings.read(section.section("pooler")),
                 Objects.requireNonNullElse(
-                        section.find(TamadaSchema.PLAIN_HEALTH_CHECKS), node != null));
+                        section.find(TamadaSchema.PLAIN_HEALTH_CHECKS), node != null),
+                memoryMb);
     }
 }

@@ -1,6 +1,7 @@
 package io.tamada.config;
 
 import io.tamada.core.fencing.FencingStatus.FencingMode;
+import io.tamada.platform.settings.ClusterSettings;
 import io.tamada.platform.settings.SettingCatalog;
 import io.tamada.platform.settings.SettingDefinition;
 import io.tamada.platform.settings.SettingScope;
@@ -96,6 +97,17 @@ final class TamadaSchema {
                             Specifies whether a REST API that uses TLS also answers health checks
                             without TLS, which costs much less CPU time. It has no effect if
                             `restapi.verify_client` is `required`.
+                            """);
+
+    static final SettingDefinition<String> TUNING_MEMORY =
+            CATALOG.declare("tamada.tuning.memory", ClusterSettings.NODE_MEMORY)
+                    .withDerivedDefault("measured")
+                    .variable("TAMADA_TUNING_MEMORY")
+                    .describedAs(
+                            """
+                            Specifies the memory for which this member is [tuned](../how-to/tuning.md), including
+                            its agent, etcd and poolers. Set it if other programs share the machine. A lower limit
+                            of the machine, the cgroup or the dynamic configuration takes precedence.
                             """);
 
     private TamadaSchema() {}

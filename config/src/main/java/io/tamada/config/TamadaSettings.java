@@ -11,12 +11,25 @@ import org.jspecify.annotations.Nullable;
 /// @param node null if the section `tamada.node` is absent.
 /// @param joins whether this node joins a cluster that another node bootstraps.
 /// @param plainHealthChecks whether a REST API with TLS also answers health checks without it.
+/// @param tuningMemoryMb the value of `tamada.tuning.memory`; zero if it is not set.
 public record TamadaSettings(
         FencingStatus.FencingMode guard,
         @Nullable Node node,
         boolean joins,
         NodePoolerSettings pooler,
-        boolean plainHealthChecks) {
+        boolean plainHealthChecks,
+        long tuningMemoryMb) {
+
+    /// Returns the running settings with the value that a reload can change.
+    TamadaSettings reloadedInto(TamadaSettings running) {
+        return new TamadaSettings(
+                running.guard,
+                running.node,
+                running.joins,
+                running.pooler,
+                running.plainHealthChecks,
+                tuningMemoryMb);
+    }
 
     /// The section `tamada.node`. With it, the node manages its own certificates, and also runs
     /// etcd if the file configures none.

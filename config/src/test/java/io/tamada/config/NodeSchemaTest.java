@@ -45,6 +45,7 @@ class NodeSchemaTest {
                     Map.entry("log.format", "%(message)s"),
                     Map.entry("log.mode", "0600"),
                     Map.entry("tamada.plain_health_checks", false),
+                    Map.entry("tamada.tuning.memory", "4GB"),
                     Map.entry("log.file_size", 7));
 
     /// These are overridden by other settings of the file, or accept only their default.

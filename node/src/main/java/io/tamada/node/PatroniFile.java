@@ -1,5 +1,6 @@
 package io.tamada.node;
 
+import io.tamada.config.NewCluster;
 import io.tamada.config.NodeDirectory;
 import io.tamada.config.SettingTrees;
 import io.tamada.config.YamlText;
@@ -86,6 +87,8 @@ final class PatroniFile {
                                         declared == null ? List.of() : List.of(declared)));
         if (settings.restore() != null) {
             section.putAll(InitialRestore.bootstrapMethod(settings.configuration()));
+            // Restored data is tuned only on request.
+            section.put("dcs", NewCluster.untuned(SettingTrees.section(section, "dcs")));
         } else if (first.isWanted()) {
             section.put("post_bootstrap", first.hook(settings.node(), settings.sockets()));
         }

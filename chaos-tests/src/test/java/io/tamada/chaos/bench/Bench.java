@@ -31,6 +31,8 @@ public final class Bench {
                     + "       bench --databases COUNT\n"
                     + "       bench --import GIGABYTES\n"
                     + "       bench --health DATABASES\n"
+                    + "       bench --tuning GIGABYTES\n"
+                    + "       bench --replication GIGABYTES\n"
                     + "       bench --clusters [ROUNDS]\n"
                     + "       bench --topology GIGABYTES\n"
                     + "       bench --upgrade GIGABYTES TABLES\n"
@@ -134,6 +136,14 @@ public final class Bench {
         }
         if (arguments.length == 2 && arguments[0].equals("--import")) {
             ImportSpeed.run(Double.parseDouble(arguments[1]));
+            return;
+        }
+        if (arguments.length == 2 && arguments[0].equals("--tuning")) {
+            TuningSpeed.run(Double.parseDouble(arguments[1]));
+            return;
+        }
+        if (arguments.length == 2 && arguments[0].equals("--replication")) {
+            ReplicationSpeed.run(Double.parseDouble(arguments[1]));
             return;
         }
         if (arguments.length == 2 && arguments[0].equals("--databases")) {

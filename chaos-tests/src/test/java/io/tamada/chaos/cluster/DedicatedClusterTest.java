@@ -38,7 +38,7 @@ class DedicatedClusterTest {
                 .contains("tamada backup setup", "add -c shop");
         nodes.tamada(1, "db create orders --cluster shop");
         assertThat(nodes.tamada(1, "db psql orders --cluster shop -- -XAtc 'SHOW shared_buffers'"))
-                .isEqualTo("256MB");
+                .isEqualTo("160MB");
         assertThat(nodes.tamada(1, "why --cluster shop -f json"))
                 .contains("\"cluster\" : \"shop\"");
         assertThat(nodes.tamada(1, "cluster destroy shop --no-backup --dry-run"))

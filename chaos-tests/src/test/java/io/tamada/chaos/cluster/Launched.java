@@ -41,6 +41,8 @@ public final class Launched {
         builder.environment().keySet().removeIf(key -> key.startsWith("PATRONI_"));
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         builder.environment().put("ETCDCTL_API", "3");
+        // The tests share one machine, whose size must not affect them.
+        builder.environment().put("TAMADA_TUNING_MEMORY", "4GB");
         builder.environment().putAll(environment);
         builder.redirectInput(Path.of("/dev/null").toFile());
         builder.redirectErrorStream(true);

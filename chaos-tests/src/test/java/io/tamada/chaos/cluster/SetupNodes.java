@@ -28,7 +28,7 @@ public final class SetupNodes implements AutoCloseable {
     public final int postgres = Ports.free();
     public final int api = Ports.free();
     final int pooler = Ports.pair();
-    final Path place;
+    public final Path place;
 
     private final Path binDirectory;
     private int commands;
@@ -58,7 +58,7 @@ public final class SetupNodes implements AutoCloseable {
         return place.resolve("db" + node + ".yml");
     }
 
-    Path data(int node) {
+    public Path data(int node) {
         return place.resolve("db" + node + ", data");
     }
 
@@ -74,7 +74,7 @@ public final class SetupNodes implements AutoCloseable {
     }
 
     /// @param variables assignments of environment variables for `tamada setup`.
-    Result first(String variables, String options) {
+    public Result first(String variables, String options) {
         return run(
                 variables
                         + " tamada setup --ttl 20 --port %d --api-port %d --etcd-port %d --pooler-port %d %s"
@@ -116,14 +116,22 @@ public final class SetupNodes implements AutoCloseable {
         return result;
     }
 
-    /// Returns a command line that runs statements as the superuser. Every cluster has a new
-    /// secret, so the password is read from the node's file.
+    /// Returns a command line that runs statements as the superuser.
     public String psql(int node, String... statements) {
+        return client(node, "psql -XAtq -v ON_ERROR_STOP=1")
+                + " -c \""
+                + String.join("\" -c \"", statements)
+                + "\"";
+    }
+
+    /// Returns a command line that connects a client program as the superuser. Every cluster has a
+    /// new secret, so the password is read from the node's file.
+    public String client(int node, String program) {
         String password =
                 "$(grep -A1 ' superuser:' db%d.yml | sed -n 's/.*password: //p' | tr -d \"'\")"
                         .formatted(node);
-        return "PGPASSWORD=%s psql -XAtq -v ON_ERROR_STOP=1 -h 127.0.0.%d -p %d -U postgres -c \"%s\""
-                .formatted(password, node, postgres, String.join("\" -c \"", statements));
+        return "PGDATABASE=postgres PGPASSWORD=%s %s -h 127.0.0.%d -p %d -U postgres"
+                .formatted(password, program, node, postgres);
     }
 
     /// Runs a command with the configuration file of a node, and returns its output.
@@ -196,7 +204,7 @@ public final class SetupNodes implements AutoCloseable {
         await(line, Duration.ofMinutes(1));
     }
 
-    void await(String line, Duration timeout) {
+    public void await(String line, Duration timeout) {
         var _ =
                 Await.value(
                         line,
@@ -229,7 +237,7 @@ public final class SetupNodes implements AutoCloseable {
     }
 
     /// Stops a node cleanly, as `systemctl stop` does.
-    void stop(int node) {
+    public void stop(int node) {
         Processes.withArgument(file(node).toString()).stream()
                 .filter(pid -> Processes.title(pid).contains("tamada-init"))
                 .forEach(TestSignal.TERM::to);

@@ -175,10 +175,10 @@ public record ClusterService(AgentSettings host, DedicatedFiles files, @Nullable
                         Map.of(
                                 "dcs",
                                 Map.of(
-                                        "postgresql",
+                                        "tamada",
                                         Map.of(
-                                                "parameters",
-                                                ServiceRequest.memorySettings(node.memoryMb())))));
+                                                "tuning",
+                                                Map.of("memory", node.memoryMb() + "MB")))));
         return GeneratedConfig.text(
                 SharedMemorySetting.addedTo(
                         SettingTrees.overlaid(config, Map.of("bootstrap", bootstrap)), owner),

@@ -12,6 +12,8 @@ import io.tamada.dcs.codec.TlsNames;
 import io.tamada.platform.os.VirtualIp;
 import io.tamada.postgres.RunningServer;
 import io.tamada.postgres.config.ServerParameters;
+import io.tamada.postgres.config.UserParameters;
+import io.tamada.postgres.server.SessionSettings;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -40,6 +42,9 @@ final class NodeConfig {
 
     /// Parameters that name files of one machine.
     private static final Pattern PLACES = Pattern.compile(".*_(file|dir|directory|directories)");
+
+    /// Before this version, the built-in default of `shared_buffers` is lower than initdb's value.
+    private static final int FIRST_WITH_DEFAULTS_OF_INITDB = 15;
 
     private NodeConfig() {}
 
@@ -213,6 +218,11 @@ final class NodeConfig {
         SortedMap<String, String> shared = new TreeMap<>(server.settings());
         shared.keySet().removeAll(MANAGED);
         shared.keySet().removeAll(ServerParameters.unusable(shared).keySet());
+        // In the dynamic configuration, initdb's values would count as the user's and never be
+        // tuned.
+        if (SessionSettings.major(plan.data()) >= FIRST_WITH_DEFAULTS_OF_INITDB) {
+            shared.entrySet().removeAll(UserParameters.OF_INITDB.entrySet());
+        }
         SortedMap<String, String> own = new TreeMap<>(shared);
         own.keySet().removeIf(name -> !PLACES.matcher(name).matches());
         shared.keySet().removeAll(own.keySet());

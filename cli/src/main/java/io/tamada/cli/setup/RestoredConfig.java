@@ -1,5 +1,6 @@
 package io.tamada.cli.setup;
 
+import io.tamada.config.NewCluster;
 import io.tamada.config.SettingTrees;
 import io.tamada.features.api.SetupExtension.ProvidedData;
 import java.util.ArrayList;
@@ -17,7 +18,9 @@ final class RestoredConfig {
     static Map<String, Object> appliedTo(
             Map<String, Object> file, NodePlan plan, ProvidedData data) {
         Map<String, Object> original = data.config();
-        Map<?, ?> initial = SettingTrees.section(SettingTrees.section(file, "bootstrap"), "dcs");
+        Map<?, ?> initial =
+                NewCluster.untuned(
+                        SettingTrees.section(SettingTrees.section(file, "bootstrap"), "dcs"));
         Map<String, Object> dynamic =
                 SettingTrees.overlaid(original == null ? initial : original, Map.of());
         List<String> chosen = new ArrayList<>();

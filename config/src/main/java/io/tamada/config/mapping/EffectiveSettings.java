@@ -41,6 +41,8 @@ public final class EffectiveSettings implements Supplier<AgentSettings> {
             effective = file.over(dynamic);
             dynamic.warnings().forEach(doubt -> LOG.warn("dynamic configuration: {}", doubt));
         }
-        return config.withPostgres(effective.postgresql().over(config.postgres(), config.remote()));
+        var tuning = config.postgres().tuning().within(file.tamada().tuningMemoryMb());
+        return config.withPostgres(
+                effective.postgresql().over(config.postgres(), config.remote()).withTuning(tuning));
     }
 }

@@ -96,6 +96,22 @@ public record ClusterConfig(
         }
     }
 
+    /// The section `tamada.tuning`.
+    ///
+    /// @param memoryMb the memory of a node; zero if it is measured.
+    /// @param requestedAt any change of this text makes the members measure their nodes again.
+    public record TuningSettings(boolean enabled, long memoryMb, String requestedAt) {
+
+        public static final TuningSettings OFF = new TuningSettings(false, 0, "");
+
+        /// Applies a further limit of the memory, unless it is zero.
+        public TuningSettings within(long limitMb) {
+            return limitMb == 0 || (memoryMb != 0 && memoryMb < limitMb)
+                    ? this
+                    : new TuningSettings(enabled, limitMb, requestedAt);
+        }
+    }
+
     /// Settings under `postgresql` in the dynamic configuration. `parameters` values are as they
     /// go into postgresql.conf, unquoted.
     ///
@@ -116,7 +132,8 @@ public record ClusterConfig(
             List<String> ident,
             SortedMap<String, String> recoveryConf,
             @Nullable String customConf,
-            boolean copiesWithoutLeader)
+            boolean copiesWithoutLeader,
+            TuningSettings tuning)
             implements ClusterConfigPostgresSectionBuilder.With {
 
         public static final PostgresSection DEFAULTS =
@@ -130,7 +147,8 @@ public record ClusterConfig(
                         List.of(),
                         new TreeMap<>(),
                         null,
-                        false);
+                        false,
+                        TuningSettings.OFF);
 
         public PostgresSection {
             parameters = Collections.unmodifiableSortedMap(new TreeMap<>(parameters));

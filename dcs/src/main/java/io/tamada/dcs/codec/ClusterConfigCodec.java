@@ -16,6 +16,7 @@ import io.tamada.platform.settings.SettingValues;
 import io.tamada.platform.settings.SettingsSchema;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -226,6 +227,13 @@ public final class ClusterConfigCodec {
                 .ident(custom.lines(ClusterSettings.PG_IDENT))
                 .recoveryConf(custom.parameters(ClusterSettings.RECOVERY_CONF))
                 .customConf(custom.nonEmptyText(ClusterSettings.CUSTOM_CONF))
+                .tuning(
+                        new ClusterConfig.TuningSettings(
+                                values.get(ClusterSettings.TUNING_ENABLED),
+                                ClusterSettings.megabytes(
+                                        values.find(ClusterSettings.TUNING_MEMORY)),
+                                Objects.requireNonNullElse(
+                                        values.find(ClusterSettings.TUNING_REQUESTED_AT), "")))
                 .build();
     }
 

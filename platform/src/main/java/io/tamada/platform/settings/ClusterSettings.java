@@ -7,6 +7,7 @@ import io.tamada.platform.os.VirtualIp;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Declares the built-in settings of the dynamic configuration. Their defaults are those of
 /// [ClusterConfig#DEFAULTS], on which the decision core and the simulator run.
@@ -614,6 +615,40 @@ public final class ClusterSettings {
                             Patroni and earlier releases of Tamada ignore this setting.
                             """);
 
+    public static final SettingDefinition<Boolean> TUNING_ENABLED =
+            CATALOG.declare("tamada.tuning.enabled", SettingType.BOOLEAN)
+                    .withDefault(DEFAULTS.postgres().tuning().enabled())
+                    .describedAs(
+                            """
+                            Makes each member [size the parameters](../how-to/tuning.md) that you have not set to
+                            its node. New clusters of `tamada setup`, containers and the Helm chart have it on.
+                            `tamada config tune` turns it on and restarts the servers.
+                            """);
+
+    /// The memory of a node. The minimum catches a number that was meant as megabytes.
+    public static final SettingType<String> NODE_MEMORY =
+            SettingType.checkedText(
+                    "size",
+                    "a size of at least 256MB, such as 4GB",
+                    text -> megabytes(text) >= 256);
+
+    public static final SettingDefinition<String> TUNING_MEMORY =
+            CATALOG.declare("tamada.tuning.memory", NODE_MEMORY)
+                    .withDerivedDefault("measured")
+                    .describedAs(
+                            """
+                            Specifies the memory for which each member is tuned, including its agent, etcd and
+                            poolers. A lower limit of the machine, the cgroup or the node's file takes precedence.
+                            """);
+
+    public static final SettingDefinition<String> TUNING_REQUESTED_AT =
+            CATALOG.declare("tamada.tuning.requested_at", SettingType.TEXT)
+                    .describedAs(
+                            """
+                            Records when `tamada config tune` was last run. Any change makes the members measure
+                            their nodes again.
+                            """);
+
     public static final SettingDefinition<Boolean> FAST_FAILOVER =
             CATALOG.declare("tamada.fast_failover", SettingType.BOOLEAN)
                     .withDefault(DEFAULTS.fastFailover())
@@ -717,6 +752,12 @@ public final class ClusterSettings {
     /// Returns these settings together with the cluster settings of the installed features.
     public static SettingsSchema schema() {
         return LoadedClusterSchema.SCHEMA;
+    }
+
+    /// Converts a value of [#NODE_MEMORY]. Returns zero if it is absent or invalid.
+    public static long megabytes(@Nullable String size) {
+        Long bytes = size == null ? null : SettingType.SIZE.parse(size);
+        return bytes == null ? 0 : bytes >> 20;
     }
 
     /// Defers loading the features, whose providers may refer to the constants of this class.

@@ -133,9 +133,11 @@ public final class ConfigurationFiles {
         if (overriding.remove("archive_command", ManagedArchiveCommand.NONE)) {
             line(text, "archive_command", ManagedArchiveCommand.NONE);
         }
+        tunedLines(text, parameters.tuned().leading());
         text.append("include ")
                 .append(Quoting.parameterValue(customConf == null ? BASE : customConf))
                 .append("\n\n");
+        tunedLines(text, parameters.tuned().trailing());
         for (Map.Entry<String, String> parameter : overriding.entrySet()) {
             line(text, parameter.getKey(), parameter.getValue());
         }
@@ -188,6 +190,14 @@ public final class ConfigurationFiles {
     /// what that one has.
     private String nameElsewhere() {
         return ownName() + "@" + settings.scope();
+    }
+
+    private static void tunedLines(StringBuilder text, Map<String, String> tuned) {
+        tuned.forEach(
+                (name, value) ->
+                        text.append(ParameterFiles.line(name, value))
+                                .append(ParameterFiles.TUNED)
+                                .append('\n'));
     }
 
     private static void line(StringBuilder text, String name, String value) {

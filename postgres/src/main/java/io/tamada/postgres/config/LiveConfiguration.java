@@ -8,6 +8,7 @@ import io.tamada.core.postgres.StandbyNames;
 import io.tamada.core.postgres.Upstream;
 import io.tamada.core.slot.SlotName;
 import io.tamada.postgres.config.ConfigurationFiles.Recovery;
+import io.tamada.postgres.config.ServerTuning.TunedParameters;
 import io.tamada.postgres.files.DirectoryWatch;
 import io.tamada.postgres.files.StateDirectory;
 import io.tamada.postgres.hooks.Scripts;
@@ -44,6 +45,7 @@ public final class LiveConfiguration {
 
     private final ConfigurationFiles files;
     private final ServerParameterCheck check;
+    private final ServerTuning tuning;
     private final InstanceSettings settings;
     private final DirectoryWatch directory;
     private final StateDirectory state;
@@ -74,6 +76,7 @@ public final class LiveConfiguration {
 
     private volatile boolean restoresByFiles;
     private volatile @Nullable String rewindRestoreCommand;
+    private volatile TunedParameters tuned = TunedParameters.NONE;
     private List<String> logged = List.of();
 
     /// The last pg_hba lines that passed the trial start.
@@ -88,6 +91,7 @@ public final class LiveConfiguration {
         this.scripts = scripts;
         this.settings = settings;
         this.directory = directory;
+        this.tuning = new ServerTuning(settings);
         this.files = new ConfigurationFiles(settings);
         this.check = new ServerParameterCheck(settings, state, "parameter-check");
     }
@@ -254,6 +258,11 @@ public final class LiveConfiguration {
         return files;
     }
 
+    /// Makes the next write size the parameters to the node as it is then.
+    public void measureNodeAgain() {
+        tuning.expire();
+    }
+
     /// The result of writing the files.
     public record Written(ServerParameters parameters, boolean changed) {}
 
@@ -266,7 +275,12 @@ public final class LiveConfiguration {
                         : new TreeMap<>();
         ServerParameters wished =
                 ServerParameters.of(settings, dynamic, minimums, directory.serverMajor());
-        ServerParameters parameters = wished.without(check.refused(wished.all()));
+        if (dynamic.tuning().enabled()) {
+            // The user's values can be read only when this file is in its place.
+            new BaseConfiguration(settings).provide();
+        }
+        tuned = tuning.parameters(dynamic);
+        ServerParameters parameters = wished.without(check.refused(wished.all())).withTuned(tuned);
         if (feedback || parameters.keepsFailoverSlots()) {
             parameters = parameters.withFeedback();
         }
@@ -425,7 +439,10 @@ public final class LiveConfiguration {
     public WantedParameters wanted() {
         ServerParameters parameters =
                 ServerParameters.of(settings, dynamic, Map.of(), directory.knownMajor());
-        return new WantedParameters(parameters.controlled(), parameters.all());
+        SortedMap<String, String> all = new TreeMap<>(tuned.leading());
+        all.putAll(tuned.trailing());
+        all.putAll(parameters.all());
+        return new WantedParameters(parameters.controlled(), all);
     }
 
     /// The controlled parameters as configured for the cluster, without the temporary minimums of a

@@ -2,6 +2,7 @@ package io.tamada.postgres.config;
 
 import io.tamada.core.cluster.ClusterConfig.PostgresSection;
 import io.tamada.core.postgres.ClientAdmission;
+import io.tamada.postgres.config.ServerTuning.TunedParameters;
 import io.tamada.postgres.settings.InstanceSettings;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
@@ -23,8 +24,12 @@ import org.jspecify.annotations.Nullable;
 /// @param controlled the parameters that also go on the command line, where ALTER SYSTEM cannot
 ///     override them.
 /// @param notes messages about ignored or adjusted values.
+/// @param tuned the parameters that are sized to the node. Any other value overrides them.
 public record ServerParameters(
-        SortedMap<String, String> all, SortedMap<String, String> controlled, List<String> notes) {
+        SortedMap<String, String> all,
+        SortedMap<String, String> controlled,
+        List<String> notes,
+        TunedParameters tuned) {
 
     /// A parameter that is the same in the whole cluster.
     ///
@@ -165,7 +170,7 @@ public record ServerParameters(
             String chosen = all.getOrDefault(file, standard);
             all.put(file, settings.configFiles().resolve(chosen).toString());
         }
-        return new ServerParameters(all, controlled, notes);
+        return new ServerParameters(all, controlled, notes, TunedParameters.NONE);
     }
 
     /// Adds the settings of synchronous mode, which override configured values.
@@ -183,7 +188,7 @@ public record ServerParameters(
         if (file.admission() == ClientAdmission.SHUT) {
             changed.put(BlockingHba.PARAMETER, BlockingHba.BLOCKED);
         }
-        return new ServerParameters(changed, controlled, notes);
+        return new ServerParameters(changed, controlled, notes, tuned);
     }
 
     /// Whether a standby keeps the primary's failover slots in step (PostgreSQL 17 and later).
@@ -201,10 +206,14 @@ public record ServerParameters(
         return withValue("wal_keep_size", ALL_WAL);
     }
 
+    ServerParameters withTuned(TunedParameters sized) {
+        return new ServerParameters(all, controlled, notes, sized);
+    }
+
     ServerParameters withValue(String name, String value) {
         SortedMap<String, String> changed = new TreeMap<>(all);
         changed.put(name, value);
-        return new ServerParameters(changed, controlled, notes);
+        return new ServerParameters(changed, controlled, notes, tuned);
     }
 
     /// Raises parameters to the minimums of the data directory, overriding configured values.
@@ -220,7 +229,7 @@ public record ServerParameters(
                                     + " value while the data directory contains %s")
                             .formatted(lacking.parameter(), lacking.minimum(), lacking.why()));
         }
-        return new ServerParameters(changed, changedControlled, told);
+        return new ServerParameters(changed, changedControlled, told, tuned);
     }
 
     /// Removes the parameters that the server would refuse.
@@ -233,7 +242,7 @@ public record ServerParameters(
                 told.add(bad.getKey() + " in postgresql.parameters is ignored: " + bad.getValue());
             }
         }
-        return new ServerParameters(kept, controlled, told);
+        return new ServerParameters(kept, controlled, told, tuned);
     }
 
     private static String value(

@@ -168,6 +168,7 @@ public final class ServerStart {
         }
         instance.progressCounter().restart();
         instance.configuration().follow(part == ServerRole.STANDBY ? upstream : null);
+        instance.configuration().measureNodeAgain();
         ServerParameters parameters = instance.configuration().write(part).parameters();
         if (isBackup && part == ServerRole.STANDBY) {
             instance.configuration()

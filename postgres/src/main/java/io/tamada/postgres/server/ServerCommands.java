@@ -219,6 +219,8 @@ public final class ServerCommands {
         boolean due = reloadPending;
         reloadPending = true;
         boolean changed = instance.configuration().write(part).changed();
+        // The tuned values are known only after the write.
+        instance.monitor().expect(instance.configuration().wanted());
         if (changed) {
             LOG.info("The configuration has changed; reloading PostgreSQL");
         }

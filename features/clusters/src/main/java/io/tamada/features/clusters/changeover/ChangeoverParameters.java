@@ -3,7 +3,6 @@ package io.tamada.features.clusters.changeover;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tamada.command.ServiceRequest;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.features.clusters.host.CopiedConfig;
 import io.tamada.features.clusters.inventory.DedicatedCluster;
@@ -117,7 +116,7 @@ record ChangeoverParameters(ClusterConfig old, int members, int databases) {
         ObjectNode parameters = patch.withObject("/postgresql/parameters");
         // The cluster may have set up its backups already.
         parameters.remove(List.of("archive_mode", "archive_command"));
-        for (String parameter : ServiceRequest.memorySettings(cluster.plan().memoryMb()).keySet()) {
+        for (String parameter : CopiedConfig.MEMORY_PARAMETERS) {
             if (keepsMemory && old.postgres().parameters().containsKey(parameter)) {
                 parameters.put(parameter, old.postgres().parameters().get(parameter));
             }

@@ -33,7 +33,7 @@ final class SettingsLeftBehind {
     /// The new cluster gets these sections of the dynamic configuration, or has no use for them.
     private static final String HANDLED =
             "ttl|postgresql\\.(pg_hba|pg_ident|parameters\\..*)|synchronous_mode(_strict)?|pause|ignore_slots"
-                    + "|tamada\\.(pooling|tls_names|databases|changeover|clusters|pause_\\w+|prices|backup\\.(repository|credentials|retention_confirmed|automatic_setup))(\\..*)?";
+                    + "|tamada\\.(pooling|tuning|tls_names|databases|changeover|clusters|pause_\\w+|prices|backup\\.(repository|credentials|retention_confirmed|automatic_setup))(\\..*)?";
 
     /// The parameters in the files of a server that neither the agent nor `initdb` has written.
     private static final String IN_FILES =

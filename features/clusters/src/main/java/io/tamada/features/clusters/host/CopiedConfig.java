@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
-import io.tamada.command.ServiceRequest;
 import io.tamada.config.NewCluster;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.features.clusters.inventory.ClusterInfo;
@@ -22,14 +21,16 @@ import java.util.stream.Stream;
 /// the source belong to the source alone.
 public final class CopiedConfig {
 
+    /// These values of the source suit only its own plan. A copy is tuned for its plan instead.
+    public static final List<String> MEMORY_PARAMETERS =
+            List.of("shared_buffers", "effective_cache_size", "maintenance_work_mem", "work_mem");
+
     /// The parameters that a copy takes neither from the dynamic configuration of its source nor
     /// from `ALTER SYSTEM`, because they refer to the source's archive, its standbys or its memory.
     public static final String OWN_PARAMETERS =
             "archive_(mode|command|library|cleanup_command|timeout)|restore_command|recovery_\\w+|primary_\\w+"
                     + "|synchronous_standby_names|synchronized_standby_slots|sync_replication_slots|external_pid_file|"
-                    + String.join(
-                            "|",
-                            ServiceRequest.memorySettings(ServiceRequest.MIN_MEMORY_MB).keySet());
+                    + String.join("|", MEMORY_PARAMETERS);
 
     private CopiedConfig() {}
 
@@ -50,7 +51,7 @@ public final class CopiedConfig {
                                 parameters.set(name, value);
                             }
                         });
-        ServiceRequest.memorySettings(copy.plan().memoryMb()).forEach(parameters::put);
+        config.withObject("/tamada/tuning").put("memory", copy.plan().memoryMb() + "MB");
         for (String file : List.of("pg_hba", "pg_ident")) {
             if (original.path("postgresql").get(file) instanceof ArrayNode lines) {
                 postgresql.set(file, lines);

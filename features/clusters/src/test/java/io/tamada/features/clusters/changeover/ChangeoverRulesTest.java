@@ -179,8 +179,8 @@ class ChangeoverRulesTest {
                         parameters
                                 .forNewCluster("old", cluster, false)
                                 .at("/postgresql/parameters/work_mem")
-                                .asText())
-                .isEqualTo("2MB");
+                                .isMissingNode())
+                .isTrue();
     }
 
     @Test

@@ -2,7 +2,6 @@ package io.tamada.features.clusters.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.command.ServiceRequest;
 import io.tamada.features.clusters.host.HostReport;
 import io.tamada.features.clusters.inventory.ClusterInventory;
 import io.tamada.features.clusters.inventory.ClusterInventoryTest;
@@ -102,7 +101,6 @@ class ClusterRequestTest {
                         ResourcePlan.parse(
                                 "{\"name\": \"batch\", \"memory\": \"2GB\", \"cpu_weight\": 10}"))
                 .isEqualTo(new ResourcePlan("batch", 2048, 10));
-        assertThat(ServiceRequest.memorySettings(2048)).containsEntry("shared_buffers", "512MB");
     }
 
     @ParameterizedTest

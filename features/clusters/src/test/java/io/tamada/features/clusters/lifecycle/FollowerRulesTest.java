@@ -120,12 +120,14 @@ class FollowerRulesTest {
                         "/mnt/x");
         assertThat(config(fork.toString()).postgres().parameters())
                 .containsEntry("max_connections", "300")
-                .containsEntry("shared_buffers", "256MB")
+                .doesNotContainKey("shared_buffers")
                 .containsEntry("archive_command", "true");
         assertThat(fork.at("/postgresql/pg_hba").valueStream().map(JsonNode::asText))
                 .containsExactly(
                         "hostssl all postgres,tamada_replicator all scram-sha-256",
                         "hostssl all all all scram-sha-256");
+        assertThat(config(fork.toString()).postgres().tuning())
+                .isEqualTo(new ClusterConfig.TuningSettings(true, 1024, ""));
         assertThat(config(fork.toString()).pooling().enabled()).isTrue();
     }
 

@@ -176,6 +176,23 @@ public final class OperationClient implements AutoCloseable {
         }
     }
 
+    /// Plans a rolling restart of the named members.
+    public static PlanResult planRestart(List<String> members, ClusterView cluster) {
+        return RollingRestartPlanner.plan(restartOf(members), cluster);
+    }
+
+    /// Runs a rolling restart of the named members, and waits for it.
+    public void restartMembers(List<String> members, ClusterView cluster) throws CommandException {
+        PlanResult.Planned plan = present(planRestart(members, cluster));
+        if (plan != null) {
+            run(RollingRestartPlanner.KIND, restartOf(members), plan, new NoWaitOption());
+        }
+    }
+
+    private static JsonNode restartOf(List<String> members) {
+        return new RollingRestartOptions(members, false, null, null, null, false, false).toJson();
+    }
+
     /// Runs a rolling restart of the members that have a pending restart, and waits for it.
     public void restartPendingMembers(ClusterView cluster) throws CommandException {
         JsonNode parameters =

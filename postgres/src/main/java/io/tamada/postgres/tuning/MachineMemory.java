@@ -1,4 +1,4 @@
-package io.tamada.postgres.config;
+package io.tamada.postgres.tuning;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
 /// The memory that this machine can provide to a server, read from `/proc/meminfo`.
 ///
 /// @param total RAM and swap.
+/// @param physical RAM.
 /// @param hugePages all reserved huge pages, whether or not they are in use.
-public record MachineMemory(long total, long hugePages) {
+public record MachineMemory(long total, long physical, long hugePages) {
 
     private static final Pattern LINE = Pattern.compile("(\\w+):\\s+([0-9]{1,15}).*");
     private static final long KIB_IN_MIB = 1024;
@@ -21,7 +22,8 @@ public record MachineMemory(long total, long hugePages) {
     }
 
     static MachineMemory of(String text) {
-        long total = 0;
+        long swap = 0;
+        long physical = 0;
         long pages = 0;
         long pageSize = 0;
         for (String line : text.lines().toList()) {
@@ -29,7 +31,8 @@ public record MachineMemory(long total, long hugePages) {
             if (matcher.matches()) {
                 long value = Long.parseLong(matcher.group(2));
                 switch (matcher.group(1)) {
-                    case "MemTotal", "SwapTotal" -> total += value;
+                    case "MemTotal" -> physical = value;
+                    case "SwapTotal" -> swap = value;
                     case "HugePages_Total" -> pages = value;
                     case "Hugepagesize" -> pageSize = value;
                     default -> {
@@ -38,11 +41,14 @@ public record MachineMemory(long total, long hugePages) {
                 }
             }
         }
-        return new MachineMemory(total / KIB_IN_MIB, pages * pageSize / KIB_IN_MIB);
+        return new MachineMemory(
+                (physical + swap) / KIB_IN_MIB,
+                physical / KIB_IN_MIB,
+                pages * pageSize / KIB_IN_MIB);
     }
 
     /// Returns null if the machine has enough memory.
-    @Nullable String whyTooLittleFor(long megabytes, boolean onlyHugePages) {
+    public @Nullable String whyTooLittleFor(long megabytes, boolean onlyHugePages) {
         if (megabytes > total) {
             return "PostgreSQL would need %d MB of shared memory, but this machine has %d MB"
                     .formatted(megabytes, total);

@@ -1,0 +1,4 @@
+@NullMarked
+package io.tamada.postgres.tuning;
+
+import org.jspecify.annotations.NullMarked;
