@@ -11,9 +11,13 @@ import io.tamada.core.Scene;
 import io.tamada.core.cluster.FailoverRequest;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.cluster.SynchronousMode;
+import io.tamada.core.cluster.TakeoverState;
 import io.tamada.core.failover.PeerReport;
 import io.tamada.core.member.CollationVersions;
 import io.tamada.core.member.MemberTags;
+import io.tamada.core.takeover.HeartbeatState;
+import io.tamada.core.takeover.TakeoverFacts;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -104,6 +108,38 @@ class CollationRulesTest {
     @Test
     void theWaitEnds() {
         assertWins(tied().leaderlessSince(ago(5)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"500, TAKEOVER_PLEDGES", "1000, TAKEOVER_DEPOSES"})
+    void aFastFailoverDefersOnlyBriefly(long ageMillis, RuleId rule) {
+        var proposal =
+                new TakeoverState(
+                        TakeoverState.TakeoverPhase.PROPOSED,
+                        "",
+                        50,
+                        1,
+                        List.of(
+                                new TakeoverState.TakeoverPledge(
+                                        C, 50, Facts.timeline(1), Facts.lsn(5000))));
+        var facts =
+                new TakeoverFacts(
+                        HeartbeatState.answered(null, ago(3), ago(3)),
+                        TakeoverRulesTest.DETACHED,
+                        ago(1).plus(Duration.ofMillis(1000 - ageMillis)),
+                        null,
+                        null);
+        Scene scene =
+                Scene.following()
+                        .config(Facts.config().synchronous(SynchronousMode.QUORUM))
+                        .sync(new SyncState(B.value(), List.of(A.value(), C.value()), 1))
+                        .members(
+                                Facts.replica(A).withCollations(NEW),
+                                Facts.primary(B).withCollations(OLD),
+                                Facts.replica(C).withCollations(OLD))
+                        .takeover(proposal, facts);
+
+        assertThat(scene.decide().rule()).isEqualTo(rule);
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.tamada.core.cluster.StopOptions;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.cluster.SynchronousMode;
 import io.tamada.core.decision.RuleId;
+import io.tamada.core.member.CollationVersions;
 import io.tamada.core.member.MemberState;
 import io.tamada.core.member.MemberTags;
 import io.tamada.core.member.PendingRestart;
@@ -79,6 +80,20 @@ class RollingRestartScenariosTest {
     private void pendingMaxConnections(String name, String from, String to) {
         var changes = new TreeMap<>(Map.of("max_connections", new PendingRestart.Change(from, to)));
         cluster.scene.change(name, member -> member.withRestart(PendingRestart.of(changes)));
+    }
+
+    @Test
+    void switchesOverToAStandbyWithTheLeadersCollations() throws Exception {
+        Map.of("a", "2.36", "b", "2.41", "c", "2.36")
+                .forEach(
+                        (name, libc) ->
+                                cluster.scene.change(
+                                        name,
+                                        it ->
+                                                it.withCollations(
+                                                        new CollationVersions(libc, null))));
+
+        assertSucceeds(start("{}"), "restart b", "restart c", "switchover a c");
     }
 
     @Test
