@@ -56,11 +56,12 @@ pooling:
   poolSize: 20
   maxClients: 1000
 
-# Backups are taken if either existingClaim or s3.bucket is set.
+# Backups are taken if existingClaim, s3.bucket or azure.container is set.
 backup:
   existingClaim: ""
   path: ""
-  s3: {bucket: "", endpoint: "", region: "", uriStyle: "", privateCa: false}
+  s3: {bucket: "", endpoint: "", region: "", uriStyle: "", privateCa: false, keyType: shared}
+  azure: {account: "", container: "", endpoint: "", uriStyle: "", privateCa: false, keyType: shared}
   existingSecret: ""
   encrypted: false
   schedule: "0 2 * * *"
@@ -71,11 +72,18 @@ backup:
 restore:
   existingClaim: ""
   path: ""
-  s3: {bucket: "", endpoint: "", region: "", uriStyle: "", privateCa: false}
+  s3: {bucket: "", endpoint: "", region: "", uriStyle: "", privateCa: false, keyType: shared}
+  azure: {account: "", container: "", endpoint: "", uriStyle: "", privateCa: false, keyType: shared}
   existingSecret: ""
   encrypted: false
   cluster: ""
   at: ""
+
+serviceAccount:
+  create: false
+  name: ""
+  annotations: {}
+  awsRoleArn: ""
 
 monitoring:
   enabled: false

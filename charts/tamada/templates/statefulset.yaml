@@ -20,6 +20,10 @@ spec:
       annotations: {{ toJson .Values.podAnnotations }}
     spec:
       {{- include "tamada.podSpec" . | nindent 6 }}
+      {{- $account := .Values.serviceAccount | default dict }}
+      {{- if or $account.create $account.name }}
+      serviceAccountName: {{ $account.name | default $name | quote }}
+      {{- end }}
       terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds }}
       priorityClassName: {{ quote .Values.priorityClassName }}
       topologySpreadConstraints: {{ toJson .Values.topologySpreadConstraints }}
@@ -60,6 +64,10 @@ spec:
             {{- end }}
             {{- range $section, $values := $repositories }}
             {{- include "tamada.repositoryEnv" (list $section $values) | indent 12 }}
+            {{- end }}
+            {{- with $account.awsRoleArn }}
+            - {name: AWS_ROLE_ARN, value: {{ quote . }}}
+            - {name: AWS_WEB_IDENTITY_TOKEN_FILE, value: /etc/tamada/aws/token}
             {{- end }}
             {{- range .Values.extraEnv }}
             - {{ toJson . }}
@@ -105,6 +113,9 @@ spec:
             - {name: {{ $section }}-secret, mountPath: /etc/tamada/{{ $section }}}
             {{- end }}
             {{- end }}
+            {{- if $account.awsRoleArn }}
+            - {name: aws-token, mountPath: /etc/tamada/aws, readOnly: true}
+            {{- end }}
             {{- range .Values.extraVolumeMounts }}
             - {{ toJson . }}
             {{- end }}
@@ -127,6 +138,9 @@ spec:
         {{- with $values.existingSecret }}
         - {name: {{ $section }}-secret, secret: {secretName: {{ quote . }}, defaultMode: 288}}
         {{- end }}
+        {{- end }}
+        {{- if $account.awsRoleArn }}
+        - {name: aws-token, projected: {sources: [{serviceAccountToken: {audience: sts.amazonaws.com, path: token}}]}}
         {{- end }}
         {{- range .Values.extraVolumes }}
         - {{ toJson . }}

@@ -21,6 +21,10 @@
 {{- fail "config: found tamada.pooling.enabled, expected the value pooling.enabled, which also changes the services" }}
 {{- end }}
 
+{{- if and (.Values.serviceAccount).annotations (not .Values.serviceAccount.create) }}
+{{- fail "serviceAccount.annotations: found annotations without a service account to create, expected serviceAccount.create: true" }}
+{{- end }}
+
 {{- $backup := .Values.backup }}
 {{- $restore := .Values.restore }}
 {{- include "tamada.validateRepository" (list "backup" $backup) }}

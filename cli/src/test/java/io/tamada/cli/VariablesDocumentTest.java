@@ -104,7 +104,7 @@ class VariablesDocumentTest {
             | `SUDO_USER` | commands that change the cluster | The user who is recorded as the author of a change. By default, it is the user who runs the command. |
             | `TAMADA_JOIN_TOKEN` | `setup` | A single-use token with which a joining node fetches the cluster secret. `tamada expand` prints it. |
             | `TAMADA_SECRET` | `setup` | The cluster secret. If it is not set, the first node generates a secret, and a joining node prompts for it. |
-            | `TAMADA_BACKUP_S3_KEY`, `TAMADA_BACKUP_S3_SECRET`, `TAMADA_BACKUP_PASSPHRASE` | commands that are given a backup repository, such as `backup setup` | The S3 keys and the passphrase of the repository. If one is needed and not set, the command prompts for it. |
+            | `TAMADA_BACKUP_S3_KEY`, `TAMADA_BACKUP_S3_SECRET`, `TAMADA_BACKUP_AZURE_KEY`, `TAMADA_BACKUP_PASSPHRASE` | commands that are given a backup repository, such as `backup setup` | The keys and the passphrase of the repository. If one is needed and not set, the command prompts for it. |
             | `TAMADA_NEW_SECRET` | `access ca-certificate --new-secret` | The cluster secret that is to replace the current one. If it is not set, the command prompts for it. |
             | `PATRONI_SUPERUSER_PASSWORD`, `PATRONI_REPLICATION_PASSWORD`, `PATRONI_RESTAPI_PASSWORD` | `setup` | The passwords, instead of `--superuser-password`, `--replication-password` and `--api-password`. |
             | `EDITOR` | `config edit` | The editor, with optional arguments. By default, the command uses `editor` or `vi`. |
@@ -200,12 +200,18 @@ class VariablesDocumentTest {
 
             | variable | description | default |
             |---|---|---|
-            | `TAMADA_BACKUP_REPOSITORY` | A directory that every node has mounted, or `s3://BUCKET/PATH`. | |
+            | `TAMADA_BACKUP_REPOSITORY` | A directory that every node has mounted, `s3://BUCKET/PATH` or `azure://ACCOUNT/CONTAINER/PATH`. | |
             | `TAMADA_BACKUP_S3_ENDPOINT` | The server of an S3-compatible store, as `HOST` or `HOST:PORT`. It must support HTTPS. | Amazon S3 |
             | `TAMADA_BACKUP_S3_REGION` | The region of the S3 bucket. | the region `us-east-1` |
             | `TAMADA_BACKUP_S3_URI_STYLE` | Whether the bucket is part of the `host` name or of the `path`. | `path` with an endpoint, otherwise `host` |
             | `TAMADA_BACKUP_S3_CA_FILE` | The path of the CA certificate that verifies the S3 server. | the system's CA certificates |
-            | `TAMADA_BACKUP_S3_KEY`, `TAMADA_BACKUP_S3_SECRET` | The access key and the secret key for S3. | required for S3 |
+            | `TAMADA_BACKUP_S3_KEY`, `TAMADA_BACKUP_S3_SECRET` | The access key and the secret key for S3. | required for S3 with the key type `shared` |
+            | `TAMADA_BACKUP_S3_KEY_TYPE` | `shared`, or an [identity](../how-to/backups.md#without-keys): `auto`, `web-id` or `pod-id`. | the type `shared` |
+            | `TAMADA_BACKUP_AZURE_KEY` | The account key or the shared access signature for Azure. | required for Azure, except with the key type `auto` |
+            | `TAMADA_BACKUP_AZURE_KEY_TYPE` | `shared` for the account key, `sas` for a shared access signature, or `auto` for a managed identity. | the type `shared` |
+            | `TAMADA_BACKUP_AZURE_ENDPOINT` | The domain or the server of Azure Blob Storage, as `HOST` or `HOST:PORT`. | the domain `blob.core.windows.net` |
+            | `TAMADA_BACKUP_AZURE_URI_STYLE` | Whether the account is part of the `host` name or of the `path`. | the style `host` |
+            | `TAMADA_BACKUP_AZURE_CA_FILE` | The path of the CA certificate that verifies the Azure server. | the system's CA certificates |
             | `TAMADA_BACKUP_PASSPHRASE` | The passphrase with which the repository is encrypted. | no encryption |
 
             ### Restore
@@ -215,12 +221,12 @@ class VariablesDocumentTest {
 
             | variable | description | default |
             |---|---|---|
-            | `RESTORE_FROM` | The repository, which is only read: a directory or `s3://BUCKET/PATH`. | |
+            | `RESTORE_FROM` | The repository, which is only read: a directory, `s3://BUCKET/PATH` or `azure://ACCOUNT/CONTAINER/PATH`. | |
             | `RESTORE_CLUSTER` | The name of the cluster that has taken the backups. | the only cluster in the repository |
             | `RESTORE_AT` | The state to restore: a time, an LSN or the label of a backup. | the end of the archive |
             | `RESTORE_BASE_BACKUP` | The label of the backup from which the recovery starts. | the newest intact backup before the target |
             | `RESTORE_SET` | Parameters of PostgreSQL that override those of the backup, as `NAME=VALUE`, separated by semicolons. | |
-            | `RESTORE_S3_ENDPOINT`, `RESTORE_S3_REGION`, `RESTORE_S3_URI_STYLE`, `RESTORE_S3_CA_FILE`, `RESTORE_S3_KEY`, `RESTORE_S3_SECRET`, `RESTORE_PASSPHRASE` | These correspond to the variables for backups. | as for backups |
+            | `RESTORE_S3_ENDPOINT`, `RESTORE_S3_REGION`, `RESTORE_S3_URI_STYLE`, `RESTORE_S3_CA_FILE`, `RESTORE_S3_KEY`, `RESTORE_S3_SECRET`, `RESTORE_S3_KEY_TYPE`, `RESTORE_AZURE_KEY_TYPE`, `RESTORE_AZURE_ENDPOINT`, `RESTORE_AZURE_URI_STYLE`, `RESTORE_AZURE_CA_FILE`, `RESTORE_AZURE_KEY`, `RESTORE_PASSPHRASE` | These correspond to the variables for backups. | as for backups |
 
             ### etcd and membership
 

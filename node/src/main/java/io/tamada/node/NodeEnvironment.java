@@ -56,6 +56,12 @@ final class NodeEnvironment {
                     "TAMADA_BACKUP_S3_CA_FILE",
                     "TAMADA_BACKUP_S3_KEY",
                     "TAMADA_BACKUP_S3_SECRET",
+                    "TAMADA_BACKUP_S3_KEY_TYPE",
+                    "TAMADA_BACKUP_AZURE_KEY_TYPE",
+                    "TAMADA_BACKUP_AZURE_ENDPOINT",
+                    "TAMADA_BACKUP_AZURE_URI_STYLE",
+                    "TAMADA_BACKUP_AZURE_CA_FILE",
+                    "TAMADA_BACKUP_AZURE_KEY",
                     "TAMADA_BACKUP_PASSPHRASE");
 
     private static final List<String> RESTORE_VARIABLES =
@@ -71,6 +77,12 @@ final class NodeEnvironment {
                     "RESTORE_S3_CA_FILE",
                     "RESTORE_S3_KEY",
                     "RESTORE_S3_SECRET",
+                    "RESTORE_S3_KEY_TYPE",
+                    "RESTORE_AZURE_KEY_TYPE",
+                    "RESTORE_AZURE_ENDPOINT",
+                    "RESTORE_AZURE_URI_STYLE",
+                    "RESTORE_AZURE_CA_FILE",
+                    "RESTORE_AZURE_KEY",
                     "RESTORE_PASSPHRASE");
 
     private final Variables variables;

@@ -120,6 +120,30 @@ class HelmChartTest {
     }
 
     @Test
+    void anIdentityNeedsAServiceAccountInsteadOfASecret() {
+        ObjectNode objects =
+                render(
+                        """
+                backup: {s3: {bucket: b, keyType: web-id}}
+                restore: {cluster: old, azure: {account: acct, container: box, keyType: sas}, path: pg, existingSecret: old}
+                serviceAccount: {create: true, annotations: {owner: dba}, awsRoleArn: "arn:aws:iam::1:role/db"}
+                """);
+
+        assertThat(objects.path("ServiceAccount/db").at("/metadata/annotations/owner").asText())
+                .isEqualTo("dba");
+        assertThat(pod(objects).toString())
+                .contains(
+                        "\"serviceAccountName\":\"db\"",
+                        "\"TAMADA_BACKUP_S3_KEY_TYPE\",\"value\":\"web-id\"",
+                        "AWS_WEB_IDENTITY_TOKEN_FILE",
+                        "serviceAccountToken",
+                        "\"RESTORE_FROM\",\"value\":\"azure://acct/box/pg\"",
+                        "\"RESTORE_AZURE_KEY_TYPE\",\"value\":\"sas\"",
+                        "RESTORE_AZURE_KEY_FILE")
+                .doesNotContain("S3_KEY_FILE", "S3_SECRET_FILE");
+    }
+
+    @Test
     void scalingAndSettingsRestartNoPod() {
         ObjectNode changed =
                 render(

@@ -47,7 +47,11 @@ public final class CleanEnvironment {
     /// These are secrets of the agent only together with `RESTORE_FROM`. Without it, they may
     /// belong to a script of the user.
     private static final Set<String> RESTORE_SECRETS =
-            Set.of("RESTORE_S3_KEY", "RESTORE_S3_SECRET", "RESTORE_PASSPHRASE");
+            Set.of(
+                    "RESTORE_S3_KEY",
+                    "RESTORE_S3_SECRET",
+                    "RESTORE_AZURE_KEY",
+                    "RESTORE_PASSPHRASE");
 
     private CleanEnvironment() {}
 

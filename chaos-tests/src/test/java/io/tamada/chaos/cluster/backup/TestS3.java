@@ -33,12 +33,17 @@ public final class TestS3 implements AutoCloseable {
         directory = parent.resolve("s3");
         Assumptions.assumeTrue(isAvailable(parent), "rclone 1.65 or later is not installed");
         run(parent, "mkdir -p s3/data/backups");
+        createCertificate(directory);
+        start();
+    }
+
+    /// Writes `cert.pem` and `key.pem` for the host name `localhost`.
+    static void createCertificate(Path directory) {
         run(
                 directory,
                 "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2"
                         + " -subj /CN=localhost -addext subjectAltName=DNS:localhost"
                         + " -keyout key.pem -out cert.pem && chmod a+rx . && chmod a+r cert.pem");
-        start();
     }
 
     private static boolean isAvailable(Path directory) {

@@ -18,7 +18,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 
 /// Prepares and removes the repositories that other clusters have below this cluster's repository.
 final class NestedRepositories {
@@ -39,31 +38,17 @@ final class NestedRepositories {
 
     SetupInvocation prepareSetup(String location) throws IOException {
         List<String> arguments = new ArrayList<>(List.of("backup", "setup", "--to=" + location));
-        if (own.isS3()) {
-            arguments.addAll(own.s3Arguments());
-        } else if (Files.isDirectory(Path.of(own.location(), "archive"))) {
+        arguments.addAll(own.arguments());
+        if (own.isDirectory() && Files.isDirectory(Path.of(own.location(), "archive"))) {
             // Without that directory, the file system is probably not mounted.
             Files.createDirectories(Path.of(location));
         }
-        RepositorySecrets secrets = secrets();
-        return new SetupInvocation(
-                arguments,
-                Map.of(
-                        RepositorySecrets.S3_KEY_VARIABLE, secrets.s3Key(),
-                        RepositorySecrets.S3_SECRET_VARIABLE, secrets.s3Secret(),
-                        RepositorySecrets.PASSPHRASE_VARIABLE, secrets.passphrase()));
+        return new SetupInvocation(arguments, secrets().variables());
     }
 
     boolean removeUnlessContinued(String location, String cluster, Instant since)
             throws IOException, InterruptedException {
-        var nested =
-                new Repository(
-                        location,
-                        own.s3Endpoint(),
-                        own.s3Region(),
-                        own.s3UriStyle(),
-                        own.s3CaFile(),
-                        own.credentials());
+        Repository nested = own.withLocation(location);
         Path work = Files.createTempDirectory(services.context().stateDirectory(), "expiry");
         try {
             // A clone of the host has the same list of destroyed clusters.
@@ -90,7 +75,7 @@ final class NestedRepositories {
         } finally {
             DurableFiles.deleteTree(work);
         }
-        if (!own.isS3()) {
+        if (own.isDirectory()) {
             // The directory stays if it has other contents.
             boolean _ = Path.of(location).toFile().delete();
         }

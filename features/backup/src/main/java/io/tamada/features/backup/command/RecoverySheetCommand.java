@@ -42,7 +42,7 @@ final class RecoverySheetCommand extends BackupSubcommand {
     @Option(
             names = "--show-secrets",
             description =
-                    "Include the cluster secret, the S3 keys and the passphrase. Default: print placeholders.")
+                    "Include the cluster secret, the keys of the repository and the passphrase. Default: print placeholders.")
     private boolean showsSecrets;
 
     @Override

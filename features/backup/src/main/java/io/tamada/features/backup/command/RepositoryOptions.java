@@ -4,14 +4,17 @@ import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.Prompter;
 import io.tamada.features.backup.repository.Repository;
 import io.tamada.features.backup.repository.RepositorySecrets;
+import io.tamada.features.backup.repository.StorageType;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// The options that describe a repository in an S3-compatible store, and the sources of its
+/// The options that describe a repository in an object store, and the sources of its
 /// secrets. A secret is never an option, because every user of a machine can read a command line.
 public final class RepositoryOptions {
 
@@ -26,7 +29,7 @@ public final class RepositoryOptions {
             names = "--s3-region",
             paramLabel = "REGION",
             description = "Region of the S3 bucket. Default: us-east-1.")
-    private String region = Repository.DEFAULT_REGION;
+    private @Nullable String region;
 
     @Option(
             names = "--s3-uri-style",
@@ -42,33 +45,86 @@ public final class RepositoryOptions {
                     "CA certificate of the S3 server, at the same path on every node. Default: the system's certificates.")
     private @Nullable Path caFile;
 
-    /// Whether an option was given that only an S3 repository can use.
-    public boolean hasS3Options() {
-        return endpoint != null || uriStyle != null || caFile != null;
-    }
+    @Option(
+            names = "--s3-key-type",
+            paramLabel = "TYPE",
+            description =
+                    "How the nodes authenticate to S3: shared (an access key), auto (the role of the EC2 instance), web-id (a web identity token) or pod-id (EKS Pod Identity). Default: shared.")
+    private @Nullable String keyType;
 
-    /// Returns the repository at this location.
+    @Option(
+            names = "--azure-key-type",
+            paramLabel = "TYPE",
+            description =
+                    "How the nodes authenticate to Azure: shared (the account key), sas (a shared access signature) or auto (the machine's managed identity). Default: shared.")
+    private @Nullable String azureKeyType;
+
+    @Option(
+            names = "--azure-endpoint",
+            paramLabel = "HOST[:PORT]",
+            description =
+                    "Domain or server of Azure Blob Storage, reached with HTTPS. Default: blob.core.windows.net.")
+    private @Nullable String azureEndpoint;
+
+    @Option(
+            names = "--azure-uri-style",
+            paramLabel = "host|path",
+            description =
+                    "Whether the Azure account is part of the host name or of the path. Default: host.")
+    private @Nullable String azureUriStyle;
+
+    @Option(
+            names = "--azure-ca-file",
+            paramLabel = "FILE",
+            description =
+                    "CA certificate of the Azure server, at the same path on every node. Default: the system's certificates.")
+    private @Nullable Path azureCaFile;
+
+    /// Returns the repository at this location, with the options for its type of storage.
     ///
     /// @throws CommandException if an option is invalid.
     public Repository repository(String location) throws CommandException {
-        String usualStyle = endpoint == null ? "host" : "path";
-        var repository =
-                new Repository(
-                        location,
-                        Objects.requireNonNullElse(endpoint, ""),
-                        region.strip(),
-                        uriStyle == null ? usualStyle : uriStyle.strip().toLowerCase(Locale.ROOT),
-                        caFile == null ? "" : caFile.toAbsolutePath().toString(),
-                        "");
+        Repository repository = Repository.of(location, given()::get);
         refuse(repository.problem());
-        if (repository.isS3()) {
-            return repository;
+        return repository;
+    }
+
+    /// Refuses an option for a type of storage that none of these repositories has.
+    public void requireUsedBy(List<Repository> repositories) throws CommandException {
+        for (String name : given().keySet()) {
+            StorageType type = name.startsWith("s3_") ? StorageType.S3 : StorageType.AZURE;
+            // The region has always been accepted with a directory.
+            if (!name.equals("s3_region")
+                    && repositories.stream().noneMatch(it -> it.type() == type)) {
+                throw CommandException.invalid(
+                        "--%s options".formatted(type.label()),
+                        "no %s repository".formatted(type.title()),
+                        "a repository that begins with %s://".formatted(type.label()));
+            }
         }
-        if (hasS3Options()) {
-            refuse(
-                    "repository: found a directory, expected s3://BUCKET/PATH with the --s3 options");
-        }
-        return Repository.directory(location);
+    }
+
+    private Map<String, String> given() {
+        Map<String, String> given = new TreeMap<>();
+        BiConsumer<String, @Nullable Object> add =
+                (name, value) -> {
+                    if (value != null) {
+                        given.put(
+                                name,
+                                (value instanceof Path file ? file.toAbsolutePath() : value)
+                                        .toString());
+                    }
+                };
+        add.accept("s3_endpoint", endpoint);
+        add.accept("s3_region", region);
+        add.accept("s3_uri_style", uriStyle);
+        add.accept("s3_ca_file", caFile);
+        add.accept("s3_key_type", keyType);
+        add.accept("azure_endpoint", azureEndpoint);
+        add.accept("azure_uri_style", azureUriStyle);
+        add.accept("azure_ca_file", azureCaFile);
+        add.accept("azure_key_type", azureKeyType);
+        return given;
     }
 
     /// Reads the secrets from the environment. On a terminal, it prompts for missing ones.
@@ -87,24 +143,27 @@ public final class RepositoryOptions {
             Map<String, String> environment,
             @Nullable Prompter prompter)
             throws CommandException {
-        boolean isS3 = repository.isS3();
-        var secrets =
-                new RepositorySecrets(
-                        isS3
-                                ? secret(
-                                        RepositorySecrets.S3_KEY_VARIABLE,
-                                        "S3 access key",
-                                        environment,
-                                        prompter)
-                                : "",
-                        isS3
-                                ? secret(
-                                        RepositorySecrets.S3_SECRET_VARIABLE,
-                                        "S3 secret key",
-                                        environment,
-                                        prompter)
-                                : "",
-                        encrypted ? passphrase(environment, prompter) : "");
+        Map<String, String> values = new TreeMap<>();
+        for (String name : RepositorySecrets.keyNames(repository)) {
+            String question =
+                    switch (name) {
+                        case "s3_key" -> "S3 access key";
+                        case "s3_secret" -> "S3 secret key";
+                        default ->
+                                repository.keyType().equals(Repository.SHARED_KEY)
+                                        ? "Azure account key"
+                                        : "Azure shared access signature";
+                    };
+            values.put(
+                    name,
+                    secret(
+                            RepositorySecrets.VARIABLE_PREFIX + name.toUpperCase(Locale.ROOT),
+                            question,
+                            environment,
+                            prompter));
+        }
+        values.put("passphrase", encrypted ? passphrase(environment, prompter) : "");
+        var secrets = RepositorySecrets.of(repository, values::get);
         refuse(secrets.problem(repository));
         return secrets;
     }

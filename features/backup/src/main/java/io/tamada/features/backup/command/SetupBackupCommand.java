@@ -45,12 +45,14 @@ import picocli.CommandLine.Option;
         name = "setup",
         description = {
             "Enable WAL archiving and scheduled backups, and take the first backup.",
-            "The S3 keys are read from $TAMADA_BACKUP_S3_KEY and $TAMADA_BACKUP_S3_SECRET, or from the terminal. Run the command again to change the keys or the repository."
+            "The S3 keys are read from $TAMADA_BACKUP_S3_KEY and $TAMADA_BACKUP_S3_SECRET, and the Azure key from $TAMADA_BACKUP_AZURE_KEY, or from the terminal. Run the command again to change the keys or the repository."
         },
         footerHeading = "%nExamples:%n",
         footer = {
             "  tamada backup setup --to /mnt/backup",
-            "  tamada backup setup --to s3://backups/pg --s3-region eu-west-1 --encrypt"
+            "  tamada backup setup --to s3://backups/pg --s3-region eu-west-1 --encrypt",
+            "  tamada backup setup --to s3://backups/pg --s3-key-type auto",
+            "  tamada backup setup --to azure://account/backups/pg"
         })
 final class SetupBackupCommand extends BackupSubcommand {
 
@@ -66,7 +68,8 @@ final class SetupBackupCommand extends BackupSubcommand {
             names = "--to",
             required = true,
             paramLabel = "REPOSITORY",
-            description = "A directory that every node has mounted, or s3://BUCKET/PATH.")
+            description =
+                    "A directory that every node has mounted, s3://BUCKET/PATH or azure://ACCOUNT/CONTAINER/PATH.")
     private String location = "";
 
     @Mixin private RepositoryOptions options = new RepositoryOptions();
@@ -97,11 +100,12 @@ final class SetupBackupCommand extends BackupSubcommand {
     @Override
     void run(ClusterBackups backups, DcsOptions store) throws CommandException {
         Repository repository = options.repository(location);
+        options.requireUsedBy(List.of(repository));
         String misplaced = RepositoryPlacement.problem(repository, store.agent());
         if (misplaced != null) {
             throw CommandException.usage(misplaced);
         }
-        if (!repository.isS3()
+        if (repository.isDirectory()
                 && store.agent() != null
                 && Files.notExists(Path.of(repository.location()))) {
             warn(
@@ -121,7 +125,7 @@ final class SetupBackupCommand extends BackupSubcommand {
             throw new CommandException(1, reason);
         }
         List<MemberReadiness> members = readiness(backups);
-        List<String> obstacles = SetupRules.obstacles(members, replaceCommand);
+        List<String> obstacles = SetupRules.obstacles(members, repository, replaceCommand);
         if (!obstacles.isEmpty()) {
             throw new CommandException(1, String.join("\n", obstacles));
         }

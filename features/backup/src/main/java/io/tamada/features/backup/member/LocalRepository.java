@@ -148,7 +148,7 @@ public final class LocalRepository {
             String stored = SecretStores.ofAgent(context).get(repository.credentials());
             if (stored == null) {
                 throw new BackupException(
-                        "The secret store has no keys for the repository %s. Run tamada backup setup again with the S3 keys and the passphrase."
+                        "The secret store has no keys for the repository %s. Run tamada backup setup again with the keys and the passphrase."
                                 .formatted(repository.location()));
             }
             return RepositorySecrets.decode(stored);

@@ -7,6 +7,7 @@ import io.tamada.features.backup.repository.Repository;
 import io.tamada.features.backup.repository.RepositoryPlacement;
 import io.tamada.features.backup.repository.RepositorySecrets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +22,7 @@ record BackupPrompts(
     private static final String SAME = "same";
 
     private static final String QUESTION =
-            "Repository for backups: a directory that every node has mounted, s3://BUCKET/PATH, or none";
+            "Repository for backups: a directory that every node has mounted, s3://BUCKET/PATH, azure://ACCOUNT/CONTAINER/PATH, or none";
 
     /// Returns the repository to restore from, or null if the cluster is not restored.
     @Nullable RepositoryAccess source() throws CommandException {
@@ -55,7 +56,9 @@ record BackupPrompts(
                             : "a node that joins a cluster",
                     "a new, empty cluster; omit the option, and run tamada backup setup later");
         }
-        return outsideData(access("--backup-to", location, null), data);
+        RepositoryAccess destination = access("--backup-to", location, null);
+        options.repository.requireUsedBy(List.of(destination.repository()));
+        return outsideData(destination, data);
     }
 
     /// Refuses a destination inside the directories of the new node.
@@ -88,7 +91,7 @@ record BackupPrompts(
             The original cluster may still be running, and two clusters must never write to one repository.
               same  takes over %s, and locks the original out. Choose it only if the original is permanently stopped.
               none  takes no backups, and never writes to that repository. Choose it for a rehearsal.
-              Another directory or s3://BUCKET/PATH receives the backups of the new cluster only.\
+              Another repository receives the backups of the new cluster only.\
             """
                         .formatted(source.repository().location());
         String location = options.backupTo;
@@ -107,24 +110,17 @@ record BackupPrompts(
                 location.strip().equalsIgnoreCase(SAME)
                         ? source
                         : access("--backup-to", location, source);
-        refuseUnusedS3Options(source.repository().isS3() || other.repository().isS3());
+        options.repository.requireUsedBy(List.of(source.repository(), other.repository()));
         return other;
     }
 
     private @Nullable RepositoryAccess none(@Nullable RepositoryAccess source)
             throws CommandException {
-        refuseUnusedS3Options(source != null && source.repository().isS3());
+        options.repository.requireUsedBy(source == null ? List.of() : List.of(source.repository()));
         if (options.encrypt && source == null) {
             throw CommandException.invalid("--encrypt", "no repository", "--backup-to REPOSITORY");
         }
         return null;
-    }
-
-    private void refuseUnusedS3Options(boolean usesS3) throws CommandException {
-        if (!usesS3 && options.repository.hasS3Options()) {
-            throw CommandException.invalid(
-                    "--s3 options", "no S3 repository", "s3://BUCKET/PATH as the repository");
-        }
     }
 
     /// @param source the repository of a restore, whose secrets a second repository shares.
@@ -133,19 +129,10 @@ record BackupPrompts(
             throws CommandException {
         if (!Repository.isLocation(location)) {
             throw CommandException.invalid(
-                    option,
-                    location.contains("@")
-                            ? "a value that contains @"
-                            : "'%.80s'".formatted(location.replaceAll("\\p{Cntrl}", "?")),
-                    Repository.EXPECTED_LOCATION);
+                    option, Repository.quoted(location), Repository.EXPECTED_LOCATION);
         }
-        // A restore can involve a directory and a bucket. The S3 options describe the bucket.
-        Repository directory = Repository.directory(location);
-        Repository repository =
-                options.restoreFrom != null && !directory.isS3()
-                        ? directory
-                        : options.repository.repository(location);
-        if (source != null && source.repository().isS3() == repository.isS3()) {
+        Repository repository = options.repository.repository(location);
+        if (source != null && source.repository().type() == repository.type()) {
             return new RepositoryAccess(repository, source.secrets());
         }
         boolean isEncrypted =

@@ -190,7 +190,7 @@ final class NodeBackupSteps implements SetupSteps {
     }
 
     /// Warns about a joining node that could not archive WAL as the primary. The node can still be
-    /// a standby. It gets the keys of an S3 repository only after it has joined.
+    /// a standby. It gets the keys of the repository only after it has joined.
     static void checkJoining(
             Repository repository,
             String cluster,
@@ -200,19 +200,23 @@ final class NodeBackupSteps implements SetupSteps {
             Obstacles obstacles) {
         List<String> problems = new ArrayList<>();
         try {
-            PgBackRestProgram.find().requireSupportFor(postgresMajor);
+            PgBackRestProgram program = PgBackRestProgram.find();
+            program.requireSupportFor(postgresMajor);
+            if (repository.whyUnsupported(program.minor()) instanceof String reason) {
+                problems.add(reason);
+            }
         } catch (BackupException missing) {
             problems.add(missing.reason());
         }
         String stanza =
                 new PgBackRestConfig(repository, RepositorySecrets.NONE, cluster, data).stanza();
-        if (!repository.isS3()
+        if (repository.isDirectory()
                 && !PathCheck.permits(
                         owner, "-w", Path.of(repository.location(), "archive", stanza))) {
             problems.add(
                     "The owner of the data directory cannot write to the cluster's archive there. Mount the shared directory at this path.");
         }
-        String ca = repository.s3CaFile();
+        String ca = repository.caFile();
         if (!ca.isEmpty() && !PathCheck.permits(owner, "-r", Path.of(ca))) {
             problems.add("The CA certificate %s cannot be read. Copy it here.".formatted(ca));
         }

@@ -25,8 +25,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 
@@ -61,7 +63,7 @@ public final class NodeRestoreCommand extends DcsCommand {
                     "PGDATA",
                     "--bin-dir",
                     "the image",
-                    RepositoryAccess.VARIABLE_PREFIX,
+                    RepositorySecrets.VARIABLE_PREFIX,
                     "RESTORE_");
 
     @Override
@@ -139,24 +141,10 @@ public final class NodeRestoreCommand extends DcsCommand {
     }
 
     private static RepositoryAccess source(InitialRestore request) throws CommandException {
-        String endpoint = request.value("RESTORE_S3_ENDPOINT");
-        var repository =
-                new Repository(
-                        request.value("RESTORE_FROM"),
-                        endpoint,
-                        request.variables()
-                                .getOrDefault("RESTORE_S3_REGION", Repository.DEFAULT_REGION),
-                        request.variables()
-                                .getOrDefault(
-                                        "RESTORE_S3_URI_STYLE",
-                                        endpoint.isEmpty() ? "host" : "path"),
-                        request.value("RESTORE_S3_CA_FILE"),
-                        "");
-        var secrets =
-                new RepositorySecrets(
-                        request.value("RESTORE_S3_KEY"),
-                        request.value("RESTORE_S3_SECRET"),
-                        request.value("RESTORE_PASSPHRASE"));
+        UnaryOperator<String> variable =
+                name -> request.value("RESTORE_" + name.toUpperCase(Locale.ROOT));
+        var repository = Repository.of(variable.apply("from"), variable::apply);
+        var secrets = RepositorySecrets.of(repository, variable::apply);
         String problem =
                 repository.problem() != null ? repository.problem() : secrets.problem(repository);
         if (problem != null) {

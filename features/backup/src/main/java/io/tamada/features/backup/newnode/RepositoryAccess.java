@@ -21,9 +21,6 @@ import java.util.stream.Collectors;
 /// @param takesOver whether the new cluster replaces the owner of the repository.
 record RepositoryAccess(Repository repository, RepositorySecrets secrets, boolean takesOver) {
 
-    /// The names of the environment variables of backups begin with this text.
-    static final String VARIABLE_PREFIX = "TAMADA_BACKUP_";
-
     RepositoryAccess(Repository repository, RepositorySecrets secrets) {
         this(repository, secrets, false);
     }
@@ -46,7 +43,7 @@ record RepositoryAccess(Repository repository, RepositorySecrets secrets, boolea
     List<String> setupArguments() {
         List<String> words = new ArrayList<>(List.of("backup", "setup", "--to"));
         words.add(repository.location());
-        words.addAll(repository.s3Arguments());
+        words.addAll(repository.arguments());
         if (!secrets.passphrase().isEmpty()) {
             words.add("--encrypt");
         }
@@ -94,8 +91,6 @@ record RepositoryAccess(Repository repository, RepositorySecrets secrets, boolea
 
     private void setVariables(Map<String, String> environment) {
         environment.keySet().removeIf(name -> name.startsWith("PATRONI_"));
-        environment.put(RepositorySecrets.S3_KEY_VARIABLE, secrets.s3Key());
-        environment.put(RepositorySecrets.S3_SECRET_VARIABLE, secrets.s3Secret());
-        environment.put(RepositorySecrets.PASSPHRASE_VARIABLE, secrets.passphrase());
+        environment.putAll(secrets.variables());
     }
 }

@@ -6,6 +6,7 @@ import io.tamada.features.api.SetupExtension.SetupRun;
 import io.tamada.features.api.SetupExtension.SetupSteps;
 import io.tamada.features.backup.command.RepositoryOptions;
 import io.tamada.features.backup.command.RestoreTargetOptions;
+import io.tamada.features.backup.repository.RepositorySecrets;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -17,14 +18,14 @@ public final class SetupBackupOptions implements SetupExtension {
             names = "--backup-to",
             paramLabel = "REPOSITORY",
             description =
-                    "Back up a new cluster to this shared directory or s3://BUCKET/PATH. The S3 keys are read from $TAMADA_BACKUP_S3_KEY and $TAMADA_BACKUP_S3_SECRET. With --restore-from, this option is required, and can also be `same` or `none`. Default: none.")
+                    "Back up a new cluster to this shared directory, s3://BUCKET/PATH or azure://ACCOUNT/CONTAINER/PATH. The S3 keys are read from $TAMADA_BACKUP_S3_KEY and $TAMADA_BACKUP_S3_SECRET, and the Azure key from $TAMADA_BACKUP_AZURE_KEY. With --restore-from, this option is required, and can also be `same` or `none`. Default: none.")
     @Nullable String backupTo;
 
     @Option(
             names = "--restore-from",
             paramLabel = "REPOSITORY",
             description =
-                    "Create the cluster from the backups in this directory or s3://BUCKET/PATH. The cluster keeps the parameters given with --set. Default: create an empty cluster.")
+                    "Create the cluster from the backups in this directory, s3://BUCKET/PATH or azure://ACCOUNT/CONTAINER/PATH. The cluster keeps the parameters given with --set. Default: create an empty cluster.")
     @Nullable String restoreFrom;
 
     @Mixin RestoreTargetOptions target = new RestoreTargetOptions();
@@ -44,7 +45,7 @@ public final class SetupBackupOptions implements SetupExtension {
 
     @Override
     public String variablePrefix() {
-        return RepositoryAccess.VARIABLE_PREFIX;
+        return RepositorySecrets.VARIABLE_PREFIX;
     }
 
     @Override

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -85,11 +86,16 @@ public final class PgBackRest {
     public static PgBackRest configure(
             PgBackRestProgram program, PgBackRestConfig config, Path workDirectory)
             throws BackupException {
+        String unsupported = config.repository().whyUnsupported(program.minor());
+        if (unsupported != null) {
+            throw new BackupException(unsupported);
+        }
+        PgBackRestConfig complete = IdentityVariables.complete(config, System.getenv());
         PgBackRest result =
-                new PgBackRest(program, config, workDirectory, Map.of(), false, null, null);
+                new PgBackRest(program, complete, workDirectory, Map.of(), false, null, null);
         try {
             Files.createDirectories(workDirectory, DurableFiles.PRIVATE_DIRECTORY);
-            DurableFiles.replace(result.configFile(), config.text(workDirectory));
+            DurableFiles.replace(result.configFile(), complete.text(workDirectory));
         } catch (IOException failure) {
             throw new BackupException(
                     "%s cannot be written: %s".formatted(result.configFile(), failure));
@@ -145,9 +151,16 @@ public final class PgBackRest {
                 "--stanza=" + config.stanza());
     }
 
-    /// Returns the [#commandPrefix] for a shell script.
+    /// Returns the [#commandPrefix] for a shell script, with the [IdentityVariables].
     public String shellCommand() {
-        return commandPrefix().stream().map(ShellWord::of).collect(Collectors.joining(" "));
+        List<String> words = new ArrayList<>();
+        new TreeMap<>(config.secrets().identity())
+                .forEach((name, value) -> words.add(name + "=" + value));
+        if (!words.isEmpty()) {
+            words.addFirst("env");
+        }
+        words.addAll(commandPrefix());
+        return words.stream().map(ShellWord::of).collect(Collectors.joining(" "));
     }
 
     /// Runs a command whose output is small, and returns that output.
@@ -248,6 +261,7 @@ public final class PgBackRest {
     private Map<String, String> environment() {
         Map<String, String> environment = CleanEnvironment.forTool();
         removeOverrides(environment);
+        environment.putAll(config.secrets().identity());
         environment.putAll(variables);
         return environment;
     }

@@ -31,7 +31,7 @@ public final class RepositoryPlacement {
     /// Returns what is wrong, in the form "WHERE: found X, expected Y", or null if nothing is.
     /// Neither directory has to exist.
     public static @Nullable String problem(Repository repository, Path dataDirectory) {
-        if (repository.isS3()) {
+        if (!repository.isDirectory()) {
             return null;
         }
         Path location;

@@ -1,5 +1,6 @@
 package io.tamada.features.backup.scratch;
 
+import io.tamada.features.backup.repository.IdentityVariables;
 import io.tamada.features.backup.repository.PgBackRestConfig;
 import io.tamada.features.backup.repository.Repository;
 import io.tamada.features.backup.repository.RepositorySecrets;
@@ -26,22 +27,34 @@ public final class MemberConfigFile {
                 .filter(pair -> pair.length == 2)
                 .forEach(pair -> options.put(pair[0], pair[1]));
         UnaryOperator<String> option = name -> options.getOrDefault("repo1-" + name, "");
+        String location =
+                switch (option.apply("type")) {
+                            case "s3" -> "s3://" + option.apply("s3-bucket");
+                            case "azure" ->
+                                    "azure://"
+                                            + option.apply("azure-account")
+                                            + "/"
+                                            + option.apply("azure-container");
+                            default -> "";
+                        }
+                        + option.apply("path");
         String port = option.apply("storage-port");
-        Repository repository =
-                option.apply("type").equals("s3")
-                        ? new Repository(
-                                "s3://" + option.apply("s3-bucket") + option.apply("path"),
-                                option.apply("s3-endpoint") + (port.isEmpty() ? "" : ":" + port),
-                                option.apply("s3-region"),
-                                option.apply("s3-uri-style"),
-                                option.apply("storage-ca-file"),
-                                "")
-                        : Repository.directory(option.apply("path"));
-        var secrets =
-                new RepositorySecrets(
-                        option.apply("s3-key"),
-                        option.apply("s3-key-secret"),
-                        option.apply("cipher-pass"));
+        UnaryOperator<String> setting =
+                name ->
+                        switch (name) {
+                            case "s3_ca_file", "azure_ca_file" -> option.apply("storage-ca-file");
+                            case "s3_secret" -> option.apply("s3-key-secret");
+                            case "passphrase" -> option.apply("cipher-pass");
+                            default ->
+                                    option.apply(name.replace('_', '-'))
+                                            + (name.endsWith("_endpoint") && !port.isEmpty()
+                                                    ? ":" + port
+                                                    : "");
+                        };
+        Repository repository = Repository.of(location, setting::apply);
+        RepositorySecrets secrets =
+                RepositorySecrets.read(setting)
+                        .withIdentity(IdentityVariables.recorded(repository, options));
         return new PgBackRestConfig(repository, secrets, cluster, dataDirectory);
     }
 }

@@ -3,6 +3,7 @@ package io.tamada.features.backup.settings;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.dcs.codec.ClusterConfigCodec;
 import io.tamada.features.backup.repository.Repository;
+import io.tamada.features.backup.repository.StorageType;
 import io.tamada.platform.settings.RetentionSetting;
 import io.tamada.platform.settings.SettingDefinition;
 import io.tamada.platform.settings.SettingType;
@@ -10,7 +11,9 @@ import io.tamada.platform.settings.SettingValues;
 import io.tamada.platform.settings.TimeZoneSetting;
 import java.time.Duration;
 import java.time.ZoneId;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +44,7 @@ public record BackupSettings(
                                     Repository::isLocation))
                     .protect()
                     .describedAs(
-                            "Names the directory or the `s3://BUCKET/PATH` that holds the backups and the WAL archive. Set it with `tamada backup setup`, which also prepares the repository.");
+                            "Names the directory, the `s3://BUCKET/PATH` or the `azure://ACCOUNT/CONTAINER/PATH` that holds the backups and the WAL archive. Set it with `tamada backup setup`, which also prepares the repository.");
 
     public static final SettingDefinition<String> S3_ENDPOINT =
             SettingDefinition.cluster(
@@ -82,11 +85,59 @@ public record BackupSettings(
                     .describedAs(
                             "Names the CA certificate that verifies the S3 server. The file must exist on every node.");
 
+    public static final SettingDefinition<String> S3_KEY_TYPE =
+            SettingDefinition.cluster("tamada.backup.s3_key_type", keyType(StorageType.S3))
+                    .withDefault(Repository.SHARED_KEY)
+                    .protect()
+                    .describedAs(
+                            "Determines how the nodes authenticate to S3: with an access key, the role of the EC2 instance, a web identity token, or EKS Pod Identity.");
+
+    public static final SettingDefinition<String> AZURE_KEY_TYPE =
+            SettingDefinition.cluster("tamada.backup.azure_key_type", keyType(StorageType.AZURE))
+                    .withDefault(Repository.SHARED_KEY)
+                    .protect()
+                    .describedAs(
+                            "Determines how the nodes authenticate to Azure: with the account key, a shared access signature, or the machine's managed identity.");
+
+    public static final SettingDefinition<String> AZURE_ENDPOINT =
+            SettingDefinition.cluster("tamada.backup.azure_endpoint", S3_ENDPOINT.type())
+                    .withDerivedDefault("`blob.core.windows.net`")
+                    .protect()
+                    .describedAs(
+                            "Names the domain or the server of Azure Blob Storage. It must support HTTPS.");
+
+    public static final SettingDefinition<String> AZURE_URI_STYLE =
+            SettingDefinition.cluster("tamada.backup.azure_uri_style", S3_URI_STYLE.type())
+                    .withDefault("host")
+                    .protect()
+                    .describedAs(
+                            "Determines whether the Azure account is part of the host name or of the path.");
+
+    public static final SettingDefinition<String> AZURE_CA_FILE =
+            SettingDefinition.cluster("tamada.backup.azure_ca_file", S3_CA_FILE.type())
+                    .withDerivedDefault("the system's CA certificates")
+                    .protect()
+                    .describedAs(
+                            "Names the CA certificate that verifies the Azure server. The file must exist on every node.");
+
+    /// The settings that [Repository#of] reads.
+    public static final List<SettingDefinition<String>> STORAGE =
+            List.of(
+                    S3_ENDPOINT,
+                    S3_REGION,
+                    S3_URI_STYLE,
+                    S3_CA_FILE,
+                    S3_KEY_TYPE,
+                    AZURE_KEY_TYPE,
+                    AZURE_ENDPOINT,
+                    AZURE_URI_STYLE,
+                    AZURE_CA_FILE);
+
     public static final SettingDefinition<String> CREDENTIALS =
             SettingDefinition.cluster("tamada.backup.credentials", SettingType.TEXT)
                     .protect()
                     .describedAs(
-                            "Names the entry of the secret store that holds the S3 keys and the passphrase. `tamada backup setup` sets it. The name is not a secret.");
+                            "Names the entry of the secret store that holds the keys of the repository and the passphrase. `tamada backup setup` sets it. The name is not a secret.");
 
     public static final SettingDefinition<String> SCHEDULE =
             SettingDefinition.cluster("tamada.backup.schedule", CRON)
@@ -127,6 +178,11 @@ public record BackupSettings(
                     S3_REGION,
                     S3_URI_STYLE,
                     S3_CA_FILE,
+                    S3_KEY_TYPE,
+                    AZURE_KEY_TYPE,
+                    AZURE_ENDPOINT,
+                    AZURE_URI_STYLE,
+                    AZURE_CA_FILE,
                     CREDENTIALS,
                     SCHEDULE,
                     FULL_SCHEDULE,
@@ -142,18 +198,32 @@ public record BackupSettings(
         return new BackupSettings(
                 location == null
                         ? null
-                        : new Repository(
-                                location,
-                                Objects.requireNonNullElse(values.find(S3_ENDPOINT), ""),
-                                values.get(S3_REGION),
-                                values.get(S3_URI_STYLE),
-                                Objects.requireNonNullElse(values.find(S3_CA_FILE), ""),
-                                Objects.requireNonNullElse(values.find(CREDENTIALS), "")),
+                        : Repository.of(location, byName(values, STORAGE)::get)
+                                .withCredentials(
+                                        Objects.requireNonNullElse(values.find(CREDENTIALS), "")),
                 values.get(SCHEDULE),
                 values.get(FULL_SCHEDULE),
                 Objects.requireNonNull(TimeZoneSetting.parse(values.get(TIME_ZONE))),
                 values.get(RETENTION),
                 values.get(PROCESSES));
+    }
+
+    /// Returns the values or the defaults of these settings, under the last parts of their keys.
+    public static Map<String, String> byName(
+            SettingValues values, List<SettingDefinition<String>> settings) {
+        Map<String, String> named = new HashMap<>();
+        for (SettingDefinition<String> setting : settings) {
+            String value =
+                    setting.defaultValue() == null ? values.find(setting) : values.get(setting);
+            if (value != null) {
+                named.put(setting.name(), value);
+            }
+        }
+        return named;
+    }
+
+    private static SettingType<String> keyType(StorageType type) {
+        return SettingType.words(type.keyTypes().toArray(String[]::new));
     }
 
     /// Returns why the retention period must not delete anything, or null if it is in effect.

@@ -113,7 +113,9 @@ public record BackupSetupOperation(BackupServices services) implements Operation
             List<MemberReadiness> members = readiness(services);
             var request = OperationParameters.of(operation, BackupSetupRequest.class);
             List<String> obstacles =
-                    new ArrayList<>(SetupRules.obstacles(members, request.replaceArchiveCommand()));
+                    new ArrayList<>(
+                            SetupRules.obstacles(
+                                    members, request.target(), request.replaceArchiveCommand()));
             List<String> off = SetupRules.needRestart(members);
             if (!off.isEmpty()) {
                 obstacles.add(

@@ -1,6 +1,9 @@
 package io.tamada.features.backup.setup;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.features.backup.repository.Repository;
+import io.tamada.rest.api.ApiJson;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -16,18 +19,29 @@ public record BackupSetupRequest(
         @Nullable String s3Region,
         @Nullable String s3UriStyle,
         @Nullable String s3CaFile,
+        @Nullable String s3KeyType,
+        @Nullable String azureEndpoint,
+        @Nullable String azureUriStyle,
+        @Nullable String azureCaFile,
+        @Nullable String azureKeyType,
         @Nullable String credentials,
         boolean replaceArchiveCommand,
         @Nullable Boolean takeOver) {
 
     public static BackupSetupRequest of(
             Repository target, boolean replaceArchiveCommand, boolean takesOver) {
+        Map<String, String> settings = target.settings();
         return new BackupSetupRequest(
                 target.location(),
-                target.s3Endpoint(),
-                target.s3Region(),
-                target.s3UriStyle(),
-                target.s3CaFile(),
+                settings.get("s3_endpoint"),
+                settings.get("s3_region"),
+                settings.get("s3_uri_style"),
+                settings.get("s3_ca_file"),
+                settings.get("s3_key_type"),
+                settings.get("azure_endpoint"),
+                settings.get("azure_uri_style"),
+                settings.get("azure_ca_file"),
+                settings.get("azure_key_type"),
                 target.credentials(),
                 replaceArchiveCommand,
                 takesOver ? true : null);
@@ -38,12 +52,11 @@ public record BackupSetupRequest(
     }
 
     public Repository target() {
-        return new Repository(
-                Objects.requireNonNullElse(repository, ""),
-                Objects.requireNonNullElse(s3Endpoint, ""),
-                Objects.requireNonNullElse(s3Region, Repository.DEFAULT_REGION),
-                Objects.requireNonNullElse(s3UriStyle, "host"),
-                Objects.requireNonNullElse(s3CaFile, ""),
-                Objects.requireNonNullElse(credentials, ""));
+        JsonNode fields = ApiJson.MAPPER.valueToTree(this);
+        // Unlike the option, the parameter has the same default with and without an endpoint.
+        return Repository.of(
+                        Objects.requireNonNullElse(repository, ""),
+                        name -> fields.path(name).asText(name.endsWith("uri_style") ? "host" : ""))
+                .withCredentials(Objects.requireNonNullElse(credentials, ""));
     }
 }

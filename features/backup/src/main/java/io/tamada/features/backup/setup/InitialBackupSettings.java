@@ -11,7 +11,8 @@ import io.tamada.platform.settings.SettingType;
 import io.tamada.platform.settings.SettingValues;
 import io.tamada.postgres.config.ManagedArchiveCommand;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The repository that a node's file or environment names for [AutomaticSetup].
@@ -23,7 +24,7 @@ public record InitialBackupSettings(Repository repository, RepositorySecrets sec
             SettingDefinition.node(SECTION + "repository", BackupSettings.REPOSITORY.type())
                     .variable("TAMADA_BACKUP_REPOSITORY")
                     .describedAs(
-                            "Names a directory or an `s3://BUCKET/PATH` for backups. If the cluster has never had a repository, the leader sets this one up, as `tamada backup setup` does. Otherwise the section has no effect.");
+                            "Names a directory, an `s3://BUCKET/PATH` or an `azure://ACCOUNT/CONTAINER/PATH` for backups. If the cluster has never had a repository, the leader sets this one up, as `tamada backup setup` does. Otherwise the section has no effect.");
 
     private static final SettingDefinition<String> S3_ENDPOINT =
             SettingDefinition.node(SECTION + "s3_endpoint", BackupSettings.S3_ENDPOINT.type())
@@ -64,6 +65,49 @@ public record InitialBackupSettings(Repository repository, RepositorySecrets sec
                     .variable(RepositorySecrets.S3_SECRET_VARIABLE)
                     .describedAs("Specifies the S3 secret key for the initial repository.");
 
+    private static final SettingDefinition<String> S3_KEY_TYPE =
+            SettingDefinition.node(SECTION + "s3_key_type", BackupSettings.S3_KEY_TYPE.type())
+                    .withDefault(Repository.SHARED_KEY)
+                    .variable("TAMADA_BACKUP_S3_KEY_TYPE")
+                    .describedAs(
+                            "Determines how the nodes authenticate to S3 for the initial repository: with an access key, the role of the EC2 instance, a web identity token, or EKS Pod Identity.");
+
+    private static final SettingDefinition<String> AZURE_KEY_TYPE =
+            SettingDefinition.node(SECTION + "azure_key_type", BackupSettings.AZURE_KEY_TYPE.type())
+                    .withDefault(Repository.SHARED_KEY)
+                    .variable("TAMADA_BACKUP_AZURE_KEY_TYPE")
+                    .describedAs(
+                            "Determines how the nodes authenticate to Azure for the initial repository: with the account key, a shared access signature, or the machine's managed identity.");
+
+    private static final SettingDefinition<String> AZURE_ENDPOINT =
+            SettingDefinition.node(SECTION + "azure_endpoint", BackupSettings.AZURE_ENDPOINT.type())
+                    .withDerivedDefault("`blob.core.windows.net`")
+                    .variable("TAMADA_BACKUP_AZURE_ENDPOINT")
+                    .describedAs(
+                            "Names the domain or the server of Azure Blob Storage for the initial repository. It must support HTTPS.");
+
+    private static final SettingDefinition<String> AZURE_URI_STYLE =
+            SettingDefinition.node(
+                            SECTION + "azure_uri_style", BackupSettings.AZURE_URI_STYLE.type())
+                    .withDefault("host")
+                    .variable("TAMADA_BACKUP_AZURE_URI_STYLE")
+                    .describedAs(
+                            "Determines whether the Azure account for the initial repository is part of the host name or of the path.");
+
+    private static final SettingDefinition<String> AZURE_CA_FILE =
+            SettingDefinition.node(SECTION + "azure_ca_file", BackupSettings.AZURE_CA_FILE.type())
+                    .withDerivedDefault("the system's CA certificates")
+                    .variable("TAMADA_BACKUP_AZURE_CA_FILE")
+                    .describedAs(
+                            "Names the CA certificate that verifies the Azure server for the initial repository. The file must exist on every node.");
+
+    private static final SettingDefinition<String> AZURE_KEY =
+            SettingDefinition.node(SECTION + "azure_key", SettingType.TEXT)
+                    .secret()
+                    .variable(RepositorySecrets.AZURE_KEY_VARIABLE)
+                    .describedAs(
+                            "Specifies the Azure account key or the shared access signature for the initial repository.");
+
     private static final SettingDefinition<String> PASSPHRASE =
             SettingDefinition.node(SECTION + "passphrase", SettingType.TEXT)
                     .secret()
@@ -81,7 +125,7 @@ public record InitialBackupSettings(Repository repository, RepositorySecrets sec
                     .describedAs(
                             "Determines whether the leader of a cluster without a repository sets up the one that its setting `tamada.backup.initial.repository` names. `tamada backup disable` turns this off.");
 
-    public static final List<SettingDefinition<?>> DEFINITIONS =
+    private static final List<SettingDefinition<String>> OF_THE_NODE =
             List.of(
                     REPOSITORY,
                     S3_ENDPOINT,
@@ -90,33 +134,27 @@ public record InitialBackupSettings(Repository repository, RepositorySecrets sec
                     S3_CA_FILE,
                     S3_KEY,
                     S3_SECRET,
-                    PASSPHRASE,
-                    AUTOMATIC_SETUP);
+                    S3_KEY_TYPE,
+                    AZURE_KEY_TYPE,
+                    AZURE_ENDPOINT,
+                    AZURE_URI_STYLE,
+                    AZURE_CA_FILE,
+                    AZURE_KEY,
+                    PASSPHRASE);
 
-    /// Returns null if the node names no repository. For a directory, the S3 settings are ignored.
+    public static final List<SettingDefinition<?>> DEFINITIONS =
+            Stream.<SettingDefinition<?>>concat(OF_THE_NODE.stream(), Stream.of(AUTOMATIC_SETUP))
+                    .toList();
+
+    /// Returns null if the node names no repository. Settings that it does not use are ignored.
     public static @Nullable InitialBackupSettings of(SettingValues values) {
         String location = values.find(REPOSITORY);
         if (location == null) {
             return null;
         }
-        String endpoint = text(values, S3_ENDPOINT);
-        var repository =
-                new Repository(
-                        location,
-                        endpoint,
-                        values.get(S3_REGION),
-                        Objects.requireNonNullElse(
-                                values.find(S3_URI_STYLE), endpoint.isEmpty() ? "host" : "path"),
-                        text(values, S3_CA_FILE),
-                        "");
-        String passphrase = text(values, PASSPHRASE);
-        return repository.isS3()
-                ? new InitialBackupSettings(
-                        repository,
-                        new RepositorySecrets(
-                                text(values, S3_KEY), text(values, S3_SECRET), passphrase))
-                : new InitialBackupSettings(
-                        Repository.directory(location), new RepositorySecrets("", "", passphrase));
+        Map<String, String> named = BackupSettings.byName(values, OF_THE_NODE);
+        Repository repository = Repository.of(location, named::get);
+        return new InitialBackupSettings(repository, RepositorySecrets.of(repository, named::get));
     }
 
     /// Whether a cluster with this configuration has never had a repository. The managed
@@ -135,11 +173,11 @@ public record InitialBackupSettings(Repository repository, RepositorySecrets sec
         if (problem != null) {
             return problem + ".";
         }
-        List<String> obstacles = SetupRules.obstacles(members, true);
+        List<String> obstacles = SetupRules.obstacles(members, repository, true);
         if (!obstacles.isEmpty()) {
             return String.join(" ", obstacles);
         }
-        if (!SetupRules.obstacles(members, false).isEmpty()) {
+        if (!SetupRules.obstacles(members, repository, false).isEmpty()) {
             return "The cluster has an archive_command of your own. To replace it, run tamada backup setup --replace-archive-command.";
         }
         List<String> off = SetupRules.needRestart(members);
@@ -147,9 +185,5 @@ public record InitialBackupSettings(Repository repository, RepositorySecrets sec
                 ? null
                 : "archive_mode is off on %s, and turning it on requires a restart. Run tamada config edit -p archive_mode=on -p archive_command=/bin/true, and then tamada restart --rolling."
                         .formatted(String.join(", ", off));
-    }
-
-    private static String text(SettingValues values, SettingDefinition<String> setting) {
-        return Objects.requireNonNullElse(values.find(setting), "");
     }
 }

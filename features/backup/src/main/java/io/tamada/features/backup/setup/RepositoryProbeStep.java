@@ -85,7 +85,7 @@ record RepositoryProbeStep(BackupServices services) implements StepAction {
             var _ = CandidateRepository.use(services, operation, it -> write(it, name));
         } catch (BackupException failure) {
             Repository repository = CandidateRepository.of(operation);
-            throw repository.isS3()
+            throw !repository.isDirectory()
                     ? failure
                     : new BackupException(
                             "%s cannot write to %s. The directory must be mounted, and writable for the owner of the data directory (usually postgres). %s"

@@ -10,6 +10,7 @@ import io.tamada.postgres.config.ManagedArchiveCommand;
 import io.tamada.rest.api.ApiJson;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -26,11 +27,15 @@ public final class SetupRules {
     private SetupRules() {}
 
     /// Returns what prevents the setup, apart from `archive_mode`, in whole sentences.
-    public static List<String> obstacles(List<MemberReadiness> members, boolean replaceCommand) {
+    public static List<String> obstacles(
+            List<MemberReadiness> members, Repository repository, boolean replaceCommand) {
         List<String> obstacles = new ArrayList<>();
         for (MemberReadiness member : members) {
             if (member.problem() != null) {
                 obstacles.add(member.member() + ": " + member.problem());
+            } else if (repository.whyUnsupported(member.pgbackrestMinor())
+                    instanceof String reason) {
+                obstacles.add(member.member() + ": " + reason);
             } else if (member.override() != null) {
                 obstacles.add(
                         "%s: %s overrides the archive settings of the cluster. Remove it, and run tamada config reload."
@@ -57,13 +62,10 @@ public final class SetupRules {
     /// @param repository null to stop archiving and taking backups.
     public static ObjectNode repositorySettings(@Nullable Repository repository) {
         ObjectNode values = ApiJson.MAPPER.createObjectNode();
-        Repository s3 = repository != null && repository.isS3() ? repository : null;
         put(values, BackupSettings.REPOSITORY, repository == null ? "" : repository.location());
         put(values, BackupSettings.CREDENTIALS, repository == null ? "" : repository.credentials());
-        put(values, BackupSettings.S3_ENDPOINT, s3 == null ? "" : s3.s3Endpoint());
-        put(values, BackupSettings.S3_REGION, s3 == null ? "" : s3.s3Region());
-        put(values, BackupSettings.S3_URI_STYLE, s3 == null ? "" : s3.s3UriStyle());
-        put(values, BackupSettings.S3_CA_FILE, s3 == null ? "" : s3.s3CaFile());
+        Map<String, String> storage = repository == null ? Map.of() : repository.settings();
+        BackupSettings.STORAGE.forEach(it -> put(values, it, storage.getOrDefault(it.name(), "")));
         if (repository == null) {
             values.put(InitialBackupSettings.AUTOMATIC_SETUP.key(), false);
         }

@@ -3,6 +3,7 @@ package io.tamada.features.backup.sheet;
 import io.tamada.command.ShellWord;
 import io.tamada.features.backup.repository.Repository;
 import io.tamada.features.backup.repository.RepositorySecrets;
+import io.tamada.features.backup.repository.StorageType;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,13 +34,19 @@ public record RecoverySheet(
         lines.add(
                 "  - This sheet, and access to the repository %s."
                         .formatted(repository.location()));
-        if (repository.isS3()) {
-            lines.add("  - The S3 access key and its secret key.");
-        }
-        if (!repository.s3CaFile().isEmpty()) {
+        if (repository.usesIdentity()) {
             lines.add(
-                    "  - The CA certificate of the S3 server, %s."
-                            .formatted(repository.s3CaFile()));
+                    "  - The name of the role or the managed identity that may use it. The new nodes need that identity.");
+        } else if (repository.type() == StorageType.S3) {
+            lines.add("  - The S3 access key and its secret key.");
+        } else if (repository.type() == StorageType.AZURE) {
+            lines.add(
+                    "  - The Azure account key, or a shared access signature that has not expired.");
+        }
+        if (!repository.caFile().isEmpty()) {
+            lines.add(
+                    "  - The CA certificate of the %s server, %s."
+                            .formatted(repository.type().title(), repository.caFile()));
         }
         if (!secrets.passphrase().isEmpty()) {
             lines.add("  - The passphrase. Without it, the backups cannot be restored.");
@@ -93,7 +100,11 @@ public record RecoverySheet(
                             "same"));
             words.addAll(options);
         }
-        words.addAll(s3Options(repository));
+        repository
+                .settings()
+                .forEach(
+                        (name, value) ->
+                                words.addAll(List.of("--" + name.replace('_', '-'), value)));
         if (isContainer && !secrets.passphrase().isEmpty()) {
             // Only the variables of the restore have the passphrase, so the command prompts for it.
             words.add("--encrypt");
@@ -111,11 +122,14 @@ public record RecoverySheet(
 
     private Map<String, String> variables(boolean showsSecrets) {
         Map<String, String> variables = new LinkedHashMap<>();
-        String prefix = isContainer ? "RESTORE_" : "TAMADA_BACKUP_";
+        String prefix = isContainer ? "RESTORE_" : RepositorySecrets.VARIABLE_PREFIX;
         variables.put(isContainer ? "CLUSTER_SECRET" : "TAMADA_SECRET", secret);
-        variables.put(prefix + "S3_KEY", secrets.s3Key());
-        variables.put(prefix + "S3_SECRET", secrets.s3Secret());
-        variables.put(prefix + "PASSPHRASE", secrets.passphrase());
+        secrets.variables()
+                .forEach(
+                        (name, value) ->
+                                variables.put(
+                                        name.replace(RepositorySecrets.VARIABLE_PREFIX, prefix),
+                                        value));
         variables.values().removeIf(String::isEmpty);
         if (!showsSecrets) {
             variables.replaceAll((_, _) -> "...");
@@ -123,33 +137,13 @@ public record RecoverySheet(
         if (isContainer) {
             variables.put("RESTORE_FROM", repository.location());
             variables.put("RESTORE_CLUSTER", cluster);
-            List<String> s3 = s3Options(repository);
-            for (int i = 0; i < s3.size(); i += 2) {
-                String name = s3.get(i).substring(2).replace('-', '_');
-                variables.put(prefix + name.toUpperCase(Locale.ROOT), s3.get(i + 1));
-            }
+            repository
+                    .settings()
+                    .forEach(
+                            (name, value) ->
+                                    variables.put(prefix + name.toUpperCase(Locale.ROOT), value));
         }
         return variables;
-    }
-
-    /// Returns the names and the values of the options that describe an S3 repository.
-    private static List<String> s3Options(Repository repository) {
-        List<String> words = new ArrayList<>();
-        if (repository.isS3()) {
-            words.addAll(
-                    List.of(
-                            "--s3-region",
-                            repository.s3Region(),
-                            "--s3-uri-style",
-                            repository.s3UriStyle()));
-        }
-        if (!repository.s3Endpoint().isEmpty()) {
-            words.addAll(List.of("--s3-endpoint", repository.s3Endpoint()));
-        }
-        if (!repository.s3CaFile().isEmpty()) {
-            words.addAll(List.of("--s3-ca-file", repository.s3CaFile()));
-        }
-        return words;
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.tamada.features.backup.MemoryDirectory;
 import io.tamada.features.backup.create.TakeBackupStep;
 import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.repository.BackupException;
+import io.tamada.features.backup.repository.Repository;
 import io.tamada.features.operations.ModelRun;
 import io.tamada.features.operations.OperationContract;
 import io.tamada.features.operations.model.DurableOperation;
@@ -33,7 +34,7 @@ class BackupSetupOperationModelTest extends OperationContract<BackupClusterModel
     private static final String OWN_COMMAND =
             "{\"postgresql\":{\"parameters\":{\"archive_command\":\"cp %p /wal\"}}}";
     private static final BackupSetupRequest REQUEST =
-            new BackupSetupRequest(TARGET, null, null, null, null, null, true, null);
+            BackupSetupRequest.of(Repository.directory(TARGET), true, false);
 
     @TempDir(factory = MemoryDirectory.class)
     Path directory;

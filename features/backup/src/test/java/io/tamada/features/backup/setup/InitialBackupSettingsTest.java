@@ -76,7 +76,7 @@ class InitialBackupSettingsTest {
                                 "s3://bucket/pg", "localhost:9000", "eu-1", "path", "/ca.pem", ""));
         assertThat(initial.secrets()).isEqualTo(new RepositorySecrets("hush1", "hush2", "hush3"));
         assertThat(initial.toString()).doesNotContain("hush");
-        assertThat(of("REPOSITORY=s3://bucket").repository().s3UriStyle()).isEqualTo("host");
+        assertThat(of("REPOSITORY=s3://bucket").repository().uriStyle()).isEqualTo("host");
     }
 
     @Test

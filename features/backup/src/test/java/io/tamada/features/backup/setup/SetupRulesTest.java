@@ -22,12 +22,15 @@ class SetupRulesTest {
                 new MemberReadiness(
                         "db3", null, "on", MemberReadiness.NO_COMMAND, "archive_library", null);
 
-        assertThat(SetupRules.obstacles(List.of(custom, plain), false))
+        assertThat(
+                        SetupRules.obstacles(
+                                List.of(custom, plain), Repository.directory("/mnt"), false))
                 .singleElement()
                 .asString()
                 .contains("in effect on db1.", "--replace-archive-command");
-        assertThat(SetupRules.obstacles(List.of(custom, plain), true)).isEmpty();
-        assertThat(SetupRules.obstacles(List.of(library), true))
+        assertThat(SetupRules.obstacles(List.of(custom, plain), Repository.directory("/mnt"), true))
+                .isEmpty();
+        assertThat(SetupRules.obstacles(List.of(library), Repository.directory("/mnt"), true))
                 .singleElement()
                 .asString()
                 .startsWith("db3: archive_library overrides");
