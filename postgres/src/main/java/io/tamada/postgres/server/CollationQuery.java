@@ -13,16 +13,6 @@ final class CollationQuery {
 
     private static final Logger LOG = LoggerFactory.getLogger(CollationQuery.class);
 
-    /// All collations of the C library have its version, except for C, C.UTF-8 and POSIX.
-    private static final String VERSIONS =
-            """
-            SELECT coalesce((SELECT pg_catalog.pg_collation_actual_version(oid)
-                               FROM pg_catalog.pg_collation
-                              WHERE collprovider = 'c' AND collversion IS NOT NULL LIMIT 1), %s),
-                   (SELECT pg_catalog.pg_collation_actual_version(oid) FROM pg_catalog.pg_collation
-                     WHERE collname = 'und-x-icu' LIMIT 1)
-            """;
-
     /// A locale that was installed after `initdb` is missing from `pg_collation`.
     private static final String OF_DATABASES =
             """
@@ -38,8 +28,16 @@ final class CollationQuery {
     ///     the server look unresponsive.
     static CollationVersions run(Statement statement) throws SQLException {
         int major = statement.getConnection().getMetaData().getDatabaseMajorVersion();
+        // All collations of the C library have its version, except for C, C.UTF-8 and POSIX.
         String sql =
-                VERSIONS.formatted(major < FIRST_WITH_DATABASE_VERSIONS ? "NULL" : OF_DATABASES);
+                """
+            SELECT coalesce((SELECT pg_catalog.pg_collation_actual_version(oid)
+                               FROM pg_catalog.pg_collation
+                              WHERE collprovider = 'c' AND collversion IS NOT NULL LIMIT 1), %s),
+                   (SELECT pg_catalog.pg_collation_actual_version(oid) FROM pg_catalog.pg_collation
+                     WHERE collname = 'und-x-icu' LIMIT 1)
+            """
+                        .formatted(major < FIRST_WITH_DATABASE_VERSIONS ? "NULL" : OF_DATABASES);
         try (ResultSet row = statement.executeQuery(sql)) {
             row.next();
             return new CollationVersions(row.getString(1), row.getString(2));

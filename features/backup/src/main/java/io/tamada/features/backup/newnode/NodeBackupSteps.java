@@ -202,7 +202,8 @@ final class NodeBackupSteps implements SetupSteps {
         try {
             PgBackRestProgram program = PgBackRestProgram.find();
             program.requireSupportFor(postgresMajor);
-            if (repository.whyUnsupported(program.minor()) instanceof String reason) {
+            String reason = repository.whyUnsupported(program.minor());
+            if (reason != null) {
                 problems.add(reason);
             }
         } catch (BackupException missing) {

@@ -143,8 +143,8 @@ public final class NodeRestoreCommand extends DcsCommand {
     private static RepositoryAccess source(InitialRestore request) throws CommandException {
         UnaryOperator<String> variable =
                 name -> request.value("RESTORE_" + name.toUpperCase(Locale.ROOT));
-        var repository = Repository.of(variable.apply("from"), variable::apply);
-        var secrets = RepositorySecrets.of(repository, variable::apply);
+        var repository = Repository.of(variable.apply("from"), variable);
+        var secrets = RepositorySecrets.of(repository, variable);
         String problem =
                 repository.problem() != null ? repository.problem() : secrets.problem(repository);
         if (problem != null) {

@@ -30,7 +30,8 @@ public final class IdentityVariables {
             Repository repository, Map<String, String> options) {
         SortedMap<String, String> found = new TreeMap<>();
         for (String name : names(repository)) {
-            if (options.get(COMMENT + name) instanceof String value) {
+            String value = options.get(COMMENT + name);
+            if (value != null) {
                 found.put(name, value);
             }
         }

@@ -73,7 +73,8 @@ public record Repository(
     /// Reads the settings that apply to the location's type of storage, and ignores the others.
     ///
     /// @param settings returns the value for a name such as `s3_endpoint`; null or empty if none.
-    public static Repository of(String location, Function<String, @Nullable String> settings) {
+    public static Repository of(
+            String location, Function<String, ? extends @Nullable String> settings) {
         StorageType type = StorageType.of(location.strip());
         if (type == StorageType.DIRECTORY) {
             return directory(location);

@@ -49,7 +49,7 @@ public record RepositorySecrets(
     ///
     /// @param values returns the value for a name such as `s3_key`; null or empty if there is none.
     public static RepositorySecrets of(
-            Repository repository, Function<String, @Nullable String> values) {
+            Repository repository, Function<String, ? extends @Nullable String> values) {
         List<String> keys = keyNames(repository);
         return read(
                 name ->

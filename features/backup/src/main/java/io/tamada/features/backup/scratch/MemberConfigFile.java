@@ -51,7 +51,7 @@ public final class MemberConfigFile {
                                                     ? ":" + port
                                                     : "");
                         };
-        Repository repository = Repository.of(location, setting::apply);
+        Repository repository = Repository.of(location, setting);
         RepositorySecrets secrets =
                 RepositorySecrets.read(setting)
                         .withIdentity(IdentityVariables.recorded(repository, options));

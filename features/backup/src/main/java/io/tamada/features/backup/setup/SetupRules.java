@@ -31,11 +31,11 @@ public final class SetupRules {
             List<MemberReadiness> members, Repository repository, boolean replaceCommand) {
         List<String> obstacles = new ArrayList<>();
         for (MemberReadiness member : members) {
+            String unsupported = repository.whyUnsupported(member.pgbackrestMinor());
             if (member.problem() != null) {
                 obstacles.add(member.member() + ": " + member.problem());
-            } else if (repository.whyUnsupported(member.pgbackrestMinor())
-                    instanceof String reason) {
-                obstacles.add(member.member() + ": " + reason);
+            } else if (unsupported != null) {
+                obstacles.add(member.member() + ": " + unsupported);
             } else if (member.override() != null) {
                 obstacles.add(
                         "%s: %s overrides the archive settings of the cluster. Remove it, and run tamada config reload."

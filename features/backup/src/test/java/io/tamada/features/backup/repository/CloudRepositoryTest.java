@@ -37,16 +37,10 @@ class CloudRepositoryTest {
     private static Repository repository(String location, String keyType) {
         return Repository.of(
                 location,
-                Map.of(
-                                "s3_key_type",
-                                keyType,
-                                "azure_key_type",
-                                keyType,
-                                "s3_endpoint",
-                                "localhost:9",
-                                "azure_endpoint",
-                                "localhost:9")
-                        ::get);
+                name ->
+                        name.endsWith("key_type")
+                                ? keyType
+                                : name.endsWith("endpoint") ? "localhost:9" : "");
     }
 
     @ParameterizedTest
@@ -158,8 +152,7 @@ class CloudRepositoryTest {
         String problem =
                 repository.problem() != null
                         ? repository.problem()
-                        : RepositorySecrets.of(repository, Map.of("azure_key", key)::get)
-                                .problem(repository);
+                        : RepositorySecrets.of(repository, _ -> key).problem(repository);
 
         assertThat(problem).contains(message).doesNotContain("hidden");
     }
