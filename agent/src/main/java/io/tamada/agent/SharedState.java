@@ -89,6 +89,15 @@ final class SharedState {
                 && ticket.request() instanceof ServerRequest.Restart;
     }
 
+    /// Whether an operator has requested a re-clone that copies the leader's own files.
+    boolean isReinitializingFromLeader() {
+        ServerRequestSlot.Ticket ticket = serverRequests.latest();
+        return ticket != null
+                && ticket.isOpen()
+                && ticket.request() instanceof ServerRequest.Reinitialize(boolean fromLeader)
+                && fromLeader;
+    }
+
     /// Returns 0 if the DCS has not been read yet.
     long storeLastSeenEpochSeconds() {
         Snapshot snapshot = snapshots.latest();

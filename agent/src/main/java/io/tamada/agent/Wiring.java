@@ -37,6 +37,7 @@ import io.tamada.dcs.UnusableCertificateException;
 import io.tamada.dcs.grpc.EtcdConnection;
 import io.tamada.dcs.grpc.EtcdWatch;
 import io.tamada.features.api.AgentEvent;
+import io.tamada.features.api.CloneRepositorySource;
 import io.tamada.features.api.Feature.CloseReason;
 import io.tamada.features.api.LocalInstance;
 import io.tamada.node.DepartureCheck;
@@ -49,6 +50,7 @@ import io.tamada.platform.runtime.Signals;
 import io.tamada.platform.runtime.Systemd;
 import io.tamada.platform.runtime.UncaughtFailure;
 import io.tamada.postgres.LinuxPostgresControl;
+import io.tamada.postgres.copy.CloneRepository;
 import io.tamada.postgres.files.ClusterRecordFile;
 import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.rest.RestServer;
@@ -58,6 +60,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -167,6 +170,7 @@ public final class Wiring {
                                 shared.monitoring,
                                 secret,
                                 node));
+        postgres.cloneFrom(this::cloneRepository);
         this.stopHooks =
                 new PlannedStopHooks(features, shared.snapshots, shared.clock, shared.waker::wake);
         this.record =
@@ -181,6 +185,13 @@ public final class Wiring {
                         shared, postgres, features, stopHooks, control, this::readAgain, node);
         this.hotRestart = new HotRestart(shared, data);
         this.release = new ReleaseWatch(Fences.guardDirectory(settings), this::releaseRequest);
+    }
+
+    private Optional<CloneRepository> cloneRepository() throws InterruptedException {
+        return shared.isReinitializingFromLeader()
+                ? Optional.empty()
+                : features.await(CloneRepositorySource.class)
+                        .map(CloneRepositorySource::cloneRepository);
     }
 
     private int run() {

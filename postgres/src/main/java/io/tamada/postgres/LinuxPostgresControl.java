@@ -19,6 +19,7 @@ import io.tamada.postgres.config.OriginalConfiguration;
 import io.tamada.postgres.config.RestartCheck;
 import io.tamada.postgres.copy.BaseBackup;
 import io.tamada.postgres.copy.BaseBackup.ExistingData;
+import io.tamada.postgres.copy.CloneRepository;
 import io.tamada.postgres.copy.PgRewind;
 import io.tamada.postgres.copy.ScriptedCopy;
 import io.tamada.postgres.files.DirectoryWatch;
@@ -58,6 +59,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -85,6 +88,7 @@ public final class LinuxPostgresControl implements PostgresControl, AutoCloseabl
     private final StatusChanges changes;
     private final AtomicReference<StopMode> stopMode = new AtomicReference<>(StopMode.FAST);
     private volatile WalRecipients walRecipients = WalRecipients.NONE;
+    private volatile Callable<Optional<CloneRepository>> repository = Optional::empty;
 
     /// @param probeResults receives every answer of the status query.
     /// @param wake called, by any thread, when something has changed that the loop should see.
@@ -214,6 +218,13 @@ public final class LinuxPostgresControl implements PostgresControl, AutoCloseabl
         return null;
     }
 
+    /// Lets clones use the backup repository.
+    ///
+    /// @param finder is called at the beginning of each clone, where it may block briefly.
+    public void cloneFrom(Callable<Optional<CloneRepository>> finder) {
+        repository = finder;
+    }
+
     /// The id of this installation, kept beside the data directory.
     public String identity() throws IOException {
         instance.state().create();
@@ -308,7 +319,13 @@ public final class LinuxPostgresControl implements PostgresControl, AutoCloseabl
                     operations.begin(
                             command,
                             TaskKind.CLONE,
-                            new BaseBackup(instance, source, upstream, slotOn, ExistingData.REFUSED)
+                            new BaseBackup(
+                                            instance,
+                                            source,
+                                            upstream,
+                                            slotOn,
+                                            ExistingData.REFUSED,
+                                            repository)
                                     ::run);
             case PostgresCommand.CopyWithoutLeader() ->
                     operations.begin(command, TaskKind.CLONE, new ScriptedCopy(instance)::run);
@@ -321,7 +338,8 @@ public final class LinuxPostgresControl implements PostgresControl, AutoCloseabl
                                             source,
                                             upstream,
                                             slotOn,
-                                            ExistingData.MOVED_ASIDE)
+                                            ExistingData.MOVED_ASIDE,
+                                            repository)
                                     ::run);
             case PostgresCommand.Rewind(var source, var upstream) ->
                     operations.begin(

@@ -30,14 +30,17 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Runs all features of the agent. No method of this class executes code of a feature on the
-/// calling thread. Only [#reports], [#metrics] and [#close] wait for the features, and only for a
-/// limited time.
+/// calling thread. Only [#await], [#reports], [#metrics] and [#close] wait for the features, and
+/// only for a limited time.
 public final class FeatureHost implements RunningFeatures, FeatureReports {
+
+    private static final Duration START_POLL_INTERVAL = Duration.ofMillis(20);
 
     private final List<HostedFeature> features;
     private final FeatureTimeouts timeouts;
@@ -115,6 +118,17 @@ public final class FeatureHost implements RunningFeatures, FeatureReports {
                 .filter(type::isInstance)
                 .map(type::cast)
                 .toList();
+    }
+
+    /// Like [#find], but waits for a limited time while features are still starting.
+    public <T> Optional<T> await(Class<T> type) throws InterruptedException {
+        long endNanos = System.nanoTime() + timeouts.callback().toNanos();
+        while (find(type) == null
+                && features.stream().anyMatch(it -> it.state() == FeatureState.STARTING)
+                && System.nanoTime() - endNanos < 0) {
+            Thread.sleep(START_POLL_INTERVAL);
+        }
+        return Optional.ofNullable(find(type));
     }
 
     /// Asks all features concurrently for their checks and their status.

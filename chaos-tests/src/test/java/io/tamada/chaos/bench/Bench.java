@@ -26,6 +26,7 @@ public final class Bench {
                     + "       bench --application virtual-ip|fast-failover|default|patroni[,...] ROUNDS [PATRONI]\n"
                     + "       bench --backups GIGABYTES ROUNDS\n"
                     + "       bench --archiving GIGABYTES\n"
+                    + "       bench --reclone GIGABYTES\n"
                     + "       bench --idle-load asynchronous|heartbeats\n"
                     + "       bench --needless-takeovers MINUTES\n"
                     + "       bench --databases COUNT\n"
@@ -152,6 +153,10 @@ public final class Bench {
         }
         if (arguments.length == 2 && arguments[0].equals("--health")) {
             HealthCheckCost.run(Integer.parseInt(arguments[1]));
+            return;
+        }
+        if (arguments.length == 2 && arguments[0].equals("--reclone")) {
+            CloneSpeed.run(Double.parseDouble(arguments[1]));
             return;
         }
         if (arguments.length == 2 && arguments[0].equals("--topology")) {

@@ -419,7 +419,8 @@ public final class ClusterSettings {
                             """
                             Lists the [methods for creating a standby](../how-to/hooks.md) in the
                             order in which they are tried. `basebackup` runs `pg_basebackup`. Any
-                            other name refers to a mapping of that name under `postgresql`.
+                            other name refers to a mapping of that name under `postgresql`. Without
+                            this list, `tamada.backup.clone_method` applies.
                             """);
 
     public static final SettingDefinition<List<String>> REPLICA_METHOD =

@@ -8,6 +8,7 @@ import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.process.CleanEnvironment;
 import io.tamada.platform.process.Tool;
 import io.tamada.postgres.config.ConnInfo;
+import io.tamada.postgres.copy.RepositoryClone.RestorePlan;
 import io.tamada.postgres.files.DataFiles;
 import io.tamada.postgres.files.DirectoryWatch.Freshness;
 import io.tamada.postgres.files.StateDirectory;
@@ -33,12 +34,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Fills the data directory with a base backup of another member. The slot is reserved first, so
-/// that the WAL that the standby needs is still there when it starts.
+/// Fills the data directory with a base backup of another member, or from the backup repository.
+/// The slot is reserved first, so that the WAL that the standby needs is still there when it
+/// starts.
 public final class BaseBackup {
 
     private static final Logger LOG = LoggerFactory.getLogger(BaseBackup.class);
@@ -48,10 +53,13 @@ public final class BaseBackup {
     /// A large base backup takes days. Progress is shown, and a stop cancels it.
     private static final Duration LIMIT = Duration.ofDays(7);
 
+    private static final DataDirectory NO_DATA = new DataDirectory.Empty();
+
     private static final String DUPLICATE_OBJECT = "42710";
 
     /// The tools whose output explains a failed clone.
-    private static final List<String> COPYING = List.of("pg_basebackup", ReplicaScript.LOG);
+    private static final List<String> COPYING =
+            List.of("pg_basebackup", ReplicaScript.LOG, RepositoryClone.LOG);
 
     /// The agent sets these options itself, as Patroni does.
     private static final List<String> NOT_FOR_USERS =
@@ -71,6 +79,12 @@ public final class BaseBackup {
 
     private static final String COMPRESSED_IN_TRANSIT = "--compress=server-";
 
+    /// The last progress report of pg_basebackup.
+    private static final Pattern COPIED = Pattern.compile("(\\d{1,15})/\\d+ kB \\(100%\\)");
+
+    /// The duration of a smaller base backup says little about the speed of the copy.
+    private static final long MIN_MEASURED_BYTES = 256L << 20;
+
     /// What may be done with an existing data directory.
     public enum ExistingData {
         REFUSED,
@@ -82,15 +96,19 @@ public final class BaseBackup {
     private final Upstream upstream;
     private final @Nullable Upstream slotOn;
     private final ExistingData existing;
+    private final Callable<Optional<CloneRepository>> repository;
     private final CopiedTablespaces tablespaces;
 
     /// @param slotOn where the slot is reserved that the copy will stream from; null for none.
+    /// @param repository finds the repository that the clone may use; it may block briefly.
     public BaseBackup(
             InstanceParts instance,
             MemberName source,
             Upstream upstream,
             @Nullable Upstream slotOn,
-            ExistingData existing) {
+            ExistingData existing,
+            Callable<Optional<CloneRepository>> repository) {
+        this.repository = repository;
         this.instance = instance;
         this.source = source;
         this.upstream = upstream;
@@ -119,32 +137,93 @@ public final class BaseBackup {
             return new TaskResult.Failed(kept);
         }
         operation.progress("checking the system identifier of " + source);
-        String refused = checkSource(ownRemains ? new DataDirectory.Empty() : directory);
+        String refused = checkSource(ownRemains ? NO_DATA : directory);
+        if (refused != null) {
+            return new TaskResult.Failed(refused);
+        }
+        RepositoryClone restore = methods.isEmpty() ? repositoryClone(operation) : null;
+        RestorePlan plan =
+                restore == null ? null : restore.plan(directory, ownRemains, this::sourceBytes);
+        // The choice can have taken a while.
+        refused = restore == null ? null : checkSource(ownRemains ? NO_DATA : directory);
         if (refused == null) {
-            refused = reserveSlot(operation);
+            operation.progress("reserving a replication slot");
+            refused = reserveSlot();
         }
         if (refused != null) {
             return new TaskResult.Failed(refused);
         }
-        prepareDirectory(operation, methods, ownRemains);
+        boolean isDelta = plan != null && plan.facts().hasOldFiles();
+        prepareDirectory(operation, methods, ownRemains, isDelta);
+        if (restore != null && plan != null && isDelta && !ownRemains) {
+            restore.reuseOldFiles(plan);
+        }
         state.forget();
         state.noFollower();
         state.mark(Mark.CLONE);
         instance.configuration().follow(slotOn);
+        if (restore != null && plan != null) {
+            TaskResult restored = restore(operation, restore, plan);
+            if (restored != null) {
+                return restored;
+            }
+        }
         operation.progress("copying from " + source);
         String failure = fill(operation, methods);
         if (failure != null) {
             return operation.isCancelled() ? TaskResult.CANCELLED : new TaskResult.Failed(failure);
         }
-        finish();
+        finish(/* isRestored= */ false);
         return TaskResult.DONE;
+    }
+
+    /// A standby cluster follows WAL that its own repository lacks, and so may a member that does
+    /// not stream.
+    private @Nullable RepositoryClone repositoryClone(RunningTask operation)
+            throws IOException, InterruptedException {
+        Upstream streamsFrom = slotOn;
+        return streamsFrom == null || instance.configuration().remote() != null
+                ? null
+                : operation
+                        .await(repository)
+                        .map(
+                                it ->
+                                        new RepositoryClone(
+                                                instance, it, operation, upstream, streamsFrom))
+                        .orElse(null);
+    }
+
+    /// @return null if the directory is empty again, and pg_basebackup is to be used instead.
+    private @Nullable TaskResult restore(
+            RunningTask operation, RepositoryClone restore, RestorePlan plan)
+            throws IOException, InterruptedException {
+        String failure = restore.fill(plan, this::reserveSlot);
+        if (operation.isCancelled()) {
+            return TaskResult.CANCELLED;
+        }
+        // Without the source, pg_basebackup would fail too. The next attempt reuses the files.
+        if (failure != null && checkSource(NO_DATA) != null) {
+            return new TaskResult.Failed(failure);
+        }
+        instance.state().endRestoreAttempts();
+        if (failure == null) {
+            LOG.info("Created the standby from the backup {}", plan.backup().label());
+            finish(/* isRestored= */ true);
+            return TaskResult.DONE;
+        }
+        restore.announceBaseBackup(
+                "the restore of the backup %s has failed: %s"
+                        .formatted(plan.backup().label(), failure));
+        wipe();
+        return null;
     }
 
     /// Empties the data directory, or moves it aside, if the first method needs it empty.
     ///
     /// @param ownRemains whether the directory contains an interrupted clone.
+    /// @param isDelta whether a restore from the repository reuses the files.
     private void prepareDirectory(
-            RunningTask operation, List<ReplicaMethod> methods, boolean ownRemains)
+            RunningTask operation, List<ReplicaMethod> methods, boolean ownRemains, boolean isDelta)
             throws IOException, InterruptedException {
         StateDirectory state = instance.state();
         boolean keep = !methods.isEmpty() && methods.getFirst().keepData();
@@ -156,7 +235,7 @@ public final class BaseBackup {
         if (ownRemains) {
             state.mark(Mark.CLONE);
             state.bootstrapDone();
-            if (!keep) {
+            if (!keep && !isDelta) {
                 wipe();
             }
             if (ranOutOfSpace()) {
@@ -172,7 +251,9 @@ public final class BaseBackup {
             for (String tool : COPYING) {
                 DurableFiles.remove(state.toolLog(tool));
             }
-            instance.old().moveAsideOrWipe(sourceBytes());
+            if (!isDelta) {
+                instance.old().moveAsideOrWipe(sourceBytes());
+            }
         }
     }
 
@@ -231,7 +312,10 @@ public final class BaseBackup {
     }
 
     /// Turns a complete clone into a standby.
-    static void becomesStandby(InstanceParts instance) throws IOException {
+    ///
+    /// @param isRestored whether the clone comes from the backup repository.
+    static void becomesStandby(InstanceParts instance, boolean isRestored) throws IOException {
+        instance.state().unconfirmedRestore(isRestored);
         instance.processes().resolveAgain();
         // This must precede the removal of the mark, or the clone would look like a primary.
         DurableFiles.replace(instance.settings().dataDirectory().resolve("standby.signal"), "");
@@ -241,9 +325,9 @@ public final class BaseBackup {
         MembershipMarker.remember(instance);
     }
 
-    private void finish() throws IOException {
+    private void finish(boolean isRestored) throws IOException {
         tablespaces.markComplete();
-        becomesStandby(instance);
+        becomesStandby(instance, isRestored);
         if (slotOn == null) {
             // The clone is not going to stream, so there is no later confirmation to wait for.
             instance.old().discard();
@@ -296,12 +380,11 @@ public final class BaseBackup {
     }
 
     /// @return why it was refused, or null.
-    private @Nullable String reserveSlot(RunningTask operation) {
+    private @Nullable String reserveSlot() {
         Upstream on = slotOn;
         if (on == null || !instance.configuration().dynamic().useSlots()) {
             return null;
         }
-        operation.progress("reserving a replication slot on " + on);
         DatabaseRole role = instance.settings().roles().replication();
         try (Connection connection =
                         instance.sessions()
@@ -374,13 +457,25 @@ public final class BaseBackup {
         Files.createDirectories(parent);
         DataFiles.prepare(settings.dataDirectory());
         tablespaces.expect(upstream);
-        return operation.finish(
-                Tool.start(
-                        command,
-                        CleanEnvironment.forTool(),
-                        parent,
-                        instance.state().toolLog("pg_basebackup")),
-                LIMIT);
+        long startNanos = System.nanoTime();
+        Tool.ToolResult result =
+                operation.finish(
+                        Tool.start(
+                                command,
+                                CleanEnvironment.forTool(),
+                                parent,
+                                instance.state().toolLog("pg_basebackup")),
+                        LIMIT);
+        long bytes =
+                COPIED.matcher(result.lastLines())
+                        .results()
+                        .mapToLong(it -> Long.parseLong(it.group(1)) << 10)
+                        .max()
+                        .orElse(0);
+        if (result.succeeded() && bytes >= MIN_MEASURED_BYTES) {
+            instance.state().copyRate((long) (bytes * 1e9 / (System.nanoTime() - startNanos)));
+        }
+        return result;
     }
 
     private String reason(Tool.ToolResult result) {

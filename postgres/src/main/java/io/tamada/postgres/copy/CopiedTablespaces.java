@@ -16,8 +16,9 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -87,26 +88,34 @@ final class CopiedTablespaces {
     private List<Path> places(Upstream source) {
         // Members accept remote logins of this role, but often not of the superuser.
         DatabaseRole role = instance.settings().roles().forRewind();
-        List<Path> places = new ArrayList<>();
         try (Connection connection =
-                        instance.sessions()
-                                .remote(source, role, SessionKind.ORDINARY, RESPONSE_TIMEOUT);
-                Statement statement = connection.createStatement();
+                instance.sessions().remote(source, role, SessionKind.ORDINARY, RESPONSE_TIMEOUT)) {
+            return List.copyOf(locations(connection).values());
+        } catch (SQLException refused) {
+            LOG.info("{}", Sessions.explain(refused, role, "rewind", source));
+            return List.of();
+        }
+    }
+
+    /// Returns where the source's tablespaces belong on this machine, by OID.
+    Map<String, Path> locations(Connection source) throws SQLException {
+        Map<String, Path> locations = new TreeMap<>();
+        try (Statement statement = source.createStatement();
                 ResultSet rows =
                         statement.executeQuery(
-                                "SELECT pg_catalog.pg_tablespace_location(oid)"
+                                "SELECT pg_catalog.pg_tablespace_location(oid), oid"
                                         + " FROM pg_catalog.pg_tablespace")) {
             while (rows.next()) {
                 // Built-in tablespaces have no location, and in-place ones are in the data
                 // directory.
                 if (rows.getString(1).startsWith("/")) {
-                    places.add(mapped(rows.getString(1), instance.settings().basebackupOptions()));
+                    locations.put(
+                            rows.getString(2),
+                            mapped(rows.getString(1), instance.settings().basebackupOptions()));
                 }
             }
-        } catch (SQLException refused) {
-            LOG.info("{}", Sessions.explain(refused, role, "rewind", source));
         }
-        return places;
+        return locations;
     }
 
     /// Where pg_basebackup puts a tablespace.

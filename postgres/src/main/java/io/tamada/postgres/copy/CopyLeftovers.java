@@ -3,6 +3,7 @@ package io.tamada.postgres.copy;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.postgres.files.StateDirectory;
 import io.tamada.postgres.files.StateDirectory.Mark;
+import io.tamada.postgres.files.StateDirectory.RestoreAttempt;
 import io.tamada.postgres.hooks.Scripts.ReplicaMethod;
 import io.tamada.postgres.settings.InstanceSettings;
 import java.io.IOException;
@@ -11,7 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Checks what is in the data directory after an interrupted pg_basebackup. The next attempt
+/// Checks what is in the data directory after an interrupted clone. The next attempt
 /// removes it, unless an operator has restored a backup there in the meantime.
 final class CopyLeftovers {
 
@@ -52,11 +53,13 @@ final class CopyLeftovers {
                         .findFirst()
                         .orElse(LABEL);
         String label = DurableFiles.readOrNull(data.resolve("backup_label"));
+        RestoreAttempt restore = state.restoreAttempt();
         boolean isAnothers =
                 isOurWay
                         && label != null
                         && label.contains("\nLABEL: ")
-                        && !label.contains("\nLABEL: " + ours + "\n");
+                        && !label.contains("\nLABEL: " + ours + "\n")
+                        && !(restore != null && label.contains(restore.firstSegment()));
         Path options = data.resolve("postmaster.opts");
         boolean hasRun =
                 Files.exists(options)

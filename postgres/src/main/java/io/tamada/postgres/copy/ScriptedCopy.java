@@ -66,7 +66,7 @@ public final class ScriptedCopy {
             Tool.ToolResult result = new ReplicaScript(instance, method).run(null, operation);
             if (ReplicaScript.hasMade(instance, result)) {
                 LOG.info("Created the standby with {}", method.name());
-                BaseBackup.becomesStandby(instance);
+                BaseBackup.becomesStandby(instance, /* isRestored= */ false);
                 return TaskResult.DONE;
             }
             failure = ReplicaScript.failure(method, result, result.lastLines());

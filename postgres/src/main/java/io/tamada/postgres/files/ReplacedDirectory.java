@@ -7,6 +7,7 @@ import io.tamada.postgres.settings.InstanceSettings;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.LocalDateTime;
@@ -14,6 +15,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,13 +43,17 @@ public final class ReplacedDirectory {
         if (DurableFiles.isEmptyOrAbsent(data)) {
             return;
         }
+        if (moveAside(copyBytes) == null) {
+            state.mark(Mark.CLONE);
+            DataFiles.wipe(data);
+        }
+    }
+
+    /// Returns the new location of the directory, or null if it cannot be moved.
+    public @Nullable Path moveAside(long copyBytes) throws IOException {
         String reason = whyNotMoved(copyBytes);
         if (reason == null) {
-            Path aside =
-                    data.resolveSibling(
-                            data.getFileName()
-                                    + ".old-"
-                                    + STAMP.format(LocalDateTime.now(ZoneOffset.UTC)));
+            Path aside = newLocation();
             try {
                 // A half-rewound directory stays inconsistent, even if it is moved back.
                 state.movedAside(new Aside(aside, state.marked() == null ? identity(data) : ""));
@@ -58,15 +64,44 @@ public final class ReplacedDirectory {
                                 + " streaming",
                         data,
                         aside);
-                return;
+                return aside;
             } catch (IOException mountPoint) {
                 reason = mountPoint.toString();
                 state.nothingAside();
             }
         }
         LOG.warn("Removing the contents of {}, which cannot be moved aside: {}", data, reason);
-        state.mark(Mark.CLONE);
-        DataFiles.wipe(data);
+        return null;
+    }
+
+    /// Keeps the WAL of a directory that a delta restore overwrites. With the repository, that WAL
+    /// reproduces the old state. It is not kept if that would take a copy, or most of the space.
+    public void moveWalAside() throws IOException {
+        Path wal = data.resolve(DataEntries.WAL);
+        if (state.aside() != null
+                || !Files.isDirectory(wal, LinkOption.NOFOLLOW_LINKS)
+                || DurableFiles.size(wal) > Files.getFileStore(wal).getUsableSpace()) {
+            return;
+        }
+        Path aside = newLocation();
+        state.movedAside(new Aside(aside, ""));
+        try {
+            Files.createDirectory(aside, DurableFiles.PRIVATE_DIRECTORY);
+            DataEntries.move(DataEntries.WAL, data, aside);
+            LOG.info(
+                    "Moved {} to {}. It is kept there until the re-cloned standby is streaming",
+                    wal,
+                    aside);
+        } catch (IOException mountPoint) {
+            LOG.info("The old WAL is not kept: {}", mountPoint.toString());
+            DurableFiles.deleteTree(aside);
+            state.nothingAside();
+        }
+    }
+
+    private Path newLocation() {
+        return data.resolveSibling(
+                data.getFileName() + ".old-" + STAMP.format(LocalDateTime.now(ZoneOffset.UTC)));
     }
 
     /// Whether an operator has moved the old directory back, for example because there was no
@@ -94,8 +129,7 @@ public final class ReplacedDirectory {
         return attributes.fileKey() + " " + attributes.creationTime();
     }
 
-    private @org.jspecify.annotations.Nullable String whyNotMoved(long copyBytes)
-            throws IOException {
+    private @Nullable String whyNotMoved(long copyBytes) throws IOException {
         Aside kept = state.aside();
         if (kept != null && Files.exists(kept.path())) {
             return "an earlier data directory is still kept in "

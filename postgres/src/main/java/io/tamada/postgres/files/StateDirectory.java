@@ -290,6 +290,75 @@ public final class StateDirectory {
         }
     }
 
+    /// An attempt to clone from the backup repository, after which the member has not streamed yet.
+    ///
+    /// @param number counts the attempts from 1. An interrupted attempt is resumed by the next.
+    /// @param firstSegment the WAL segment that the label of the backup names.
+    public record RestoreAttempt(int number, String firstSegment) {
+
+        private static final int LIMIT = 3;
+
+        /// Whether the next clone uses pg_basebackup.
+        public boolean isLast() {
+            return number >= LIMIT;
+        }
+    }
+
+    public @Nullable RestoreAttempt restoreAttempt() throws IOException {
+        String text = DurableFiles.readOrNull(restoreAttemptFile());
+        return text == null || !text.matches("\\d \\w+\n")
+                ? null
+                : new RestoreAttempt(text.charAt(0) - '0', text.substring(2).strip());
+    }
+
+    public void restoreAttempt(@Nullable RestoreAttempt attempt) throws IOException {
+        if (attempt == null) {
+            DurableFiles.remove(restoreAttemptFile());
+        } else {
+            DurableFiles.replace(
+                    restoreAttemptFile(), attempt.number() + " " + attempt.firstSegment() + "\n");
+        }
+    }
+
+    /// Rules out another clone from the repository until this member has streamed.
+    public void endRestoreAttempts() throws IOException {
+        RestoreAttempt attempt = restoreAttempt();
+        if (attempt != null) {
+            restoreAttempt(new RestoreAttempt(RestoreAttempt.LIMIT, attempt.firstSegment()));
+        }
+    }
+
+    private Path restoreAttemptFile() {
+        return directory.resolve("restore-attempt");
+    }
+
+    /// Whether the data directory was cloned from the backup repository, and has not streamed yet.
+    public boolean isUnconfirmedRestore() {
+        return Files.exists(unconfirmedRestoreFile());
+    }
+
+    public void unconfirmedRestore(boolean isUnconfirmed) throws IOException {
+        if (isUnconfirmed) {
+            DurableFiles.replace(unconfirmedRestoreFile(), "This clone has not streamed yet.\n");
+        } else {
+            DurableFiles.remove(unconfirmedRestoreFile());
+        }
+    }
+
+    private Path unconfirmedRestoreFile() {
+        return directory.resolve("restore.unconfirmed");
+    }
+
+    /// The speed of the last large base backup in bytes per second; zero if there was none.
+    public long copyRate() throws IOException {
+        String text = DurableFiles.readOrNull(directory.resolve("copy-rate"));
+        return text != null && text.matches("\\d{1,18}\n") ? Long.parseLong(text.strip()) : 0;
+    }
+
+    public void copyRate(long bytesPerSecond) throws IOException {
+        DurableFiles.replace(directory.resolve("copy-rate"), bytesPerSecond + "\n");
+    }
+
     /// The disk for WAL of a directory that was emptied for a copy; null when there was none.
     public @Nullable Path walDisk() throws IOException {
         String text = DurableFiles.readOrNull(directory.resolve("wal-disk"));

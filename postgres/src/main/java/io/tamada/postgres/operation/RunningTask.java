@@ -6,12 +6,16 @@ import io.tamada.platform.process.Tool;
 import io.tamada.postgres.server.ProgressCounter;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import org.jspecify.annotations.Nullable;
 
 /// The operation that runs: its progress, and the way to cancel it.
 public final class RunningTask {
 
     private static final Duration PROGRESS_INTERVAL = Duration.ofMillis(500);
+    private static final Duration INTERRUPT_TIMEOUT = Duration.ofSeconds(2);
 
     private final ProgressCounter progressCounter;
     private final ServerTask.TaskKind kind;
@@ -70,5 +74,53 @@ public final class RunningTask {
             }
         }
         return started.result();
+    }
+
+    /// Waits for a tool whose output is not shown, and returns whether it has exited.
+    ///
+    /// @throws IOException after killing a tool that has made no progress for `stallTimeout`.
+    public boolean await(Tool started, Duration timeout, Duration stallTimeout)
+            throws IOException, InterruptedException {
+        running(started);
+        long end = System.nanoTime() + timeout.toNanos();
+        long progressAt = System.nanoTime();
+        long count = progressCounter.count();
+        while (!started.await(PROGRESS_INTERVAL)) {
+            progressCounter.ofTool(started.pid(), started.printedBytes());
+            long now = System.nanoTime();
+            if (progressCounter.count() != count) {
+                count = progressCounter.count();
+                progressAt = now;
+                if (now - end > 0) {
+                    return false;
+                }
+            } else if (now - progressAt > stallTimeout.toNanos()) {
+                started.kill();
+                throw new IOException(
+                        "it has made no progress for %d s".formatted(stallTimeout.toSeconds()));
+            }
+        }
+        return true;
+    }
+
+    /// Runs work that has timeouts of its own on another thread, which a cancellation interrupts.
+    public <T> T await(Callable<T> work) throws IOException, InterruptedException {
+        var result = new FutureTask<>(work);
+        Thread thread = Thread.ofPlatform().name("postgres-task-work").daemon().start(result);
+        while (!cancelled && !thread.join(PROGRESS_INTERVAL)) {
+            progressCounter.rest();
+        }
+        if (cancelled) {
+            thread.interrupt();
+            boolean _ = thread.join(INTERRUPT_TIMEOUT);
+            throw new InterruptedException();
+        }
+        try {
+            return result.get();
+        } catch (ExecutionException failure) {
+            throw failure.getCause() instanceof IOException cause
+                    ? cause
+                    : new IOException(failure.getMessage(), failure);
+        }
     }
 }

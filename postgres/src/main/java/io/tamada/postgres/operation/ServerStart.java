@@ -76,6 +76,10 @@ public final class ServerStart {
                     // A tablespace location; paths in the data directory have no leading slash.
                     "directory \"/");
 
+    /// A clone from the repository replays WAL that a base backup of the leader would not need, so
+    /// a re-clone can help whatever the error is.
+    private static final String RESTORE_FAILS = "after a clone from the backup repository, ";
+
     private final InstanceParts instance;
     private final ServerRole part;
     private final @Nullable Upstream upstream;
@@ -313,7 +317,10 @@ public final class ServerStart {
             }
             TimeUnit.MILLISECONDS.sleep(WAIT_ROUND_MILLIS);
         }
-        return new TaskResult.Failed("the server has exited: " + lastOutput());
+        return new TaskResult.Failed(
+                (instance.state().isUnconfirmedRestore() ? RESTORE_FAILS : "")
+                        + "the server has exited: "
+                        + lastOutput());
     }
 
     private static String progress(@Nullable PostmasterPid file, ServerMonitor monitor) {
@@ -363,7 +370,9 @@ public final class ServerStart {
         }
         boolean recoveryFails =
                 failed.reason().contains("startup process")
-                        && NOT_THE_DATAS_FAULT.stream().noneMatch(failed.reason()::contains);
+                        && (failed.reason().startsWith(RESTORE_FAILS)
+                                || NOT_THE_DATAS_FAULT.stream()
+                                        .noneMatch(failed.reason()::contains));
         return new RecoveryProblem(
                 recoveryFails
                         ? RecoveryProblem.ProblemKind.RECOVERY_FAILS

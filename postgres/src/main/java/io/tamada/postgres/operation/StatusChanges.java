@@ -87,12 +87,15 @@ public final class StatusChanges {
                 && status.upstream().equals(instance.configuration().upstream())) {
             MembershipMarker.remember(instance);
             instance.state().follower();
+            instance.state().restoreAttempt(null);
+            instance.state().unconfirmedRestore(false);
             instance.old().discard();
         }
     }
 
     private void rememberLeading() throws IOException {
         instance.state().noFollower();
+        instance.state().unconfirmedRestore(false);
         if (instance.state().isRestored()
                 && !instance.state().isBootstrapPending()
                 && operations.runningKind() == null) {

@@ -34,7 +34,7 @@ public final class StreamProbe implements AutoCloseable {
     static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(2);
 
     /// PostgreSQL's undefined_file: the WAL segment has been removed.
-    private static final String NO_SUCH_FILE = "58P01";
+    static final String NO_SUCH_FILE = "58P01";
 
     private final InstanceParts instance;
     private final Runnable wake;

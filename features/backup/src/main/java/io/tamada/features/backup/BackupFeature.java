@@ -3,12 +3,14 @@ package io.tamada.features.backup;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.loop.Snapshot;
+import io.tamada.features.api.CloneRepositorySource;
 import io.tamada.features.api.Diagnosis;
 import io.tamada.features.api.Feature;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.api.FeatureThreads;
 import io.tamada.features.backup.archive.ArchiveKeeper;
 import io.tamada.features.backup.catalog.RestoreTargets;
+import io.tamada.features.backup.clone.StandbyCloner;
 import io.tamada.features.backup.create.BackupOperation;
 import io.tamada.features.backup.create.BackupScheduler;
 import io.tamada.features.backup.create.DeleteOperation;
@@ -33,6 +35,7 @@ import io.tamada.features.backup.shared.UpgradeBackups;
 import io.tamada.features.backup.standby.StandbyServer;
 import io.tamada.features.operations.OperationKindSource;
 import io.tamada.features.operations.model.OperationKind;
+import io.tamada.postgres.copy.CloneRepository;
 import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.postgres.sql.SqlSession;
 import java.io.IOException;
@@ -48,7 +51,11 @@ import org.slf4j.LoggerFactory;
 /// Runs the background work of backups in an agent. An agent of a cluster without a repository
 /// starts no thread for this feature.
 final class BackupFeature
-        implements Feature, OperationKindSource, SharedRepository, UpgradeBackups {
+        implements Feature,
+                OperationKindSource,
+                SharedRepository,
+                UpgradeBackups,
+                CloneRepositorySource {
 
     private static final Logger LOG = LoggerFactory.getLogger(BackupFeature.class);
     private static final Duration CONFIGURE_INTERVAL = Duration.ofSeconds(2);
@@ -60,6 +67,7 @@ final class BackupFeature
     private final AutomaticSetup automaticSetup;
     private final BackupMeters meters;
     private final StandbyServer standbyServer;
+    private final StandbyCloner cloner;
 
     private @Nullable ClusterConfig observedConfig;
     private boolean hasThreads;
@@ -75,6 +83,7 @@ final class BackupFeature
         this.automaticSetup = new AutomaticSetup(services);
         this.standbyServer = new StandbyServer(services);
         this.meters = new BackupMeters(services, archive::status);
+        this.cloner = new StandbyCloner(services);
     }
 
     BackupServices services() {
@@ -102,6 +111,11 @@ final class BackupFeature
                 new ExpireOperation(services),
                 new ProofOperation(services),
                 new InPlaceRestoreOperation(services));
+    }
+
+    @Override
+    public CloneRepository cloneRepository() {
+        return cloner;
     }
 
     @Override

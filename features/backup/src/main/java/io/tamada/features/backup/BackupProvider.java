@@ -11,6 +11,7 @@ import io.tamada.features.api.SecretStores;
 import io.tamada.features.backup.archive.ArchiveSettings;
 import io.tamada.features.backup.catalog.RestoreTarget;
 import io.tamada.features.backup.catalog.RestoreTargets;
+import io.tamada.features.backup.clone.CloneMethod;
 import io.tamada.features.backup.command.BackupCommand;
 import io.tamada.features.backup.command.RestoreCommand;
 import io.tamada.features.backup.create.BlockBackups;
@@ -52,6 +53,7 @@ public final class BackupProvider implements FeatureProvider, RestoreTargetSynta
         all.addAll(StandbySettings.DEFINITIONS);
         all.addAll(ProofSettings.DEFINITIONS);
         all.addAll(InitialBackupSettings.DEFINITIONS);
+        all.add(CloneMethod.SETTING);
         all.add(SecretStores.SECRET_FILE);
         return all;
     }

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// @param stoppedAt the latest checkpoint, if the server is stopped for an upgrade; otherwise null.
 /// @param keptSystems the system identifiers of the data that is kept from another version.
 /// @param rehearses whether the agent can try another version with its configuration.
+/// @param copyRate the bytes per second of the member's last large base backup; 0 if unknown.
 record MemberUpgradeReport(
         List<Integer> installed,
         List<String> extensions,
@@ -22,7 +23,8 @@ record MemberUpgradeReport(
         @Nullable String system,
         @Nullable String stoppedAt,
         List<String> keptSystems,
-        boolean rehearses) {
+        boolean rehearses,
+        long copyRate) {
 
     static final String PATH = "/v1/upgrade";
 }

@@ -7,6 +7,7 @@ import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberState;
 import io.tamada.core.slot.SlotName;
 import io.tamada.features.api.Diagnosis;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -27,6 +28,14 @@ record UpgradeFindings(
     private static final int FIRST_THAT_MIGRATES_SLOTS = 17;
 
     private static final int MAX_TEXT_LENGTH = 700;
+
+    /// The bytes per second that a link of 1 Gbit/s carries.
+    private static final long ASSUMED_COPY_RATE = 112L << 20;
+
+    /// The time that a re-clone takes in addition to the copy.
+    private static final Duration STANDBY_START_TIME = Duration.ofSeconds(10);
+
+    private static final Duration LONG_WITHOUT_STANDBY = Duration.ofMinutes(10);
 
     void addTo(Diagnosis diagnosis) {
         if (major <= source.major()) {
@@ -50,6 +59,39 @@ record UpgradeFindings(
         subscriptions(diagnosis);
         omittedByDump(diagnosis);
         clients(diagnosis);
+        withoutStandby(diagnosis);
+    }
+
+    /// The repository has no backup of the new version yet, so all standbys copy the primary at the
+    /// same time, and share its disk and its network link.
+    private void withoutStandby(Diagnosis diagnosis) {
+        long standbys = reports.size() - 1L;
+        if (standbys < 1) {
+            return;
+        }
+        long measured =
+                reports.values().stream().mapToLong(MemberUpgradeReport::copyRate).max().orElse(0);
+        long rate = measured > 0 ? measured : ASSUMED_COPY_RATE;
+        Duration estimate = STANDBY_START_TIME.plusSeconds(source.bytes() * standbys / rate);
+        String text =
+                "the cluster will have no standby for about %s, while %s %s at %s/s (%s)"
+                        .formatted(
+                                ReadableUnits.duration(estimate),
+                                standbys == 1 ? "one standby copies" : standbys + " standbys copy",
+                                ReadableUnits.bytes(source.bytes())
+                                        + (standbys == 1 ? "" : " each"),
+                                ReadableUnits.bytes(rate / standbys),
+                                measured > 0
+                                        ? "derived from an earlier clone"
+                                        : "assuming a link of 1 Gbit/s");
+        if (estimate.compareTo(LONG_WITHOUT_STANDBY) < 0) {
+            diagnosis.ok("standbys", text);
+        } else {
+            diagnosis.warn(
+                    "standbys",
+                    text,
+                    "it cannot fail over during that time; an upgrade by changeover avoids this");
+        }
     }
 
     private void members(Diagnosis diagnosis) {

@@ -12,6 +12,7 @@ import io.tamada.features.api.StoppedServer;
 import io.tamada.features.backup.shared.UpgradeBackups;
 import io.tamada.features.operations.OperationsFeature;
 import io.tamada.features.operations.model.DurableOperation;
+import io.tamada.postgres.files.StateDirectory;
 import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.postgres.settings.PostgresBinDirectory;
 import io.tamada.postgres.sql.SqlFailure;
@@ -144,7 +145,8 @@ record UpgradeSite(FeatureContext context) {
                 control == null ? null : control.system().value(),
                 stopped == null ? null : stopped.checkpoint().toString(),
                 directory().keptSystems(),
-                /* rehearses= */ true);
+                /* rehearses= */ true,
+                new StateDirectory(context.stateDirectory()).copyRate());
     }
 
     /// Returns the reports of the members that have responded with one, by name.

@@ -78,7 +78,8 @@ record ModelUpgradeEffects(UpgradeModel model, ModelNode self) implements Upgrad
                                 node.kept == null
                                         ? List.of()
                                         : List.of(UpgradeModel.system(node.kept.major()).value()),
-                                !node.isEarlierRelease));
+                                !node.isEarlierRelease,
+                                0));
             }
         }
         return reports;

@@ -29,6 +29,11 @@ class UpgradeFindingsTest {
     private static final MemberUpgradeReport READY = report(17, "ltree", 2 * SIZE);
 
     private static MemberUpgradeReport report(int installed, String extension, long freeBytes) {
+        return report(installed, extension, freeBytes, 0);
+    }
+
+    private static MemberUpgradeReport report(
+            int installed, String extension, long freeBytes, long copyRate) {
         return new MemberUpgradeReport(
                 List.of(15, installed),
                 List.of(extension),
@@ -38,7 +43,8 @@ class UpgradeFindingsTest {
                 "1",
                 null,
                 List.of(),
-                /* rehearses= */ true);
+                /* rehearses= */ true,
+                copyRate);
     }
 
     private static Member member(String name, MemberRole role, MemberState state) {
@@ -101,6 +107,16 @@ class UpgradeFindingsTest {
                         of(READY, READY, slot("db2", "active")),
                         0,
                         "db2 can keep the old version"),
+                argumentSet(
+                        "unknown speed of a clone",
+                        of(READY, READY),
+                        0,
+                        "no standby for about 10 s, while one standby copies 977 kB at 112 MB/s (assuming"),
+                argumentSet(
+                        "slow clone",
+                        of(READY, report(17, "ltree", 2 * SIZE, 1000)),
+                        0,
+                        "WARN  standbys: the cluster will have no standby for about 16 min"),
                 argumentSet(
                         "no response",
                         of(READY, null),

@@ -205,14 +205,14 @@ public final class PgBackRest {
         return run(SHORT_TIMEOUT, "repo-ls", directory).lines().toList();
     }
 
+    /// Starts a command without the [WriteGuard]. The calling thread must wait for it.
+    public Tool start(List<String> arguments, Path output) throws IOException {
+        return Tool.start(commandLine(commandPrefix(), arguments), environment(), workDirectory, output);
+    }
+
     int launch(List<String> arguments, Path output, Duration timeout)
             throws BackupException, IOException, InterruptedException {
-        Tool tool =
-                Tool.start(
-                        commandLine(commandPrefix(), arguments),
-                        environment(),
-                        workDirectory,
-                        output);
+        Tool tool = start(arguments, output);
         try {
             if (!tool.await(timeout)) {
                 throw new BackupException(

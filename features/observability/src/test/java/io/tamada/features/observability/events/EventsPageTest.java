@@ -165,6 +165,8 @@ class EventsPageTest {
                             .formatted(LASTING_SECONDS);
             case NODE_RECOVERED -> "A member that was reported as unhealthy is healthy again.";
             case REPLICA_ADDED -> "A new member has joined the cluster and is streaming.";
+            case CLONE_STARTED ->
+                    "A member of a cluster with backups is being cloned. The text says [which method is used](../concepts/rejoin.md#where-the-copy-comes-from), and why.";
             case REPLICA_REMOVED ->
                     "A member has [left the cluster](../how-to/nodes.md), or has been absent for %d minutes."
                             .formatted(ClusterChangeDetector.REMOVED_AFTER.toMinutes());

@@ -1,0 +1,4 @@
+@NullMarked
+package io.tamada.features.backup.clone;
+
+import org.jspecify.annotations.NullMarked;
