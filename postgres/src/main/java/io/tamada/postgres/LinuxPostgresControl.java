@@ -283,7 +283,8 @@ public final class LinuxPostgresControl implements PostgresControl, AutoCloseabl
                         : streams.problem(),
                 streams.remote(),
                 leader.lastResponse(),
-                instance.monitor().applyDelay().value());
+                instance.monitor().applyDelay().value(),
+ instance.directory().isUnconfirmedRestore());
     }
 
     @Override

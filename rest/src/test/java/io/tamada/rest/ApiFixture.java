@@ -1,5 +1,6 @@
 package io.tamada.rest;
 
+import io.tamada.core.postgres.RecoveryProgress;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterStatus;
 import io.tamada.core.cluster.ClusterView;
@@ -131,6 +132,7 @@ public final class ApiFixture implements TimeSource {
     public Lsn received = LEADER_LSN;
     public boolean streaming = true;
     public boolean replaysOwn;
+    public RecoveryProgress recovery = RecoveryProgress.UNKNOWN;
     public Storage storage = Storage.UNPROBED;
 
     /// The instance as the loop saw it last.
@@ -184,7 +186,7 @@ public final class ApiFixture implements TimeSource {
                         config(),
                         timing(),
                         new LeaderLease.Unknown(),
-                        new LocalPostgres(directory, process, new ServerTask.None(), storage),
+                        new LocalPostgres(directory, process, new ServerTask.None(), storage, recovery),
                         fencing,
                         new Decision(
                                 RuleId.FOLLOWING, "node-b leads", List.of(), Duration.ofSeconds(1)),

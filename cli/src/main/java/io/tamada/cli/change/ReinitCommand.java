@@ -49,7 +49,8 @@ public final class ReinitCommand extends ControlCommand {
 
     @Option(
             names = {"--from-leader"},
-            description = "Clone from the leader, and not from the backup repository or a member with the clonefrom tag.")
+            description =
+                    "Clone from the leader, and not from the backup repository or a member with the clonefrom tag.")
     private boolean fromLeader;
 
     @Option(

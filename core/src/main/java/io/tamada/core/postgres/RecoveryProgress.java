@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 ///     been asked since it matters.
 /// @param leader what the leader's server has said of its timeline; null when it was not asked.
 /// @param applyDelay the last known value of `recovery_min_apply_delay`, wherever it is set.
+/// @param isOutdatedClone whether the data was cloned from a backup, and has not streamed since.
 public record RecoveryProgress(
         long progressCounter,
         boolean hasLed,
@@ -25,7 +26,20 @@ public record RecoveryProgress(
         @Nullable RecoveryProblem problem,
         @Nullable RemotePrimary remote,
         @Nullable TimelineResponse leader,
-        Duration applyDelay) {
+        Duration applyDelay,
+        boolean isOutdatedClone) {
+
+    /// Of an instance that was not cloned from a backup.
+    public RecoveryProgress(
+            long progressCounter,
+            boolean hasLed,
+            boolean restores,
+            @Nullable RecoveryProblem problem,
+            @Nullable RemotePrimary remote,
+            @Nullable TimelineResponse leader,
+            Duration applyDelay) {
+        this(progressCounter, hasLed, restores, problem, remote, leader, applyDelay, false);
+    }
 
     /// Of an instance whose leader was not asked for its timeline.
     public RecoveryProgress(

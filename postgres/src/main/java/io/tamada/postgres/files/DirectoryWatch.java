@@ -58,6 +58,7 @@ public final class DirectoryWatch {
 
     private volatile DataDirectory latest = new DataDirectory.Unusable("not inspected yet");
     private volatile boolean follower;
+    private volatile boolean unconfirmedRestore;
     private volatile SortedMap<String, Integer> standbyMinimums = new TreeMap<>();
     private volatile @Nullable String checkpointSegment;
     private ControlFile.@Nullable ControlFileResult control;
@@ -119,6 +120,11 @@ public final class DirectoryWatch {
     /// Whether the directory is known to be a follower's.
     public boolean isFollower() {
         return follower;
+    }
+
+    /// The cached value of [StateDirectory#isUnconfirmedRestore].
+    public boolean isUnconfirmedRestore() {
+        return unconfirmedRestore;
     }
 
     /// The lowest parameter values that a standby may have, from the control file.
@@ -214,6 +220,7 @@ public final class DirectoryWatch {
 
     private DataDirectory inspect(Freshness freshness) throws IOException, InterruptedException {
         follower = state.isFollower();
+        unconfirmedRestore = state.isUnconfirmedRestore();
         Mark mark = state.marked();
         if (mark == Mark.CLONE && ReplacedDirectory.isBack(settings.dataDirectory(), state)) {
             LOG.warn(

@@ -126,6 +126,12 @@ public final class HealthRules {
         if (facts.tags().noLoadBalance()) {
             return HealthVerdict.NO_LOAD_BALANCE;
         }
+        Snapshot snapshot = facts.snapshot();
+        if (snapshot != null
+                && snapshot.postgres().recoveryProgress().isOutdatedClone()
+                && !status.streaming()) {
+            return HealthVerdict.NOT_STREAMING;
+        }
         if (parameters.maximumLagBytes().isPresent()) {
             HealthVerdict lag =
                     lag(
@@ -137,7 +143,6 @@ public final class HealthRules {
                 return lag;
             }
         }
-        Snapshot snapshot = facts.snapshot();
         String wanted = parameters.replicationState();
         if (wanted != null
                 && !wanted.equals(

@@ -2,6 +2,7 @@ package io.tamada.rest.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.core.postgres.RecoveryProgress;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.cluster.SynchronousMode;
 import io.tamada.core.cluster.TakeoverState;
@@ -276,6 +277,20 @@ class HealthRulesTest {
         assertThat(judge(HealthCheck.REPLICA, Map.of("lag", "1MB")))
                 .isEqualTo(HealthVerdict.NO_CLUSTER_VIEW);
         assertThat(judge(HealthCheck.READINESS)).isEqualTo(HealthVerdict.NO_CLUSTER_VIEW);
+    }
+
+    @Test
+    void aCloneFromABackupServesNoReadsUntilItStreams() {
+        world.streaming = false;
+        world.standby();
+        assertThat(judge(HealthCheck.REPLICA)).isEqualTo(HealthVerdict.HEALTHY);
+        world.recovery = new RecoveryProgress(0, false, false, null, null, null, Duration.ZERO, true);
+        world.standby();
+        assertThat(judge(HealthCheck.REPLICA)).isEqualTo(HealthVerdict.NOT_STREAMING);
+        assertThat(judge(HealthCheck.READ_ONLY)).isEqualTo(HealthVerdict.NOT_STREAMING);
+        world.streaming = true;
+        world.standby();
+        assertThat(judge(HealthCheck.REPLICA)).isEqualTo(HealthVerdict.HEALTHY);
     }
 
     @Test
