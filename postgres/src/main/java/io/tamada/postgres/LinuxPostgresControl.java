@@ -284,7 +284,7 @@ public final class LinuxPostgresControl implements PostgresControl, AutoCloseabl
                 streams.remote(),
                 leader.lastResponse(),
                 instance.monitor().applyDelay().value(),
- instance.directory().isUnconfirmedRestore());
+                instance.directory().isUnconfirmedRestore());
     }
 
     @Override

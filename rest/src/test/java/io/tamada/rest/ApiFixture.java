@@ -1,6 +1,5 @@
 package io.tamada.rest;
 
-import io.tamada.core.postgres.RecoveryProgress;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterStatus;
 import io.tamada.core.cluster.ClusterView;
@@ -37,6 +36,7 @@ import io.tamada.core.port.TimeSource;
 import io.tamada.core.postgres.DataDirectory;
 import io.tamada.core.postgres.LocalPostgres;
 import io.tamada.core.postgres.ProbeResultHolder;
+import io.tamada.core.postgres.RecoveryProgress;
 import io.tamada.core.postgres.ServerProcess;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.postgres.ServerStatus.ReplicationConnection;
@@ -186,7 +186,8 @@ public final class ApiFixture implements TimeSource {
                         config(),
                         timing(),
                         new LeaderLease.Unknown(),
-                        new LocalPostgres(directory, process, new ServerTask.None(), storage, recovery),
+                        new LocalPostgres(
+                                directory, process, new ServerTask.None(), storage, recovery),
                         fencing,
                         new Decision(
                                 RuleId.FOLLOWING, "node-b leads", List.of(), Duration.ofSeconds(1)),

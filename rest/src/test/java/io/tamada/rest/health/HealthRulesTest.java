@@ -2,7 +2,6 @@ package io.tamada.rest.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.core.postgres.RecoveryProgress;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.cluster.SynchronousMode;
 import io.tamada.core.cluster.TakeoverState;
@@ -14,6 +13,7 @@ import io.tamada.core.postgres.ClientAccess;
 import io.tamada.core.postgres.ClientAdmission;
 import io.tamada.core.postgres.LoginFailure;
 import io.tamada.core.postgres.ProbeResultHolder.ProbeReading;
+import io.tamada.core.postgres.RecoveryProgress;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.postgres.Storage;
 import io.tamada.core.time.Monotonic;
@@ -284,7 +284,8 @@ class HealthRulesTest {
         world.streaming = false;
         world.standby();
         assertThat(judge(HealthCheck.REPLICA)).isEqualTo(HealthVerdict.HEALTHY);
-        world.recovery = new RecoveryProgress(0, false, false, null, null, null, Duration.ZERO, true);
+        world.recovery =
+                new RecoveryProgress(0, false, false, null, null, null, Duration.ZERO, true);
         world.standby();
         assertThat(judge(HealthCheck.REPLICA)).isEqualTo(HealthVerdict.NOT_STREAMING);
         assertThat(judge(HealthCheck.READ_ONLY)).isEqualTo(HealthVerdict.NOT_STREAMING);

@@ -207,7 +207,8 @@ public final class PgBackRest {
 
     /// Starts a command without the [WriteGuard]. The calling thread must wait for it.
     public Tool start(List<String> arguments, Path output) throws IOException {
-        return Tool.start(commandLine(commandPrefix(), arguments), environment(), workDirectory, output);
+        return Tool.start(
+                commandLine(commandPrefix(), arguments), environment(), workDirectory, output);
     }
 
     int launch(List<String> arguments, Path output, Duration timeout)
