@@ -45,6 +45,7 @@ final class CloneSpeed {
         line.addAll(
                 List.of("unshare", "--net", "sh", "-c", "ip link set lo up && exec \"$@\"", "-"));
         line.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        line.add("--enable-native-access=ALL-UNNAMED");
         System.getProperties().stringPropertyNames().stream()
                 .filter(name -> name.startsWith("tamada."))
                 .forEach(name -> line.add("-D" + name + "=" + System.getProperty(name)));
@@ -66,8 +67,10 @@ final class CloneSpeed {
                 .isNotEqualTo(Files.readSymbolicLink(Path.of("/proc/" + parent + "/ns/net")));
         try (TestCluster cluster = TestCluster.planned(BackedUpCluster.plan(1), "bench")) {
             var speed = new CloneSpeed(BackedUpCluster.start(cluster));
-            speed.fill(Double.parseDouble(arguments[0]));
-            speed.measure();
+            double gigabytes = Double.parseDouble(arguments[0]);
+            speed.fill(gigabytes);
+            // A small database is cloned from the repository only on request.
+            speed.measure(gigabytes < 1 ? "repository" : "auto");
         }
     }
 
@@ -93,14 +96,14 @@ final class CloneSpeed {
         sql("CHECKPOINT");
     }
 
-    private void measure() {
+    private void measure(String method) {
         System.out.println(
                 "database: "
                         + Sql.peek(
                                 primary.postgresPort(),
                                 "SELECT pg_size_pretty(pg_database_size('postgres'))"));
         shell("tc qdisc add dev lo root tbf rate 1gbit burst 1mb latency 20ms");
-        double repository = reclone("repository");
+        double repository = reclone(method);
         assertThat(standby.agent().output())
                 .contains("with a delta restore", "Created the standby from the backup");
         double baseBackup = reclone("basebackup");

@@ -70,12 +70,12 @@ class RepositoryCloneTest {
         Sql.execute(primary.postgresPort(), command);
     }
 
-    private String shell(String script, Object... arguments) {
+    private String shell(String script) {
         return Launched.run(
                 Launched.As.POSTGRES,
                 cluster.directory(),
                 TIMEOUT,
-                List.of("sh", "-ec", script.formatted(arguments)));
+                List.of("sh", "-ec", script));
     }
 
     /// Changes one table, and makes the primary remove the WAL of that change once it is archived.
@@ -136,7 +136,7 @@ class RepositoryCloneTest {
 
     /// Returns a file of the first backup that every restore reads.
     private Path bundle() {
-        return Path.of(shell("ls -d %s/backup/*/*F/bundle/* | head -1", backups.files()).strip());
+        return Path.of(shell("ls -d %s/backup/*/*F/bundle/* | head -1".formatted(backups.files())).strip());
     }
 
     private void addStandby(String name, String basebackupOptions) {
@@ -156,7 +156,7 @@ class RepositoryCloneTest {
             throws SQLException, IOException {
         start(2);
         Path obsolete = primary.dataDirectory().resolve("obsolete.conf");
-        shell("touch %s", obsolete);
+        shell("touch %s".formatted(obsolete));
         backups.withDirectory();
         reinit("--from-leader");
         awaitClone();
@@ -172,10 +172,10 @@ class RepositoryCloneTest {
         String unchanged = Sql.peek(primary.postgresPort(), "SELECT pg_relation_filepath('t2')");
         // The second link keeps the number of the inode from being used again.
         Path link = Files.createLink(state("t2"), standby.dataDirectory().resolve(unchanged));
-        shell("cd %s; chmod 000 %s", primary.dataDirectory(), tables);
+        shell("cd %s; chmod 000 %s".formatted(primary.dataDirectory(), tables));
         reinit();
         awaitLog("clone has succeeded");
-        shell("cd %s; chmod 600 %s", primary.dataDirectory(), tables);
+        shell("cd %s; chmod 600 %s".formatted(primary.dataDirectory(), tables));
         awaitStreaming();
 
         assertThat(newLog()).contains(DELTA, RESTORED).doesNotContain(BASE_BACKUP);
@@ -185,7 +185,7 @@ class RepositoryCloneTest {
         awaitLog("Removed the old data directory");
         Await.until("the event", TIMEOUT, () -> backups.events().contains(DELTA), backups::events);
 
-        shell("rm %s/backup/*/*F/bundle/*", backups.files());
+        shell("rm %s/backup/*/*F/bundle/*".formatted(backups.files()));
         reinit();
         awaitClone();
         assertThat(newLog()).contains(BASE_BACKUP + "the restore of the backup");
@@ -199,7 +199,7 @@ class RepositoryCloneTest {
         changeOneTable();
         Path bundle = bundle();
         // A process that opens a named pipe waits for a writer.
-        shell("mv %1$s %1$s.kept; mkfifo %1$s", bundle);
+        shell("mv %1$s %1$s.kept; mkfifo %1$s".formatted(bundle));
         reinit();
         Path manifest = standby.dataDirectory().resolve("backup.manifest");
         Await.until("the restore", TIMEOUT, () -> Files.exists(manifest), this::newLog);
@@ -207,14 +207,14 @@ class RepositoryCloneTest {
         assertThat(standby.dataDirectory().resolve("global/pg_control")).doesNotExist();
         assertThat(state("clone.unfinished")).exists();
 
-        shell("mv %1$s.kept %1$s", bundle);
+        shell("mv %1$s.kept %1$s".formatted(bundle));
         standby.start();
         logOffset = 0;
         awaitLog(RESTORED);
         awaitStreaming();
         assertThat(newLog()).contains(DELTA).doesNotContain(BASE_BACKUP);
 
-        shell("rm %1$s; mkfifo %1$s", bundle);
+        shell("rm %1$s; mkfifo %1$s".formatted(bundle));
         reinit();
         awaitClone();
         assertThat(newLog()).contains(BASE_BACKUP, "no progress for 20 s");
@@ -226,7 +226,7 @@ class RepositoryCloneTest {
         start(1);
         Path space = cluster.directory().resolve("space");
         Path own = cluster.directory().resolve("own");
-        shell("mkdir %s %s", space, own);
+        shell("mkdir %s %s".formatted(space, own));
         sql("CREATE TABLESPACE space LOCATION '%s'".formatted(space));
         sql("ALTER TABLE t1 SET TABLESPACE space");
         backups.withDirectory();
@@ -251,7 +251,7 @@ class RepositoryCloneTest {
         reinit();
         awaitClone();
         assertThat(newLog()).contains(DELTA, RESTORED);
-        assertThat(shell("cd %s; readlink pg_wal pg_tblspc/*", standby.dataDirectory()).lines())
+        assertThat(shell("cd %s; readlink pg_wal pg_tblspc/*".formatted(standby.dataDirectory())).lines())
                 .containsExactly(own + "/wal", own + "/third");
 
         // Without a mapping, a restore would overwrite the primary's tablespace.
@@ -266,10 +266,10 @@ class RepositoryCloneTest {
         start(1);
         backups.withDirectory();
         Path space = cluster.directory().resolve("space");
-        shell("mkdir %s", space);
+        shell("mkdir %s".formatted(space));
         sql("CREATE TABLESPACE space LOCATION '%s'".formatted(space));
         sql("DROP TABLESPACE space");
-        shell("rmdir %s", space);
+        shell("rmdir %s".formatted(space));
         changeOneTable();
         addStandby("second", "{checkpoint: fast}");
         awaitLog(RESTORED);
