@@ -72,10 +72,7 @@ class RepositoryCloneTest {
 
     private String shell(String script) {
         return Launched.run(
-                Launched.As.POSTGRES,
-                cluster.directory(),
-                TIMEOUT,
-                List.of("sh", "-ec", script));
+                Launched.As.POSTGRES, cluster.directory(), TIMEOUT, List.of("sh", "-ec", script));
     }
 
     /// Changes one table, and makes the primary remove the WAL of that change once it is archived.
@@ -136,7 +133,9 @@ class RepositoryCloneTest {
 
     /// Returns a file of the first backup that every restore reads.
     private Path bundle() {
-        return Path.of(shell("ls -d %s/backup/*/*F/bundle/* | head -1".formatted(backups.files())).strip());
+        return Path.of(
+                shell("ls -d %s/backup/*/*F/bundle/* | head -1".formatted(backups.files()))
+                        .strip());
     }
 
     private void addStandby(String name, String basebackupOptions) {
@@ -251,7 +250,11 @@ class RepositoryCloneTest {
         reinit();
         awaitClone();
         assertThat(newLog()).contains(DELTA, RESTORED);
-        assertThat(shell("cd %s; readlink pg_wal pg_tblspc/*".formatted(standby.dataDirectory())).lines())
+        assertThat(
+                        shell(
+                                        "cd %s; readlink pg_wal pg_tblspc/*"
+                                                .formatted(standby.dataDirectory()))
+                                .lines())
                 .containsExactly(own + "/wal", own + "/third");
 
         // Without a mapping, a restore would overwrite the primary's tablespace.
