@@ -8,7 +8,7 @@ import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.process.CleanEnvironment;
 import io.tamada.platform.process.Tool;
 import io.tamada.postgres.config.ConnInfo;
-import io.tamada.postgres.copy.RepositoryClone.RestorePlan;
+import io.tamada.postgres.copy.RepositoryClone.PlannedRestore;
 import io.tamada.postgres.files.DataFiles;
 import io.tamada.postgres.files.DirectoryWatch.Freshness;
 import io.tamada.postgres.files.StateDirectory;
@@ -142,7 +142,7 @@ public final class BaseBackup {
             return new TaskResult.Failed(refused);
         }
         RepositoryClone restore = methods.isEmpty() ? repositoryClone(operation) : null;
-        RestorePlan plan =
+        PlannedRestore plan =
                 restore == null ? null : restore.plan(directory, ownRemains, this::sourceBytes);
         // The choice can have taken a while.
         refused = restore == null ? null : checkSource(ownRemains ? NO_DATA : directory);
@@ -195,7 +195,7 @@ public final class BaseBackup {
 
     /// @return null if the directory is empty again, and pg_basebackup is to be used instead.
     private @Nullable TaskResult restore(
-            RunningTask operation, RepositoryClone restore, RestorePlan plan)
+            RunningTask operation, RepositoryClone restore, PlannedRestore plan)
             throws IOException, InterruptedException {
         String failure = restore.fill(plan, this::reserveSlot);
         if (operation.isCancelled()) {

@@ -56,7 +56,8 @@ final class RepositoryClone {
     /// What was decided before the data directory is changed.
     ///
     /// @param isPrefix whether the old data has nothing that the upstream lacks.
-    record RestorePlan(ChosenBackup backup, CloneFacts facts, CloneLinks links, boolean isPrefix) {}
+    record PlannedRestore(
+            ChosenBackup backup, CloneFacts facts, CloneLinks links, boolean isPrefix) {}
 
     private interface RemoteWork<T> {
         T run(Connection connection) throws SQLException, IOException;
@@ -89,7 +90,7 @@ final class RepositoryClone {
     ///
     /// @param ownRemains whether the directory contains an interrupted clone.
     /// @return null if pg_basebackup is to be used.
-    @Nullable RestorePlan plan(
+    @Nullable PlannedRestore plan(
             DataDirectory directory, boolean ownRemains, Supplier<Long> databaseBytes)
             throws InterruptedException {
         try {
@@ -115,7 +116,7 @@ final class RepositoryClone {
                 announceBaseBackup(choice.reason());
                 return null;
             }
-            RestorePlan plan = verify(backup, facts, directory);
+            PlannedRestore plan = verify(backup, facts, directory);
             repository.announce(
                     "%s is cloned from the backup %s in the repository%s, because %s."
                             .formatted(
@@ -152,7 +153,7 @@ final class RepositoryClone {
                 Files.getFileStore(disk).getUsableSpace());
     }
 
-    private RestorePlan verify(ChosenBackup backup, CloneFacts facts, DataDirectory directory)
+    private PlannedRestore verify(ChosenBackup backup, CloneFacts facts, DataDirectory directory)
             throws IOException {
         UpstreamWal wal = facts.upstream();
         requireContinuation(wal, backup.archiveEnd());
@@ -168,7 +169,7 @@ final class RepositoryClone {
                         && directory instanceof DataDirectory.Ready ready
                         && RewindCheck.ofStopped(ready, wal.timeline(), wal.history())
                                 == RewindCheck.ON_LINE;
-        return new RestorePlan(backup, facts, CloneLinks.of(instance, tablespaces), isPrefix);
+        return new PlannedRestore(backup, facts, CloneLinks.of(instance, tablespaces), isPrefix);
     }
 
     private void requireContinuation(UpstreamWal wal, ArchiveEnd end) throws IOException {
@@ -182,7 +183,7 @@ final class RepositoryClone {
     /// Makes the old data directory the basis of a delta restore. Data that may be unique is moved
     /// aside if pg_basebackup would have kept it, and its tables are copied back. Of other data,
     /// only the WAL is kept, because the repository has everything else.
-    void reuseOldFiles(RestorePlan plan) throws IOException, InterruptedException {
+    void reuseOldFiles(PlannedRestore plan) throws IOException, InterruptedException {
         Path aside =
                 plan.isPrefix() ? null : instance.old().moveAside(plan.facts().databaseBytes());
         instance.state().mark(Mark.CLONE);
@@ -209,7 +210,7 @@ final class RepositoryClone {
     ///
     /// @param reserveSlot reserves the slot again, and returns why that was refused, or null.
     /// @return why the directory was not filled, or null.
-    @Nullable String fill(RestorePlan plan, Supplier<@Nullable String> reserveSlot)
+    @Nullable String fill(PlannedRestore plan, Supplier<@Nullable String> reserveSlot)
             throws IOException, InterruptedException {
         RestoreAttempt earlier = instance.state().restoreAttempt();
         invalidate();
@@ -243,7 +244,7 @@ final class RepositoryClone {
         }
     }
 
-    private void restoreFiles(RestorePlan plan, Supplier<@Nullable String> reserveSlot)
+    private void restoreFiles(PlannedRestore plan, Supplier<@Nullable String> reserveSlot)
             throws IOException, InterruptedException {
         ChosenBackup backup = plan.backup();
         operation.progress("restoring the backup " + backup.label());
@@ -266,7 +267,7 @@ final class RepositoryClone {
         }
     }
 
-    private void addWal(RestorePlan plan) throws IOException, InterruptedException {
+    private void addWal(PlannedRestore plan) throws IOException, InterruptedException {
         operation.progress("fetching WAL from the backup repository");
         Path wal = data.resolve(DataEntries.WAL);
         Files.createDirectories(wal.resolve("archive_status"), DurableFiles.PRIVATE_DIRECTORY);
