@@ -139,7 +139,7 @@ async function checkFailover() {
   assert.ok(await page.getByRole("button", { name: "Switch over" }).isDisabled());
   for (const view of ["metrics", "health", "queries", "databases", "backups", "scale", "settings"]) {
     await visit(view);
-    await page.getByText("Loading…").waitFor({ state: "detached" });
+    await page.getByText("Loading…").first().waitFor({ state: "detached" });
     await see(page, FAILING_OVER.sentence);
     await look(page, `failover-${view}`);
   }
