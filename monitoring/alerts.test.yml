@@ -763,10 +763,10 @@ tests:
 
   - interval: 1m
     input_series:
-      - {series: 'tamada_health_check_failing{scope="s",name="a"}', values: 0+0x370}
-      - {series: 'tamada_health_unchecked_databases{scope="s",name="a"}', values: 3+0x370}
+      - {series: 'tamada_health_check_failing{scope="s",name="a"}', values: 0+0x730}
+      - {series: 'tamada_health_unchecked_databases{scope="s",name="a"}', values: 3+0x730}
     alert_rule_test:
-      - eval_time: 365m
+      - eval_time: 725m
         alertname: HealthChecksIncomplete
         exp_alerts:
           - exp_labels: {severity: warning, scope: s, name: a}
@@ -775,9 +775,9 @@ tests:
               runbook_url: monitoring/runbooks/HealthChecksIncomplete.md
   - interval: 1m
     input_series:
-      - {series: 'tamada_health_check_failing{scope="s",name="a"}', values: 0+0x370}
-      - {series: 'tamada_health_unchecked_databases{scope="s",name="a"}', values: 3x200 0x200}
-    alert_rule_test: [{eval_time: 365m, alertname: HealthChecksIncomplete, exp_alerts: []}]
+      - {series: 'tamada_health_check_failing{scope="s",name="a"}', values: 0+0x730}
+      - {series: 'tamada_health_unchecked_databases{scope="s",name="a"}', values: 3x500 0x230}
+    alert_rule_test: [{eval_time: 725m, alertname: HealthChecksIncomplete, exp_alerts: []}]
 
   - interval: 1m
     input_series:

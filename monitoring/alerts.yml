@@ -298,7 +298,7 @@ groups:
           runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/etcdMemberBehind.md'
       - alert: HealthChecksIncomplete
         expr: tamada_health_check_failing == 1 or tamada_health_unchecked_databases > 0
-        for: 6h
+        for: 12h
         labels: {severity: warning}
         annotations:
           summary: "The health checks on {{ $labels.name }} are incomplete"

@@ -17,12 +17,16 @@ import java.util.stream.Stream;
 /// Measures the processor time of the health checks on an idle primary with many databases. It
 /// reads the kernel's counters, so other load on the machine has little effect.
 ///
-/// The result is an upper bound. For the agent, it counts the feature's thread and every thread
-/// that has exited. For the server, it counts the postmaster and every process that has exited.
+/// The result is the difference between a period with the checks and one without them. To reduce
+/// noise, it counts only where the checks run: the feature's thread, the agent's threads that have
+/// exited, the postmaster, and its processes that have exited.
 final class HealthCheckCost {
 
     private static final Duration WARM_UP = Duration.ofSeconds(70);
-    private static final int MINUTES = 3;
+
+    /// A multiple of the interval of the checks.
+    private static final int MINUTES = 4;
+
     private static final int SEQUENCES = 20;
     private static final long MILLIS_PER_TICK = 10;
 
@@ -30,6 +34,9 @@ final class HealthCheckCost {
     ///
     /// @param otherThreads the agent's running threads that do not belong to the feature, by ID.
     private record ProcessorTimes(long agent, Map<String, Double> otherThreads, long server) {}
+
+    /// Each time is in milliseconds per minute.
+    private record CostPerMinute(double agent, double server, double restOfAgent) {}
 
     private HealthCheckCost() {}
 
@@ -66,35 +73,50 @@ final class HealthCheckCost {
             Await.pause(WARM_UP);
 
             double uncheckedBefore = Double.parseDouble(nodes.run(unchecked).output());
-            ProcessorTimes before = read(agent, postmaster);
-            Await.pause(Duration.ofMinutes(MINUTES));
-            ProcessorTimes after = read(agent, postmaster);
+            CostPerMinute on = measure(agent, postmaster, MINUTES);
             double checked = uncheckedBefore - Double.parseDouble(nodes.run(unchecked).output());
+            var _ =
+                    nodes.run(
+                            "tamada -c db1.yml config edit --force -s tamada.health.enabled=false");
+            Await.pause(Duration.ofSeconds(10));
+            CostPerMinute off = measure(agent, postmaster, MINUTES / 2);
 
-            double others =
-                    after.otherThreads().entrySet().stream()
-                                    .mapToDouble(
-                                            it ->
-                                                    it.getValue()
-                                                            - before.otherThreads()
-                                                                    .getOrDefault(it.getKey(), 0.0))
-                                    .sum()
-                            / MINUTES;
-            double ofAgent = (double) (after.agent() - before.agent()) / MINUTES - others;
-            double ofServer = (double) (after.server() - before.server()) / MINUTES;
+            double ofAgent = on.agent() - off.agent();
+            double ofServer = on.server() - off.server();
             System.out.printf(
                     Locale.ROOT,
-                    "health checks with %d databases of %d sequences, per minute: %.1f databases checked; agent %.0f ms + server %.0f ms = %.0f ms (target: at most 100 ms), which is %.2f times the rest of the idle agent%n",
+                    "health checks with %d databases of %d sequences, per minute: %.1f databases checked; agent %.0f ms + server %.0f ms = %.0f ms (target: at most 100 ms), which is %.2f times the cost of the idle agent without them%n  with: %s%n  without: %s%n",
                     databases,
                     SEQUENCES,
                     checked / MINUTES,
                     ofAgent,
                     ofServer,
                     ofAgent + ofServer,
-                    (ofAgent + ofServer) / others);
+                    (ofAgent + ofServer) / (off.agent() + off.server() + off.restOfAgent()),
+                    on,
+                    off);
         } catch (IOException | SQLException failure) {
             throw new IllegalStateException(failure);
         }
+    }
+
+    private static CostPerMinute measure(long agent, long postmaster, int minutes)
+            throws IOException {
+        ProcessorTimes before = read(agent, postmaster);
+        Await.pause(Duration.ofMinutes(minutes));
+        ProcessorTimes after = read(agent, postmaster);
+        double others =
+                after.otherThreads().entrySet().stream()
+                        .mapToDouble(
+                                it ->
+                                        it.getValue()
+                                                - before.otherThreads()
+                                                        .getOrDefault(it.getKey(), 0.0))
+                        .sum();
+        return new CostPerMinute(
+                ((double) (after.agent() - before.agent()) - others) / minutes,
+                (double) (after.server() - before.server()) / minutes,
+                others / minutes);
     }
 
     private static ProcessorTimes read(long agent, long postmaster) throws IOException {

@@ -17,16 +17,17 @@ import org.jspecify.annotations.Nullable;
 final class DatabaseSchedule {
 
     /// The processor time that the checks of databases may use in each round.
-    private static final Duration BUDGET = Duration.ofMillis(45);
+    private static final Duration BUDGET = Duration.ofMillis(90);
 
-    private static final Duration SESSION_COST = Duration.ofMillis(15);
+    /// Most of this time goes into filling the catalog caches of the new server process.
+    private static final Duration SESSION_COST = Duration.ofMillis(40);
     private static final Duration SEQUENCE_COST = Duration.ofNanos(100_000);
 
     /// The interval for a database that has writes, a finding or a failed check.
     private static final Duration ACTIVE_INTERVAL = Duration.ofMinutes(5);
 
     /// `nextval` can be called without writing a row, so idle databases are checked too.
-    private static final Duration IDLE_INTERVAL = Duration.ofHours(6);
+    private static final Duration IDLE_INTERVAL = Duration.ofHours(12);
 
     /// @param facts the last successful result; null if there is none.
     /// @param checkedAt the time of the last attempt; null if a check is due at once.

@@ -1,6 +1,7 @@
 package io.tamada.features.health;
 
 import io.tamada.config.Etcd3Settings;
+import io.tamada.core.loop.Snapshot;
 import io.tamada.core.time.Monotonic;
 import io.tamada.features.api.Diagnosis.Grade;
 import io.tamada.features.api.FeatureContext;
@@ -28,9 +29,9 @@ import org.jspecify.annotations.Nullable;
 /// Reads the metrics of this node's managed etcd member, which requires a client certificate.
 final class EtcdMetricsPoller {
 
-    private static final Duration INTERVAL = Duration.ofMinutes(1);
+    private static final Duration INTERVAL = Duration.ofMinutes(2);
 
-    /// A problem is checked more often, so that its end is reported soon.
+    /// A problem is checked more often, so that its start and its end are reported soon.
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(10);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
@@ -44,7 +45,7 @@ final class EtcdMetricsPoller {
 
     private final FeatureContext context;
     private final OnDemandWorker worker;
-    private volatile @Nullable Monotonic due;
+    private @Nullable Monotonic polledAt;
     private volatile @Nullable EtcdResults results;
 
     // Only the worker uses the following fields.
@@ -62,12 +63,18 @@ final class EtcdMetricsPoller {
         return results;
     }
 
-    void observe(Monotonic now) {
-        Monotonic at = due;
-        if (at == null) {
-            due = now.plus(RETRY_INTERVAL);
-        } else if (context.node() != null && now.isAtOrAfter(at)) {
-            due = now.plus(RETRY_INTERVAL);
+    void observe(Snapshot snapshot) {
+        EtcdResults last = results;
+        boolean isWell =
+                snapshot.storeFailure() == null
+                        && last != null
+                        && last.sample() != null
+                        && last.sample().hasLeader();
+        if (polledAt == null) {
+            polledAt = snapshot.at();
+        } else if (context.node() != null
+                && snapshot.at().isAtOrAfter(polledAt.plus(isWell ? INTERVAL : RETRY_INTERVAL))) {
+            polledAt = snapshot.at();
             worker.wake();
         }
     }
@@ -109,9 +116,6 @@ final class EtcdMetricsPoller {
                                 || old.sample().fsyncs() > sample.fsyncs()
                                 || old.sample().leaderChanges() > sample.leaderChanges());
         samples.add(new TimedSample(now, sample));
-        if (sample.hasLeader()) {
-            due = now.plus(INTERVAL);
-        }
         return new EtcdResults(sample, sample.finding(samples.getFirst().sample()));
     }
 

@@ -7,6 +7,7 @@ import io.tamada.core.member.MemberName;
 import io.tamada.core.net.HostPort;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.postgres.Storage;
+import io.tamada.dcs.codec.ClusterConfigCodec;
 import io.tamada.features.api.Diagnosis;
 import io.tamada.features.api.Feature;
 import io.tamada.features.api.FeatureContext;
@@ -28,6 +29,7 @@ final class HealthFeature implements Feature {
     private final Map<String, DiskTrend> disks =
             Map.of("data", new DiskTrend(), "wal", new DiskTrend());
     private final StandbyLagTracker lags = new StandbyLagTracker();
+    private volatile boolean isEnabled = true;
 
     /// Public requests have their own limit, so that they cannot displace authenticated ones.
     final MemberRouter publicRouter;
@@ -44,8 +46,11 @@ final class HealthFeature implements Feature {
 
     @Override
     public void observe(Snapshot snapshot) {
-        server.observe(snapshot);
-        etcd.observe(snapshot.at());
+        isEnabled = ClusterConfigCodec.values(snapshot.config()).get(HealthProvider.ENABLED);
+        if (isEnabled) {
+            server.observe(snapshot);
+            etcd.observe(snapshot);
+        }
         Storage storage = snapshot.postgres().storage();
         disks.forEach(
                 (name, trend) ->
@@ -79,7 +84,7 @@ final class HealthFeature implements Feature {
     @Override
     public void check(Diagnosis diagnosis) {
         EtcdMetricsPoller.EtcdResults results = etcd.results();
-        if (results != null) {
+        if (isEnabled && results != null) {
             diagnosis.add(results.finding().forDoctor(""));
         }
     }
@@ -87,7 +92,7 @@ final class HealthFeature implements Feature {
     /// @param refreshes whether to query PostgreSQL first.
     HealthReport report(boolean refreshes) {
         try {
-            if (refreshes) {
+            if (refreshes && isEnabled) {
                 server.refresh();
             }
         } catch (InterruptedException _) {
@@ -113,9 +118,9 @@ final class HealthFeature implements Feature {
                 snapshot == null || snapshot.self() == null
                         ? commands
                         : commands.on(snapshot.self()),
-                server.results(),
+                isEnabled ? server.results() : ServerCheckRunner.ServerResults.NONE,
                 forecasts,
                 lags.lags(),
-                etcd.results());
+                isEnabled ? etcd.results() : null);
     }
 }

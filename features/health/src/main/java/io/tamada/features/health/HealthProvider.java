@@ -11,15 +11,28 @@ import io.tamada.features.api.FeatureContext;
 import io.tamada.features.api.FeatureProvider;
 import io.tamada.features.health.HealthReport.HealthFinding;
 import io.tamada.platform.http.UrlText;
+import io.tamada.platform.settings.SettingDefinition;
+import io.tamada.platform.settings.SettingType;
 import java.util.ArrayList;
 import java.util.List;
 
 /// Declares the feature that watches for problems that grow slowly.
 public final class HealthProvider implements FeatureProvider {
 
+    static final SettingDefinition<Boolean> ENABLED =
+            SettingDefinition.cluster("tamada.health.enabled", SettingType.BOOLEAN)
+                    .withDefault(true)
+                    .describedAs(
+                            "Runs the [health checks](../how-to/health-checks.md) that query PostgreSQL and the managed etcd. If it is off, their metrics and alerts are absent.");
+
     @Override
     public String name() {
         return "health";
+    }
+
+    @Override
+    public List<SettingDefinition<?>> settings() {
+        return List.of(ENABLED);
     }
 
     @Override
