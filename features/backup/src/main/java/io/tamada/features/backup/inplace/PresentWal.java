@@ -9,6 +9,7 @@ import io.tamada.features.backup.catalog.RestorePlanner;
 import io.tamada.features.backup.catalog.RestoreTarget;
 import io.tamada.features.backup.catalog.WalMarker;
 import io.tamada.features.backup.catalog.WalSegment;
+import io.tamada.features.backup.member.ArchiveQueue;
 import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.member.WalMarkers;
 import io.tamada.features.backup.repository.BackupException;
@@ -110,6 +111,12 @@ record PresentWal(BackupServices services) {
 
     /// Archives the last segments, which the shutdown may not have waited for.
     void archive(RestoreSite.WalEnd end) throws BackupException, InterruptedException {
+        try {
+            // Two processes must not write the same file of the repository.
+            ArchiveQueue.stop(services.context().stateDirectory());
+        } catch (IOException failure) {
+            throw new BackupException("The asynchronous archiving cannot be stopped: " + failure);
+        }
         Catalog catalog = services.catalogs().require(Duration.ZERO);
         long size = catalog.segmentSize();
         long last = WalSegment.containing(end.timeline(), end.lastRecord(), size).number();
