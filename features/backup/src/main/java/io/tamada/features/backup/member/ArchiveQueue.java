@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 /// waiting. It reports a file as archived only after the repository has stored it.
 ///
 /// pgBackRest's background process works through all files that were waiting when it started, and
-/// outlives the server. It must not read a segment that is being recycled or rewound, write to the
+/// survives the server. It must not read a segment that is being recycled or rewound, write to the
 /// repository of another owner, or push a placeholder over a real history file. It is therefore
 /// killed before any file is archived directly, and whenever the agent calls [#stop].
 public final class ArchiveQueue {
