@@ -746,7 +746,7 @@ tests:
   - interval: 1m
     input_series:
       - {series: 'etcd_server_proposals_committed_total{scope="s",name="a"}', values: 0+1x70}
-      - {series: 'etcd_server_proposals_committed_total{scope="s",name="b"}', values: 0+200x30}
+      - {series: 'etcd_server_proposals_committed_total{scope="s",name="b"}', values: 0+1000x30}
     alert_rule_test:
       - eval_time: 20m
         alertname: etcdMemberBehind
@@ -757,16 +757,16 @@ tests:
               runbook_url: monitoring/runbooks/etcdMemberBehind.md
   - interval: 1m
     input_series:
-      - {series: 'etcd_server_proposals_committed_total{scope="s",name="a"}', values: 0+199x30}
-      - {series: 'etcd_server_proposals_committed_total{scope="s",name="b"}', values: 0+200x30}
+      - {series: 'etcd_server_proposals_committed_total{scope="s",name="a"}', values: 0+999x30}
+      - {series: 'etcd_server_proposals_committed_total{scope="s",name="b"}', values: 0+1000x30}
     alert_rule_test: [{eval_time: 20m, alertname: etcdMemberBehind, exp_alerts: []}]
 
   - interval: 1m
     input_series:
-      - {series: 'tamada_health_check_failing{scope="s",name="a"}', values: 0+0x730}
-      - {series: 'tamada_health_unchecked_databases{scope="s",name="a"}', values: 3+0x730}
+      - {series: 'tamada_health_check_failing{scope="s",name="a"}', values: 0+0x1450}
+      - {series: 'tamada_health_unchecked_databases{scope="s",name="a"}', values: 3+0x1450}
     alert_rule_test:
-      - eval_time: 725m
+      - eval_time: 1445m
         alertname: HealthChecksIncomplete
         exp_alerts:
           - exp_labels: {severity: warning, scope: s, name: a}
@@ -775,9 +775,9 @@ tests:
               runbook_url: monitoring/runbooks/HealthChecksIncomplete.md
   - interval: 1m
     input_series:
-      - {series: 'tamada_health_check_failing{scope="s",name="a"}', values: 0+0x730}
-      - {series: 'tamada_health_unchecked_databases{scope="s",name="a"}', values: 3x500 0x230}
-    alert_rule_test: [{eval_time: 725m, alertname: HealthChecksIncomplete, exp_alerts: []}]
+      - {series: 'tamada_health_check_failing{scope="s",name="a"}', values: 0+0x1450}
+      - {series: 'tamada_health_unchecked_databases{scope="s",name="a"}', values: 3+0x70}
+    alert_rule_test: [{eval_time: 20m, alertname: HealthChecksIncomplete, exp_alerts: []}]
 
   - interval: 1m
     input_series:

@@ -283,14 +283,14 @@ groups:
           summary: "The etcd of {{ $labels.scope }} changes its leader frequently"
           runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/etcdLeaderChangesHigh.md'
       - alert: etcdFsyncSlow
-        expr: histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds_bucket{scope!=""}[5m])) > 0.5
+        expr: histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds_bucket{scope!=""}[15m])) > 0.5
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: "The etcd member of {{ $labels.name }} flushes its WAL slowly"
           runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/etcdFsyncSlow.md'
       - alert: etcdMemberBehind
-        expr: max by (scope) (etcd_server_proposals_committed_total{scope!=""}) - on (scope) group_right etcd_server_proposals_committed_total > 1000
+        expr: max by (scope) (etcd_server_proposals_committed_total{scope!=""}) - on (scope) group_right etcd_server_proposals_committed_total > 5000
         for: 10m
         labels: {severity: warning}
         annotations:
@@ -298,7 +298,7 @@ groups:
           runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/etcdMemberBehind.md'
       - alert: HealthChecksIncomplete
         expr: tamada_health_check_failing == 1 or tamada_health_unchecked_databases > 0
-        for: 12h
+        for: 24h
         labels: {severity: warning}
         annotations:
           summary: "The health checks on {{ $labels.name }} are incomplete"

@@ -25,7 +25,7 @@ final class HealthCheckCost {
     private static final Duration WARM_UP = Duration.ofSeconds(70);
 
     /// A multiple of the interval of the checks.
-    private static final int MINUTES = 4;
+    private static final int MINUTES = 5;
 
     private static final int SEQUENCES = 20;
     private static final long MILLIS_PER_TICK = 10;
@@ -67,14 +67,13 @@ final class HealthCheckCost {
                             Sql.peek(
                                     nodes.postgres,
                                     "SELECT split_part(pg_read_file('postmaster.pid'), E'\\n', 1)"));
-            String unchecked =
-                    "curl -sk --noproxy '*' https://127.0.0.1:%d/metrics | sed -n 's/^tamada_health_unchecked_databases.* //p'"
-                            .formatted(nodes.api);
+            String sessions = "SELECT sum(sessions) FROM pg_stat_database WHERE datname LIKE 'd%'";
             Await.pause(WARM_UP);
 
-            double uncheckedBefore = Double.parseDouble(nodes.run(unchecked).output());
+            double sessionsBefore = Double.parseDouble(Sql.peek(nodes.postgres, sessions));
             CostPerMinute on = measure(agent, postmaster, MINUTES);
-            double checked = uncheckedBefore - Double.parseDouble(nodes.run(unchecked).output());
+            double checked =
+                    Double.parseDouble(Sql.peek(nodes.postgres, sessions)) - sessionsBefore;
             var _ =
                     nodes.run(
                             "tamada -c db1.yml config edit --force -s tamada.health.enabled=false");

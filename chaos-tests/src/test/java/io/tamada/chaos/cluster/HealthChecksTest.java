@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Triggers the health checks on real servers, and runs each remedy as `tamada doctor` prints it.
-/// `-Dtamada.health.bin=DIRECTORY` selects another version of PostgreSQL.
+/// `-Dtamada.health.bin=DIRECTORY` selects another version of PostgreSQL, which must have ICU.
 @Tag("slow")
 class HealthChecksTest {
 

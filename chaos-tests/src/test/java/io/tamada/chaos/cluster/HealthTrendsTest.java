@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Triggers the health checks that need time, or a second installation of PostgreSQL. The cluster's
+/// Triggers the health checks that need time, or another version of ICU. The cluster's
 /// REST API has no password, so `tamada doctor` shows the findings without names.
 @Tag("slow")
 @Thorough
@@ -70,17 +70,18 @@ class HealthTrendsTest {
 
     @Test
     void aStandbyWithAnotherIcuIsReported() {
-        String major =
-                TestBinaries.version(TestBinaries.POSTGRES + "/postgres", "--version")
-                        .replaceFirst("(?s)\\D*(\\d+).*", "$1");
-        Path other =
-                Path.of(
-                        String.valueOf(System.getenv("TAMADA_TEST_POSTGRES_VERSIONS")),
-                        major,
-                        "bin");
-        Assumptions.assumeTrue(
-                TestBinaries.isServer(other), "No second installation of PostgreSQL exists.");
         TestCluster cluster = CLUSTERS.planned(ClusterPlan.threeNodes().withNodes(2));
+        // These programs load a library that makes ICU report another version.
+        Path other = cluster.directory().resolve("other-icu");
+        shell(
+                cluster,
+                """
+            set -e; mkdir -m 755 other-icu; cd other-icu; ln -s '%1$s'/* .; rm postgres
+            name=$(grep -ao 'ucol_getVersion[_0-9]*' '%1$s/postgres' | head -1)
+            echo "void $name(void *c, char *v) { v[0] = v[1] = 9; v[2] = v[3] = 0; }" | cc -shared -fPIC -xc -o icu.so -
+            { echo '#!/bin/sh'; echo "LD_PRELOAD='$PWD/icu.so' exec '%1$s/postgres'" '"$@"'; } >postgres
+            chmod 755 postgres icu.so"""
+                        .formatted(TestBinaries.POSTGRES));
         TestNode standby = cluster.nodes().getLast();
         standby.placeProgramsIn(other);
         cluster.startEtcd();
@@ -92,7 +93,9 @@ class HealthTrendsTest {
         awaitGrade(standby, "collation versions", "WARN");
         assertThat(cluster.tamada("doctor"))
                 .containsPattern(
-                        "WARN  " + standby.name() + " collation versions: this member has .*ICU");
+                        "WARN  "
+                                + standby.name()
+                                + " collation versions: this member has .*ICU 9.9");
         assertThat(standby.rest("/metrics").body())
                 .containsPattern("tamada_collation_differs_from_leader\\S* 1");
 

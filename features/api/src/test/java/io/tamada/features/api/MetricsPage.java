@@ -72,7 +72,7 @@ public final class MetricsPage {
                             "features/health",
                             "Health checks",
                             """
-                            The [health checks](../how-to/health-checks.md) query PostgreSQL and the managed etcd every two minutes. Only the primary exports the
+                            The [health checks](../how-to/health-checks.md) query PostgreSQL and the managed etcd every five minutes. Only the primary exports the
                             ages, the horizon and the metrics of databases, and only the leader exports the lag, with one series for each standby (`node`).
                             `in_service` is `false` for a standby with both of the tags `nofailover` and `noloadbalance`.
 

@@ -17,17 +17,18 @@ import org.jspecify.annotations.Nullable;
 final class DatabaseSchedule {
 
     /// The processor time that the checks of databases may use in each round.
-    private static final Duration BUDGET = Duration.ofMillis(90);
+    private static final Duration BUDGET = Duration.ofMillis(150);
 
     /// Most of this time goes into filling the catalog caches of the new server process.
     private static final Duration SESSION_COST = Duration.ofMillis(40);
     private static final Duration SEQUENCE_COST = Duration.ofNanos(100_000);
 
-    /// The interval for a database that has writes, a finding or a failed check.
-    private static final Duration ACTIVE_INTERVAL = Duration.ofMinutes(5);
+    /// The interval for a database that has writes, a finding or a failed check. It is a little
+    /// shorter than the time between rounds, so that such a database is due in each of them.
+    private static final Duration ACTIVE_INTERVAL = Duration.ofMinutes(4);
 
     /// `nextval` can be called without writing a row, so idle databases are checked too.
-    private static final Duration IDLE_INTERVAL = Duration.ofHours(12);
+    private static final Duration IDLE_INTERVAL = Duration.ofHours(24);
 
     /// @param facts the last successful result; null if there is none.
     /// @param checkedAt the time of the last attempt; null if a check is due at once.

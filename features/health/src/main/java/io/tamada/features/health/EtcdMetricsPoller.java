@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// Reads the metrics of this node's managed etcd member, which requires a client certificate.
 final class EtcdMetricsPoller {
 
-    private static final Duration INTERVAL = Duration.ofMinutes(2);
+    private static final Duration INTERVAL = Duration.ofMinutes(5);
 
     /// A problem is checked more often, so that its start and its end are reported soon.
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(10);

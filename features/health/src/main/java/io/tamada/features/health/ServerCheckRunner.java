@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// Runs the checks that query PostgreSQL, on a thread that exists only during a round.
 final class ServerCheckRunner {
 
-    private static final Duration INTERVAL = Duration.ofMinutes(2);
+    private static final Duration INTERVAL = Duration.ofMinutes(5);
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(20);
 
     /// A server that has just been started or promoted has more urgent work.

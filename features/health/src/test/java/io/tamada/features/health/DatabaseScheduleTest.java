@@ -30,8 +30,8 @@ class DatabaseScheduleTest {
     /// Returns the OIDs of the databases that are checked in this time.
     private List<Long> run(int minutes, DatabaseSurvey result) {
         List<Long> checked = new ArrayList<>();
-        for (int round = 0; round < minutes / 2; round++) {
-            now = now.plus(Duration.ofMinutes(2));
+        for (int round = 0; round < minutes / 5; round++) {
+            now = now.plus(Duration.ofMinutes(5));
             schedule.beginRound();
             for (var next = schedule.nextDue(now); next != null; next = schedule.nextDue(now)) {
                 schedule.succeeded(next, result, now);
@@ -45,8 +45,8 @@ class DatabaseScheduleTest {
     @Test
     void fiveHundredDatabasesAreCheckedInTurnBeforeTheAlertFires() {
         schedule.update(IntStream.rangeClosed(1, 500).mapToObj(oid -> database(oid, oid)).toList());
-        assertThat(run(2, DatabaseSurvey.NONE)).startsWith(500L).hasSizeLessThan(5);
-        var _ = run(480, FULL);
+        assertThat(run(5, DatabaseSurvey.NONE)).startsWith(500L).hasSizeLessThan(5);
+        var _ = run(720, FULL);
         assertThat(schedule.results())
                 .hasSize(500)
                 .noneMatch(DatabaseSchedule.CheckedDatabase::isUnchecked);
@@ -57,10 +57,10 @@ class DatabaseScheduleTest {
         schedule.update(List.of(database(1, 0), database(2, 0)));
         assertThat(run(10, DatabaseSurvey.NONE)).containsExactly(1L, 2L);
         schedule.update(List.of(database(1, 0), database(2, 7)));
-        assertThat(run(660, DatabaseSurvey.NONE)).containsExactly(2L);
-        assertThat(run(56, DatabaseSurvey.NONE)).containsExactly(1L);
+        assertThat(run(1380, DatabaseSurvey.NONE)).containsExactly(2L);
+        assertThat(run(55, DatabaseSurvey.NONE)).containsExactly(1L);
         schedule.invalidate();
-        assertThat(run(2, DatabaseSurvey.NONE)).hasSize(2);
+        assertThat(run(5, DatabaseSurvey.NONE)).hasSize(2);
     }
 
     @Test
