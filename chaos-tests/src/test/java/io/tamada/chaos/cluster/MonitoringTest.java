@@ -50,7 +50,7 @@ class MonitoringTest {
         Launched.run(
                 Launched.As.CALLER,
                 TestPrometheus.SHIPPED,
-                TIMEOUT,
+                Duration.ofMinutes(5),
                 List.of("promtool", "test", "rules", "alerts.test.yml"));
         assertThat(found("alert: (\\w+)", "alerts.yml"))
                 .isNotEmpty()
