@@ -65,7 +65,7 @@ record ReplicationSpeed(SetupNodes nodes, Pgbench pgbench) {
     /// Waits until the server is a primary whose standbys have these states and have caught up.
     private void awaitStandbys(String states) {
         String query =
-                "SELECT coalesce(string_agg(sync_state, ',' ORDER BY sync_state), '') = '%s' FROM pg_stat_replication WHERE pg_current_wal_lsn() - replay_lsn < 1e6"
+                "SELECT coalesce(string_agg(sync_state, ',' ORDER BY sync_state), '') = '%s' AND NOT pg_is_in_recovery() FROM pg_stat_replication WHERE pg_current_wal_lsn() - replay_lsn < 1e6"
                         .formatted(states);
         nodes.await(nodes.psql(1, query) + " | grep -x t", Pgbench.TIMEOUT);
     }

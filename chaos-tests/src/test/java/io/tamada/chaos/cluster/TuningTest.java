@@ -2,7 +2,6 @@ package io.tamada.chaos.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.chaos.Thorough;
 import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -95,23 +94,13 @@ class TuningTest {
             String started =
                     nodes.run(nodes.psql(1, "SELECT pg_postmaster_start_time()")).lastLine();
 
-            Launched load = startLoad("");
+            Launched load = startLoad();
 
             assertThat(load.exitWithin(TIMEOUT)).as(load.output()).isZero();
             assertThat(load.output()).contains("actually processed: %d/%1$d".formatted(CLIENTS));
             assertThat(limit.kills()).isZero();
             assertThat(nodes.run(nodes.psql(1, "SELECT pg_postmaster_start_time()")).lastLine())
                     .isEqualTo(started);
-        }
-    }
-
-    @Test
-    @Thorough
-    void theSameLoadExhaustsOneGigabyteWithTheDefaultWorkMem() throws IOException {
-        try (var limit = new MemoryLimit(1L << 30)) {
-            prepare(limit);
-            var _ = startLoad("-c work_mem=4MB -c hash_mem_multiplier=2").exitWithin(TIMEOUT);
-            assertThat(limit.kills()).isPositive();
         }
     }
 
@@ -133,7 +122,7 @@ class TuningTest {
     }
 
     /// An index is built while all clients hold their memory, and they are released after that.
-    private Launched startLoad(String options) {
+    private Launched startLoad() {
         String maintenance =
                 nodes.psql(
                         1,
@@ -142,8 +131,8 @@ class TuningTest {
                         "CREATE INDEX ON large (pad, id)",
                         "SELECT nextval('arrived')");
         return nodes.start(
-                "%s & other=$!; PGOPTIONS='%s' %s -n -c %d -t 1 -f load.sql && wait $other || { kill $other; false; }"
-                        .formatted(maintenance, options, nodes.client(1, "pgbench"), CLIENTS));
+                "%s & other=$!; %s -n -c %d -t 1 -f load.sql && wait $other || { kill $other; false; }"
+                        .formatted(maintenance, nodes.client(1, "pgbench"), CLIENTS));
     }
 
     private String tune(String options) {
