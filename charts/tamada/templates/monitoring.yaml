@@ -30,7 +30,7 @@ metadata:
 spec:
   groups:
     {{- /* Each release has its own copy of the rules, which must see only the metrics of that release. */}}
-    {{- $metric := "\\b(patroni|tamada|postgresql|haproxy|pgbouncer)_\\w+" }}
+    {{- $metric := "\\b(patroni|tamada|postgresql|haproxy|pgbouncer|etcd)_\\w+" }}
     {{- $needStandby := list "ClusterUnhealthy" "SyncStandbyMissing" }}
     {{- range (.Files.Get "files/alerts.yml" | fromYaml).groups }}
     - name: {{ .name }}
