@@ -28,7 +28,7 @@ final class AbandonedWal {
             for (Path file : files) {
                 String name = file.getFileName().toString();
                 // A file that the source was removing during the rewind can be empty.
-                var segments = new WalSegments(history, Math.max(1, Files.size(file)));
+                var segments = new WalSegments(timeline, history, Math.max(1, Files.size(file)));
                 String valid = segments.nameOf(segments.startOf(name));
                 if (name.compareTo(valid) < 0 && Files.notExists(wal.resolve(valid))) {
                     boolean _ = DurableFiles.remove(file);

@@ -6,8 +6,10 @@ import io.tamada.core.wal.TimelineHistory;
 
 /// The WAL segment files that make up one timeline history.
 ///
+/// @param current the timeline to which the history leads. A history file does not show whether
+///     the numbers before it were skipped.
 /// @param size the value of `wal_segment_size` in bytes.
-public record WalSegments(TimelineHistory history, long size) {
+public record WalSegments(Timeline current, TimelineHistory history, long size) {
 
     /// Returns the position at which the segment with this file name begins.
     public Lsn startOf(String name) {
@@ -21,7 +23,7 @@ public record WalSegments(TimelineHistory history, long size) {
 
     /// A segment in which a timeline ends is complete only in the file of the next timeline.
     public Timeline timelineOf(Lsn start) {
-        Timeline timeline = history.current();
+        Timeline timeline = current;
         for (TimelineHistory.Entry ended : history.entries().reversed()) {
             if (!startOf(ended.switchPoint()).isAfter(start)) {
                 break;

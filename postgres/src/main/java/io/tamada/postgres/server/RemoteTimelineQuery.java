@@ -73,8 +73,10 @@ public final class RemoteTimelineQuery {
         try (Statement statement = replication.createStatement()) {
             String size = answer(statement, "SHOW wal_segment_size", 1);
             long number = Long.parseLong(size, 0, size.length() - "MB".length(), 10);
+            Timeline timeline = timeline(statement);
             return new WalSegments(
-                    history(statement, timeline(statement)),
+                    timeline,
+                    history(statement, timeline),
                     number << (size.endsWith("GB") ? 30 : 20));
         }
     }

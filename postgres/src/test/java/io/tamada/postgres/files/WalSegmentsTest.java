@@ -3,6 +3,8 @@ package io.tamada.postgres.files;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.wal.Lsn;
+import io.tamada.core.wal.Timeline;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -22,8 +24,16 @@ class WalSegmentsTest {
     })
     void aSegmentBelongsToTheLastTimelineThatBeginsInOrBeforeIt(
             long megabytes, String start, String name) {
-        var segments = new WalSegments(TimelineFiles.parse(HISTORY), megabytes << 20);
+        var segments =
+                new WalSegments(new Timeline(4), TimelineFiles.parse(HISTORY), megabytes << 20);
         assertThat(segments.nameOf(Lsn.parse(start))).isEqualTo(name);
         assertThat(segments.startOf(name)).isEqualTo(Lsn.parse(start));
+    }
+
+    @Test
+    void theLastSegmentsBelongToTheCurrentTimelineEvenAfterASkippedOne() {
+        var segments =
+                new WalSegments(new Timeline(3), TimelineFiles.parse("1\t0/50000A0\t\n"), 16 << 20);
+        assertThat(segments.nameOf(Lsn.parse("0/6000000"))).isEqualTo("000000030000000000000006");
     }
 }
