@@ -44,7 +44,7 @@ record Pgbench(SetupNodes nodes, double gigabytes) {
 
     /// Creates a cluster that is tuned for the whole machine, and returns its join command.
     String createCluster() {
-        String join = nodes.first("unset TAMADA_TUNING_MEMORY;", "").lastLine();
+        String join = nodes.first("unset TAMADA_TUNING_MEMORY;", "--synchronous off").lastLine();
         run(nodes.client(1, "pgbench") + " -i -q -s " + scale());
         return join;
     }
