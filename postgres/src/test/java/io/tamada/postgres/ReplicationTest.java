@@ -3,6 +3,8 @@ package io.tamada.postgres;
 import static io.tamada.postgres.LinuxPostgresControlTest.postmaster;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.member.PendingRestart;
 import io.tamada.core.postgres.ControlState;
 import io.tamada.core.postgres.DataDirectory;
@@ -18,9 +20,11 @@ import io.tamada.dcs.codec.ClusterConfigCodec;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.os.PosixKill;
+import io.tamada.postgres.config.ServerTuning;
 import io.tamada.postgres.files.StateDirectory;
 import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
 import io.tamada.postgres.settings.InstanceSettings.DatabaseRoles;
+import io.tamada.postgres.tuning.NodeResources;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -228,6 +232,35 @@ class ReplicationTest {
             assertThat(status.timeline()).isEqualTo(new Timeline(2));
             assertThat(status.history().current()).isEqualTo(new Timeline(2));
             assertThat(a.query("SELECT string_agg(who, ',') FROM t")).isEqualTo("kept");
+        }
+    }
+
+    @Test
+    void aCrashedPrimaryIsRewoundAfterItsMachineHasShrunk() throws Exception {
+        try (TestInstance crashed = new TestInstance(root, "node-a");
+                TestInstance b = new TestInstance(root, "node-b")) {
+            crashed.bootstrap();
+            b.join(crashed);
+            b.succeed(new PostgresCommand.Stop(StopMode.FAST));
+            crashed.query("CREATE TABLE lost ()");
+            crashed.succeed(new PostgresCommand.Stop(StopMode.IMMEDIATE));
+            b.succeed(new PostgresCommand.StartAsStandby(null));
+            b.succeed(new PostgresCommand.Promote(new Timeline(2)));
+
+            var tuning = new ClusterConfig.TuningSettings(true, 0, "");
+            long large = 16L << 20;
+            var before = new NodeResources(large, "", 2, large, large, large, 0, large);
+            new ObjectMapper()
+                    .writeValue(
+                            crashed.settings.stateDirectory().resolve("tuning.json").toFile(),
+                            new ServerTuning.Measurement(tuning, before));
+            var parameters = new TreeMap<>(crashed.settings.parameters());
+            parameters.remove("shared_buffers");
+            try (TestInstance a = crashed.successor(it -> it.withParameters(parameters))) {
+                ClusterConfig config = TestInstance.config(new TreeMap<>());
+                a.control.configure(config.withPostgres(config.postgres().withTuning(tuning)));
+                a.succeed(new PostgresCommand.Rewind(b.name, b.upstream()));
+            }
         }
     }
 

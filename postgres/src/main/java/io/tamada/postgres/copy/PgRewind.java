@@ -137,7 +137,8 @@ public final class PgRewind {
         }
         instance.configuration().follow(upstream);
         // pg_rewind recovers a crashed target in single-user mode first, which needs our files and
-        // does not know standby mode.
+        // does not know standby mode. The machine may have shrunk since the crash.
+        instance.configuration().measureNodeAgain();
         instance.configuration().write(ServerRole.PRIMARY);
         offerRepository();
         if (!continued) {

@@ -6,6 +6,7 @@ package io.tamada.postgres.tuning;
 /// @param diskMb the size of the file system that holds the WAL.
 /// @param devShmMb the size of `/dev/shm`.
 /// @param hugePagesMb the huge pages that the machine has reserved.
+/// @param ordinaryMb the part of the memory that is not reserved for huge pages.
 public record NodeResources(
         long memoryMb,
         String memorySource,
@@ -13,4 +14,5 @@ public record NodeResources(
         long diskMb,
         long freeDiskMb,
         long devShmMb,
-        long hugePagesMb) {}
+        long hugePagesMb,
+        long ordinaryMb) {}

@@ -49,7 +49,8 @@ public record ResourceProbe(Path root, Path data) {
                 disk.getTotalSpace() >> 20,
                 disk.getUsableSpace() >> 20,
                 root.resolve("dev/shm").toFile().getTotalSpace() >> 20,
-                installed.hugePages());
+                installed.hugePages(),
+                Math.min(memory, machine - installed.hugePages()));
     }
 
     /// Adds up the plans of the dedicated clusters that have a node on this machine.

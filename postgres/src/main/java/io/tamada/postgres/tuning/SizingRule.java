@@ -37,9 +37,12 @@ public final class SizingRule {
     private static final long MAX_WORK_MEM_KB = 256 << 10;
     private static final long WORK_MEM_STEP_KB = 256;
 
+    private static final String OFF = "(?i)off|false|no|0";
+
     private final NodeResources node;
     private final Map<String, String> own;
     private final long usable;
+    private final long ordinary;
     private final long connections;
     private final List<Recommendation> parameters = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
@@ -49,7 +52,9 @@ public final class SizingRule {
         this.own = own;
         // The second part is for backups and the operating system.
         long reserve = NODE_PROCESSES + Math.min(node.memoryMb() / 16, 2048);
-        this.usable = Math.max(node.memoryMb() - reserve, 64);
+        this.ordinary = Math.max(node.ordinaryMb() - reserve, 64);
+        boolean refusesHugePages = own.getOrDefault("huge_pages", "").matches(OFF);
+        this.usable = refusesHugePages ? ordinary : Math.max(node.memoryMb() - reserve, 64);
         this.connections = Math.max(1, ownNumber("max_connections", 100));
     }
 
@@ -60,7 +65,12 @@ public final class SizingRule {
         long buffers = rule.sharedBuffers();
         long maintenance = rule.maintenance();
         long workers = rule.parallelism();
-        rule.queryMemory(rule.usable - buffers - maintenance, buffers, rule.connections + workers);
+        // Only shared memory can use huge pages, and only if all of it fits into them.
+        long rest =
+                Math.min(
+                        rule.usable - buffers,
+                        buffers < node.hugePagesMb() ? rule.ordinary : rule.ordinary - buffers);
+        rule.queryMemory(rest - maintenance, buffers, rule.connections + workers);
         rule.wal();
         return new Sizing(List.copyOf(rule.parameters), List.copyOf(rule.warnings));
     }
@@ -76,8 +86,7 @@ public final class SizingRule {
                         : "a quarter of the %d MB for PostgreSQL".formatted(usable);
         // With huge_pages on, the server starts only if all its shared memory fits into them.
         long inHugePages = Math.max(128, node.hugePagesMb() * 7 / 8 - 64);
-        if (inHugePages < buffers
-                && !own.getOrDefault("huge_pages", "try").matches("(?i)try|off|false|no|0")) {
+        if (inHugePages < buffers && !own.getOrDefault("huge_pages", "try").matches(OFF + "|try")) {
             buffers = inHugePages;
             reason = "huge_pages is on, and %d MB are reserved".formatted(node.hugePagesMb());
         }
@@ -118,9 +127,11 @@ public final class SizingRule {
                     200L * Math.min(node.processors(), 10),
                     "200 for each processor, at most 2000");
         }
-        return command
-                + ownNumber("autovacuum_max_workers", workers)
-                        * ownSize("autovacuum_work_mem", 1, worker);
+        worker =
+                "-1".equals(own.get("autovacuum_work_mem"))
+                        ? command
+                        : ownSize("autovacuum_work_mem", 1, worker);
+        return command + ownNumber("autovacuum_max_workers", workers) * worker;
     }
 
     /// Returns the number of parallel workers.
@@ -179,12 +190,18 @@ public final class SizingRule {
         long byDisk = Math.min(node.diskMb() / 8, node.freeDiskMb() / 4);
         long byMemory = Math.clamp(node.memoryMb(), 1024, 16_384);
         long max = Long.highestOneBit(Math.clamp(byDisk, 256, byMemory));
-        add(
-                "max_wal_size",
-                size(max),
+        String reason =
                 byDisk < byMemory
                         ? "at most an eighth of the disk and a quarter of its free space"
-                        : "about the memory, from 1 to 16 GB, to limit crash recovery");
+                        : "about the memory, from 1 to 16 GB, to limit crash recovery";
+        // A server does not start unless both sizes hold two segments. One with large segments
+        // therefore has its own min_wal_size.
+        long ownMinimum = ownSize("min_wal_size", 1024, 0);
+        if (max < ownMinimum) {
+            max = ownMinimum;
+            reason = "at least your min_wal_size";
+        }
+        add("max_wal_size", size(max), reason);
         max = ownSize("max_wal_size", 1024, max);
         add(
                 "min_wal_size",

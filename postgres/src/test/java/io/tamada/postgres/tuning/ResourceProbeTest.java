@@ -49,6 +49,16 @@ class ResourceProbeTest {
     }
 
     @Test
+    void reservedHugePagesAreNoOrdinaryMemory() throws IOException {
+        write(
+                "proc/meminfo",
+                "MemTotal: 16777216 kB\nHugePages_Total: 5120\nHugepagesize: 2048 kB");
+        var probe = new ResourceProbe(root, root.resolve("data/own"));
+        assertThat(probe.measure(0).ordinaryMb()).isEqualTo(6144);
+        assertThat(probe.measure(2048).ordinaryMb()).isEqualTo(2048);
+    }
+
+    @Test
     void theLimitOfAnAncestorAppliesWithCgroupsOfVersion2() throws IOException {
         write("proc/self/cgroup", "0::/db.slice/tamada@shop.service");
         write("sys/fs/cgroup/db.slice/memory.max", "2147483648");

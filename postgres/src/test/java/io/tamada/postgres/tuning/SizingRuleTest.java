@@ -14,7 +14,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SizingRuleTest {
 
     private static NodeResources node(long memoryMb, int processors) {
-        return new NodeResources(memoryMb, "", processors, 1 << 20, 1 << 19, memoryMb / 2, 2048);
+        return new NodeResources(
+                memoryMb, "", processors, 1 << 20, 1 << 19, memoryMb / 2, 2048, memoryMb);
     }
 
     private static Map<String, String> values(NodeResources node, Map<String, String> own) {
@@ -113,9 +114,37 @@ class SizingRuleTest {
                 .doesNotContainKeys("autovacuum_work_mem", "autovacuum_vacuum_cost_limit");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "0, try, 3792MB, 19MB",
+        "4096, try, 3792MB, 18MB",
+        "3500, try, 3792MB, 11MB",
+        "10240, try, 3792MB, 4608kB",
+        "10240, off, 1232MB, 5888kB"
+    })
+    void queriesCannotUseReservedHugePages(long pages, String mode, String buffers, String work) {
+        var node = new NodeResources(16_384, "", 8, 1 << 20, 1 << 19, 8192, pages, 16_384 - pages);
+        assertThat(values(node, Map.of("huge_pages", mode)))
+                .containsEntry("shared_buffers", buffers)
+                .containsEntry("work_mem", work);
+    }
+
+    @Test
+    void leavesRoomForAutovacuumWorkersThatUseMaintenanceWorkMem() {
+        assertThat(values(node(16_384, 8), Map.of("autovacuum_work_mem", "-1")))
+                .containsEntry("work_mem", "12MB");
+    }
+
+    @Test
+    void aServerWithLargeSegmentsStartsOnAFullDisk() {
+        var node = new NodeResources(16_384, "", 8, 100_000, 900, 8192, 0, 16_384);
+        assertThat(values(node, Map.of("min_wal_size", "1280MB")))
+                .containsEntry("max_wal_size", "1280MB");
+    }
+
     @Test
     void respectsASmallDiskAndTheDevShmOfAContainer() {
-        assertThat(values(new NodeResources(16_384, "", 8, 100_000, 3000, 64, 0), Map.of()))
+        assertThat(values(new NodeResources(16_384, "", 8, 100_000, 3000, 64, 0, 16_384), Map.of()))
                 .containsEntry("max_wal_size", "512MB")
                 .containsEntry("dynamic_shared_memory_type", "sysv");
         assertThat(values(node(16_384, 8), Map.of()))
