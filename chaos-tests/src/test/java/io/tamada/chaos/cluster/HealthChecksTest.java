@@ -12,6 +12,7 @@ import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.sql.Connection;
@@ -79,6 +80,8 @@ class HealthChecksTest {
         awaitHealthy(2);
 
         checkSequencesAndCollations();
+        checkBuiltInCollation();
+        checkNegativeIds();
         checkLocksAndUsersCode();
         checkWraparound();
         checkPausedReplay();
@@ -129,6 +132,7 @@ class HealthChecksTest {
                                 + DATABASE,
                         "WARN  db1 sequences: a sequence has used 76% of its column's range (public.identities_id_seq",
                         "FAIL  db1 sequences: a sequence has used 100% of its range (public.capped",
+                        "add the constraints of its domain",
                         "german: recorded 1.0, now ",
                         "OK    db1 etcd: has a leader",
                         "OK    db2 checksums: no failures")
@@ -158,6 +162,39 @@ class HealthChecksTest {
                 DATABASE,
                 "SELECT setval('serials_id_seq', 3000000000); INSERT INTO serials DEFAULT VALUES");
         assertThat(metric(1, "tamada_sequence_used_ratio")).isBetween(0.5, 0.51);
+    }
+
+    private void checkBuiltInCollation() throws SQLException {
+        if (major() >= 16) {
+            execute(
+                    1,
+                    "shop",
+                    "UPDATE pg_collation SET collversion = '1.0' WHERE collname = 'unicode'");
+            awaitHealthy(1);
+            execute(1, "shop", "CREATE TABLE names (name text COLLATE unicode PRIMARY KEY)");
+            runRemedy(
+                    awaitProblem(1, "collation versions", "another version")
+                            .path("command")
+                            .asText());
+            awaitHealthy(1);
+        }
+    }
+
+    /// The runbook's last resort must raise the alarm again before it reaches the existing IDs.
+    private void checkNegativeIds() throws Exception {
+        String runbook =
+                Files.readString(
+                        AgentProgram.launcher()
+                                .resolveSibling("monitoring/runbooks/SequenceAlmostExhausted.md"));
+        execute(
+                1,
+                "shop",
+                "CREATE TABLE spent (id serial); SELECT setval('spent_id_seq', 2100000000)",
+                runbook.replaceFirst(
+                        "(?s).*`ALTER SEQUENCE NAME(.*?)`.*", "ALTER SEQUENCE spent_id_seq$1"),
+                "SELECT setval('spent_id_seq', -1000)");
+        assertThat(awaitProblem(1, "sequences", "has used 99%").has("command")).isFalse();
+        execute(1, "shop", "DROP TABLE spent");
     }
 
     private void checkLocksAndUsersCode() throws SQLException {

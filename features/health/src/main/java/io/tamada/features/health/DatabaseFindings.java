@@ -111,7 +111,10 @@ record DatabaseFindings(
                             .formatted(
                                     column.schema(), column.table(), column.name(), column.type());
             remedy =
-                    "widen the column and the columns that reference it, which locks the table and can rewrite it";
+                    "widen the column and the columns that reference it, which locks the table and can rewrite it"
+                            + (column.type().matches("smallint|integer|numeric\\(.*")
+                                    ? ""
+                                    : ", and add the constraints of its domain to the column again");
             statements.add(
                     "ALTER TABLE %s ALTER COLUMN %s TYPE %s"
                             .formatted(

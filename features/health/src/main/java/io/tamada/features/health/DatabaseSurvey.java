@@ -26,7 +26,8 @@ record DatabaseSurvey(
 
     /// @param ofOwnRange the used fraction of the sequence's own range; zero if it cycles.
     /// @param ofColumn the used fraction of the range of the narrowest column that it feeds.
-    /// @param canGrow whether the sequence ends before the limit of `bigint`.
+    /// @param canGrow whether the sequence ends before the limit of `bigint`. One that runs toward
+    ///     zero cannot grow, because the values beyond zero are probably in use.
     record SequenceUse(
             String schema,
             String name,
@@ -92,18 +93,21 @@ record DatabaseSurvey(
                          THEN (greatest(high, -top) - value) / greatest(high + top + 1, 1) END AS of_column) AS use
                  ORDER BY greatest(own, of_column) DESC NULLS LAST LIMIT %d)
             SELECT total, last, (SELECT nspname FROM pg_namespace WHERE oid = fullest.relnamespace), fullest.relname, coalesce(value, 0), ascends,
-                   CASE WHEN ascends THEN seqmax < 9223372036854775807 ELSE seqmin > -9223372036854775808 END,
+                   CASE WHEN ascends THEN seqmax BETWEEN 1 AND 9223372036854775806 ELSE seqmin BETWEEN -9223372036854775807 AND -1 END,
                    coalesce(own, 0), coalesce(of_column, 0),
                    (SELECT nspname FROM pg_namespace WHERE oid = c.relnamespace), c.relname, attname, format_type(atttypid, atttypmod), is_numeric
               FROM fullest LEFT JOIN pg_class AS c ON c.oid = attrelid"""
                     .formatted(BATCH, MAX_SEQUENCES);
 
     /// Every database has hundreds of collations, so only those that an object uses are examined.
+    /// PostgreSQL records no dependency on a built-in one, such as `unicode`.
     private static final String COLLATIONS =
             """
             WITH used AS MATERIALIZED (
                 SELECT collnamespace, collname, collversion, oid FROM pg_collation
-                 WHERE collversion IS NOT NULL AND oid = ANY (ARRAY(SELECT DISTINCT refobjid FROM pg_depend WHERE refclassid = 'pg_collation'::regclass)))
+                 WHERE collversion IS NOT NULL AND (oid = ANY (ARRAY(SELECT DISTINCT refobjid FROM pg_depend WHERE refclassid = 'pg_collation'::regclass))
+                    OR CASE WHEN oid < 12000 AND collversion <> pg_collation_actual_version(oid)
+                            THEN EXISTS (SELECT FROM pg_index WHERE pg_collation.oid = ANY (indcollation)) END))
             SELECT (SELECT nspname FROM pg_namespace WHERE oid = collnamespace), collname,
                    'recorded ' || collversion || ', now ' || pg_collation_actual_version(oid)
               FROM used WHERE collversion <> pg_collation_actual_version(oid) ORDER BY 1, 2 LIMIT 20""";

@@ -7,6 +7,7 @@ import io.tamada.features.api.Diagnosis.Grade;
 import io.tamada.features.health.HealthReport.HealthFinding;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Predicts when one file system will be full, from the growth of its used space.
@@ -20,6 +21,10 @@ final class DiskTrend {
 
     private static final Duration LONG_WINDOW = Duration.ofHours(1);
 
+    /// The long window counts with the slowest of its parts, so that a load that has ended is not
+    /// taken for a lasting growth.
+    private static final int LONG_WINDOW_PARTS = 3;
+
     /// A growth is a reason to warn if it fills the disk within this multiple of the time for which
     /// it was observed. That is a day for the long window.
     private static final int WARNING_FACTOR = 24;
@@ -31,7 +36,7 @@ final class DiskTrend {
 
     private final ArrayDeque<DiskSample> samples = new ArrayDeque<>();
 
-    /// @param space null if it is not known.
+    /// @param space null if it is not known, or if its growth predicts nothing.
     synchronized void observe(Monotonic now, Storage.@Nullable Space space) {
         if (space == null) {
             samples.clear();
@@ -48,26 +53,31 @@ final class DiskTrend {
         if (samples.isEmpty()) {
             return null;
         }
-        DiskForecast recent = forecast(SHORT_WINDOW);
-        DiskForecast overall = forecast(LONG_WINDOW);
+        DiskForecast recent = forecast(SHORT_WINDOW, 1);
+        DiskForecast overall = forecast(LONG_WINDOW, LONG_WINDOW_PARTS);
         return new DiskForecast(
                 Math.min(recent.secondsUntilFull(), overall.secondsUntilFull()),
                 recent.isSoon() || overall.isSoon());
     }
 
-    private DiskForecast forecast(Duration window) {
+    private DiskForecast forecast(Duration window, int parts) {
         DiskSample last = samples.getLast();
-        DiskSample first =
-                samples.stream()
-                        .filter(it -> it.at().plus(window).isAtOrAfter(last.at()))
-                        .findFirst()
-                        .orElse(last);
-        long span = first.at().until(last.at()).toSeconds();
-        long growth = last.usedBytes() - first.usedBytes();
-        if (span < SHORTEST_SPAN.toSeconds() || growth <= 0) {
-            return new DiskForecast(Double.POSITIVE_INFINITY, false);
+        List<DiskSample> recent =
+                samples.stream().filter(it -> it.at().plus(window).isAtOrAfter(last.at())).toList();
+        long span = recent.getFirst().at().until(last.at()).toSeconds();
+        double seconds = 0;
+        for (int part = 0; part < parts; part++) {
+            DiskSample from = recent.get((recent.size() - 1) * part / parts);
+            DiskSample to = recent.get((recent.size() - 1) * (part + 1) / parts);
+            // On ZFS, snapshots and other datasets take free space without adding to the used one.
+            long growth =
+                    Math.max(to.usedBytes() - from.usedBytes(), from.freeBytes() - to.freeBytes());
+            if (span < SHORTEST_SPAN.toSeconds() || growth <= 0) {
+                return new DiskForecast(Double.POSITIVE_INFINITY, false);
+            }
+            long elapsed = from.at().until(to.at()).toSeconds();
+            seconds = Math.max(seconds, (double) last.freeBytes() * elapsed / growth);
         }
-        double seconds = (double) last.freeBytes() * span / growth;
         return new DiskForecast(seconds, seconds < (double) span * WARNING_FACTOR);
     }
 

@@ -6,6 +6,7 @@ import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.net.HostPort;
 import io.tamada.core.postgres.ServerStatus;
+import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.postgres.Storage;
 import io.tamada.dcs.codec.ClusterConfigCodec;
 import io.tamada.features.api.Diagnosis;
@@ -52,11 +53,15 @@ final class HealthFeature implements Feature {
             etcd.observe(snapshot);
         }
         Storage storage = snapshot.postgres().storage();
+        // A clone or a rewind fills the disk quickly, but only up to the size of its source.
+        boolean isCopying =
+                snapshot.postgres().isDown()
+                        && snapshot.postgres().task() instanceof ServerTask.Running;
         disks.forEach(
-                (name, trend) ->
-                        trend.observe(
-                                snapshot.at(),
-                                name.equals("wal") ? storage.wal() : storage.data()));
+                (name, trend) -> {
+                    Storage.Space space = name.equals("wal") ? storage.wal() : storage.data();
+                    trend.observe(snapshot.at(), isCopying ? null : space);
+                });
 
         ClusterView view = snapshot.view();
         ServerStatus status = snapshot.postgres().status();

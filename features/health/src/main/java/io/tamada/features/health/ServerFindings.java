@@ -150,7 +150,9 @@ record ServerFindings(ServerSurvey facts, ClusterView view, String self, RemedyC
                         .limit(5)
                         .map(it -> "database " + it.name())
                         .collect(Collectors.joining(", "));
-        String reclone = "tamada node reinit --wait --member " + RemedyCommands.word(self);
+        // A backup, or a standby with the tag clonefrom, may have the same damage.
+        String reclone =
+                "tamada node reinit --from-leader --wait --member " + RemedyCommands.word(self);
         Member leader = view.leaderMember();
         boolean isLeader =
                 facts.isPrimary() || (leader != null && leader.name().value().equals(self));

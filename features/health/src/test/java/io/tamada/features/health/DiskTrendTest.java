@@ -40,6 +40,34 @@ class DiskTrendTest {
     }
 
     @Test
+    void aLoadThatHasEndedIsNoLongerExtrapolated() {
+        var _ = grow(3600, 1000);
+        assertThat(grow(120, 400_000_000).isSoon()).isTrue();
+        var _ = grow(300, 1000);
+        for (int minute = 0; minute < 60; minute++) {
+            assertThat(grow(60, 1000).secondsUntilFull()).isGreaterThan(1e7);
+        }
+    }
+
+    @Test
+    void repeatedLoadsAreReportedBetweenTwoOfThem() {
+        for (int load = 0; load < 5; load++) {
+            var _ = grow(10, GB);
+            var _ = grow(890, 0);
+        }
+        assertThat(grow(0, 0).secondsUntilFull()).isLessThan(7200);
+    }
+
+    @Test
+    void freeSpaceThatSnapshotsTakeCountsAsGrowth() {
+        for (int step = 0; step < 30; step++) {
+            total -= GB;
+            var _ = grow(10, 0);
+        }
+        assertThat(grow(0, 0)).isEqualTo(new DiskTrend.DiskForecast(700, true));
+    }
+
+    @Test
     void aLargerDiskEndsTheWarningButNotTheForecast() {
         assertThat(grow(600, 100_000_000).isSoon()).isTrue();
         total *= 100;
