@@ -369,7 +369,7 @@ export const DOCUMENTS: Record<string, object> = {
   "/v1/health/details": HEALTH,
   "/v1/imports": { imports: [] },
   "/v1/logs": LOG,
-  "/v1/maintenance": { members: [{ member: "db1", replaced_files: [] }] },
+  "/v1/maintenance": { members: [{ member: "db1", replaced_files: [], updating: false }] },
   "/v1/metrics/history": METRICS,
   "/v1/operations": { operations: [] },
   "/v1/queries/heaviest": HEAVIEST,

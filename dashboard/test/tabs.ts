@@ -101,7 +101,7 @@ async function checkHealth() {
       url.endsWith("member=db1") ? { ...HEALTH, findings: [...HEALTH.findings, finding] } : HEALTH,
     ];
   const maintenance: Api.Maintenance = {
-    members: [{ member: "db2", replaced_files: ["/usr/lib/postgresql/17/bin/postgres"] }],
+    members: [{ member: "db2", replaced_files: ["/usr/lib/postgresql/17/bin/postgres"], updating: false }],
     window: { day: "sunday", time: "03:00", time_zone: "UTC", open: false, start: ago(-600), end: ago(-720) },
   };
   responses = {

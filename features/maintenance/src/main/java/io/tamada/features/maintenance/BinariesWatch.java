@@ -43,6 +43,7 @@ final class BinariesWatch {
 
     private ServerBinaries inspect(long pid) {
         String member = context.cluster().name();
+        boolean updating = PackageLocks.isAnyHeld(PackageLocks.OF_DPKG_AND_RPM);
         String maps;
         try {
             maps =
@@ -55,7 +56,8 @@ final class BinariesWatch {
                     member,
                     List.of(),
                     null,
-                    runs ? "the agent cannot read /proc/%d/maps".formatted(pid) : null);
+                    runs ? "the agent cannot read /proc/%d/maps".formatted(pid) : null,
+                    updating);
         }
         List<String> files = MappedFiles.replaced(maps);
         Snapshot snapshot = context.snapshot();
@@ -77,6 +79,6 @@ final class BinariesWatch {
                                     command -> ShortCommand.run(List.of(command), ""));
             examined = now;
         }
-        return new ServerBinaries(member, files, collationChange, null);
+        return new ServerBinaries(member, files, collationChange, null, updating);
     }
 }

@@ -10,11 +10,13 @@ import org.jspecify.annotations.Nullable;
 ///     had loaded them. The list is empty while the server is stopped.
 /// @param collationChange why a restart may change the order of text; absent if it does not.
 /// @param problem why the server could not be checked.
+/// @param updating whether dpkg or rpm is changing the packages of the node.
 record ServerBinaries(
         String member,
         List<String> replacedFiles,
         @Nullable String collationChange,
-        @Nullable String problem) {
+        @Nullable String problem,
+        boolean updating) {
 
     static final String PATH = MaintenanceStatus.PATH + "/member";
 

@@ -18,10 +18,8 @@ final class WindowRules {
     private WindowRules() {}
 
     /// Returns why no restart may begin now, or null.
-    ///
-    /// @param due the servers that run replaced binaries.
     static @Nullable String obstacle(
-            ClusterView view, List<ServerBinaries> due, List<DurableOperation> operations) {
+            ClusterView view, List<ServerBinaries> servers, List<DurableOperation> operations) {
         if (view.config() != null && view.config().pause()) {
             return "The cluster is paused.";
         }
@@ -29,6 +27,12 @@ final class WindowRules {
             if (!operation.state().isFinished()) {
                 return "The operation %s (%s) is active."
                         .formatted(operation.id(), operation.kind());
+            }
+        }
+        for (ServerBinaries server : servers) {
+            // A server would start with half of the update, and the rest may change collations.
+            if (server.updating()) {
+                return "Packages are being installed on %s.".formatted(server.member());
             }
         }
         SortedMap<String, String> absent = AbsentMembers.of(view, List.of(), Instant.EPOCH);
@@ -43,7 +47,8 @@ final class WindowRules {
                 return "%s is not healthy: %s.".formatted(member.name(), problem);
             }
         }
-        return whyCollationsChange(view, due);
+        return whyCollationsChange(
+                view, servers.stream().filter(ServerBinaries::needsRestart).toList());
     }
 
     private static @Nullable String whyCollationsChange(

@@ -95,12 +95,12 @@ final class WindowScheduler {
         List<MemberResponse> responses =
                 cluster.members()
                         .get(view.members(), ServerBinaries.PATH, MemberClient.QUERY_TIMEOUT);
-        List<ServerBinaries> due =
+        List<ServerBinaries> servers =
                 responses.stream()
                         .map(it -> it.as(ServerBinaries.class))
                         .filter(Objects::nonNull)
-                        .filter(ServerBinaries::needsRestart)
                         .toList();
+        List<ServerBinaries> due = servers.stream().filter(ServerBinaries::needsRestart).toList();
         String unreachable =
                 responses.stream()
                         .filter(MemberResponse::isUnavailable)
@@ -126,7 +126,7 @@ final class WindowScheduler {
             }
         }
         String obstacle =
-                unreachable == null ? WindowRules.obstacle(view, due, known) : unreachable;
+                unreachable == null ? WindowRules.obstacle(view, servers, known) : unreachable;
         if (obstacle == null) {
             try {
                 reportStart(

@@ -44,6 +44,7 @@ class WindowSchedulerTest {
     private final Map<String, WindowScheduler> schedulers = new HashMap<>();
     private List<String> replaced = List.of("a", "b");
     private @Nullable String collationChange;
+    private @Nullable String updating;
     private @Nullable ProblemException refusal;
     private Instant now = Instant.parse("2027-01-03T03:00:00Z");
 
@@ -58,7 +59,8 @@ class WindowSchedulerTest {
                                     name,
                                     replaced.contains(name) ? List.of("/bin/postgres") : List.of(),
                                     collationChange,
-                                    null));
+                                    null,
+                                    name.equals(updating)));
                 };
     }
 
@@ -140,6 +142,7 @@ class WindowSchedulerTest {
         "absent, The agent of d is down",
         "unreachable, The REST API of c is not responding",
         "operation, (backup) is active",
+        "updating, Packages are being installed on c",
         "library, because the C library changes",
         "differing, c has other collation versions",
         "refused, A switchover is scheduled"
@@ -170,6 +173,7 @@ class WindowSchedulerTest {
                                     ApiJson.parse("{}"),
                                     List.of(),
                                     now));
+            case "updating" -> updating = "c";
             case "library" -> collationChange = "the C library changes from 2.36 to 2.41";
             case "differing" -> {
                 scene.change("a", it -> it.withCollations(new CollationVersions("2.36", null)));
