@@ -33,6 +33,9 @@ public interface CloneRepository {
         /// The OIDs of the tablespaces in the backup.
         Set<String> tablespaces();
 
+        /// Whether data checksums were enabled in the backup.
+        boolean hasChecksums();
+
         ArchiveEnd archiveEnd();
 
         /// How long the restore may make no progress.

@@ -24,7 +24,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -164,12 +166,25 @@ final class RepositoryClone {
             throw new IOException(
                     "a tablespace was created or dropped after the backup " + backup.label());
         }
+        // pg_checksums writes no WAL.
+        if (onSource(RepositoryClone::hasChecksums) != backup.hasChecksums()) {
+            throw new IOException(
+                    "data checksums were %s after the last full backup"
+                            .formatted(backup.hasChecksums() ? "disabled" : "enabled"));
+        }
         boolean isPrefix =
                 instance.state().isFollower()
                         && directory instanceof DataDirectory.Ready ready
                         && RewindCheck.ofStopped(ready, wal.timeline(), wal.history())
                                 == RewindCheck.ON_LINE;
         return new PlannedRestore(backup, facts, CloneLinks.of(instance, tablespaces), isPrefix);
+    }
+
+    private static boolean hasChecksums(Connection connection) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery("SHOW data_checksums")) {
+            return row.next() && row.getBoolean(1);
+        }
     }
 
     private void requireContinuation(UpstreamWal wal, ArchiveEnd end) throws IOException {

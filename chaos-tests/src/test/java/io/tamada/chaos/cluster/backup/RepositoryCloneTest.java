@@ -8,6 +8,7 @@ import io.tamada.chaos.cluster.Await;
 import io.tamada.chaos.cluster.Clusters;
 import io.tamada.chaos.cluster.Launched;
 import io.tamada.chaos.cluster.Sql;
+import io.tamada.chaos.cluster.TestBinaries;
 import io.tamada.chaos.cluster.TestCluster;
 import io.tamada.chaos.cluster.TestNode;
 import java.io.IOException;
@@ -278,6 +279,35 @@ class RepositoryCloneTest {
         awaitLog(RESTORED);
         awaitLog(BASE_BACKUP + "the last clone from the backup repository");
         awaitStreaming();
+    }
+
+    @Test
+    @Thorough
+    void aBackupFromBeforeChecksumsWereEnabledIsNotUsed() throws SQLException {
+        start(1);
+        changeChecksums("--disable");
+        backups.withS3();
+        changeChecksums("--enable");
+
+        addStandby("second", "{checkpoint: fast}");
+        awaitClone();
+
+        assertThat(Sql.peek(standby.postgresPort(), "SHOW data_checksums")).isEqualTo("on");
+        assertThat(newLog()).contains(BASE_BACKUP + "data checksums were enabled");
+
+        backups.succeed("backup", "create", "--full");
+        reinit();
+        awaitClone();
+        assertThat(newLog()).contains(RESTORED);
+    }
+
+    private void changeChecksums(String option) {
+        assertThat(primary.stop(TIMEOUT)).isZero();
+        shell(
+                "%s/pg_checksums --no-sync %s %s"
+                        .formatted(TestBinaries.POSTGRES, option, primary.dataDirectory()));
+        primary.start();
+        primary = backups.primary();
     }
 
     @Test

@@ -14,6 +14,7 @@ import io.tamada.postgres.copy.CloneLinks;
 import io.tamada.postgres.copy.CloneRepository.ArchiveEnd;
 import io.tamada.postgres.copy.CloneRepository.ChosenBackup;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,10 +31,15 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Restores one backup and the WAL after it into this member's data directory with pgBackRest.
 record BackupRestore(
-        BackupServices services, PgBackRest pgBackRest, UseBackup chosen, Set<String> tablespaces)
+        BackupServices services,
+        PgBackRest pgBackRest,
+        UseBackup chosen,
+        Set<String> tablespaces,
+        boolean hasChecksums)
         implements ChosenBackup {
 
     private static final Duration SEGMENT_TIMEOUT = Duration.ofSeconds(60);
@@ -59,7 +65,23 @@ record BackupRestore(
                         .matcher(info)
                         .results()
                         .map(it -> it.group(1))
-                        .collect(Collectors.toSet()));
+                        .collect(Collectors.toSet()),
+                hasChecksums(pgBackRest, chosen.backup().label()));
+    }
+
+    /// pgBackRest verifies pages if the server has data checksums. `pgbackrest info` does not show
+    /// that option.
+    private static boolean hasChecksums(PgBackRest pgBackRest, String label)
+            throws BackupException, InterruptedException {
+        return pgBackRest.run(
+                PgBackRest.SHORT_TIMEOUT,
+                List.of("repo-get", "backup/" + pgBackRest.config().stanza() + "/backup.info"),
+                file -> {
+                    try (Stream<String> lines = Files.lines(file, StandardCharsets.ISO_8859_1)) {
+                        return lines.filter(it -> it.startsWith(label + "="))
+                                .anyMatch(it -> it.contains("\"option-checksum-page\":true"));
+                    }
+                });
     }
 
     @Override
