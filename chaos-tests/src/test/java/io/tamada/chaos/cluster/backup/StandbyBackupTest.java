@@ -115,6 +115,47 @@ class StandbyBackupTest {
     }
 
     @Test
+    void aDifferentialBackupHasTheChangesThatTheStandbyLackedDuringTheFullBackup()
+            throws Exception {
+        BackedUpCluster backups = start().withDirectory();
+        int primary = backups.primary().postgresPort();
+        TestNode node = backups.cluster().others(backups.primary()).getFirst();
+        int standby = node.postgresPort();
+        String position = Sql.peek(primary, "SELECT pg_current_wal_lsn()");
+        awaitTrue(standby, "SELECT pg_last_wal_replay_lsn() >= '%s'".formatted(position));
+        Sql.execute(standby, "SELECT pg_wal_replay_pause()");
+        Launched full = backups.launch(Map.of(), List.of("backup", "create", "--full"));
+        awaitTrue(
+                standby,
+                "SELECT count(*) > 0 FROM pg_stat_activity WHERE query LIKE 'select replayLsn%'");
+
+        // The replay passes the start of the backup, and stops before the table is changed.
+        Sql.execute(standby, "ALTER SYSTEM SET recovery_min_apply_delay = '1h'");
+        Sql.execute(standby, "SELECT pg_reload_conf()");
+        Sql.execute(primary, "SELECT txid_current()");
+        Sql.execute(primary, "DELETE FROM items WHERE id = 7");
+        Sql.execute(primary, SUM);
+        Sql.execute(primary, "CHECKPOINT");
+        Sql.execute(standby, "SELECT pg_wal_replay_resume()");
+        assertThat(full.exitWithin(TIMEOUT)).as(full.output()).isZero();
+        assertThat(full.output()).contains("read from the standby");
+
+        String differential = backups.succeed("backup", "create");
+
+        assertRestoresPresent(backups);
+        assertThat(differential)
+                .contains("differential", node.name() + ": It is a delayed standby");
+    }
+
+    private static void awaitTrue(int port, String query) {
+        Await.until(
+                query,
+                TIMEOUT,
+                () -> Sql.peek(port, query).equals("t"),
+                () -> Sql.peek(port, query));
+    }
+
+    @Test
     void aDifferentialBackupStoresOnlyTheChangedBlocks() throws Exception {
         String version =
                 Launched.run(

@@ -83,11 +83,12 @@ public record TakeBackupStep(
             throws BackupException, InterruptedException {
         try {
             // An unreachable repository is noticed here, within a timeout of its own.
-            if (backupOf(operation, services.catalogs().require(Duration.ofSeconds(5))) != null) {
+            Catalog catalog = services.catalogs().require(Duration.ofSeconds(5));
+            if (backupOf(operation, catalog) != null) {
                 // The check has asked for an execution only because it could not read the catalog.
                 return;
             }
-            backUp(operation);
+            backUp(operation, catalog.fullBackups());
         } catch (BackupException failure) {
             if (step.failures() == 0) {
                 services.event(
@@ -104,11 +105,23 @@ public record TakeBackupStep(
         }
     }
 
-    private void backUp(DurableOperation operation) throws BackupException, InterruptedException {
+    private void backUp(DurableOperation operation, List<BackupEntry> fullBackups)
+            throws BackupException, InterruptedException {
         BackupRequest wanted = request.apply(operation);
         List<String> arguments = new ArrayList<>();
         arguments.add("backup");
-        arguments.add("--type=" + (wanted.full() || wanted.keep() ? "full" : "diff"));
+        boolean isFull = wanted.full() || wanted.keep();
+        boolean prefersStandby = StandbySettings.isEnabled(services.clusterConfig());
+        arguments.add("--type=" + (isFull ? "full" : "diff"));
+        // pgBackRest records the primary's modification time for a file that it has read from a
+        // standby, where the file can lack the latest changes. A backup that may reuse such a file,
+        // from the full backup or from an interrupted one, must compare checksums instead.
+        if (isFull
+                || prefersStandby
+                || fullBackups.isEmpty()
+                || fullBackups.getLast().annotations().containsKey(BackupEntry.STANDBY)) {
+            arguments.add("--delta");
+        }
         arguments.add("--process-max=" + services.settings().processes());
         arguments.add(annotation(BackupEntry.OPERATION, operation.id()));
         arguments.add(annotation(BackupEntry.SEGMENT_SIZE, services.segmentSize()));
@@ -121,7 +134,7 @@ public record TakeBackupStep(
         if (BlockBackups.areUsed(services)) {
             arguments.addAll(List.of("--repo1-block", annotation(BackupEntry.BLOCKS, "true")));
         }
-        if (StandbySettings.isEnabled(services.clusterConfig())) {
+        if (prefersStandby) {
             try {
                 new StandbyBackup(services).run(options -> run(arguments, options));
                 return;

@@ -38,6 +38,10 @@ public record Repository(
     /// The first release of pgBackRest 2 with Azure's managed identities and Amazon's pod identity.
     private static final int FIRST_WITH_MORE_IDENTITIES = 58;
 
+    /// Earlier releases read a web identity token only once, so a long backup or restore fails when
+    /// that token expires.
+    private static final int FIRST_WITH_TOKEN_RENEWAL = 54;
+
     private static final int MAX_LENGTH = 1000;
     private static final Pattern S3 =
             Pattern.compile("s3://(?<name>[A-Za-z0-9][A-Za-z0-9._-]{1,254})(?<path>(?:/[^/]+)*)");
@@ -143,9 +147,16 @@ public record Repository(
                     ? "This release of Tamada supports neither Azure nor S3 without keys. Upgrade it."
                     : null;
         }
-        return minor < FIRST_WITH_MORE_IDENTITIES && keyType.equals(isAzure ? "auto" : "pod-id")
+        int required =
+                switch (keyType) {
+                    case "web-id" -> FIRST_WITH_TOKEN_RENEWAL;
+                    case "pod-id" -> FIRST_WITH_MORE_IDENTITIES;
+                    case "auto" -> isAzure ? FIRST_WITH_MORE_IDENTITIES : 0;
+                    default -> 0;
+                };
+        return minor < required
                 ? "The %s key type %s requires pgBackRest 2.%d or later, but version 2.%d is installed."
-                        .formatted(type().title(), keyType, FIRST_WITH_MORE_IDENTITIES, minor)
+                        .formatted(type().title(), keyType, required, minor)
                 : null;
     }
 

@@ -12,7 +12,7 @@ import java.util.List;
 final class StandbyChoice {
 
     /// A backup first waits until the standby has replayed its start. A standby that is further
-    /// behind, such as a delayed one, is therefore tried last.
+    /// behind is therefore tried last.
     private static final long MAX_REPLAY_LAG_BYTES = 256L << 20;
 
     private StandbyChoice() {}

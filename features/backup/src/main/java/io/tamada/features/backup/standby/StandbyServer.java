@@ -1,6 +1,7 @@
 package io.tamada.features.backup.standby;
 
 import io.tamada.config.RestSettings;
+import io.tamada.core.loop.Snapshot;
 import io.tamada.core.net.HostPort;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.time.Monotonic;
@@ -69,6 +70,8 @@ public final class StandbyServer {
             throw new BackupException(StandbySettings.ENABLED.key() + " is off.");
         } else if (!isStandby()) {
             throw new BackupException("Its server is not running as a standby.");
+        } else if (isDelayed()) {
+            throw new BackupException("It is a delayed standby (recovery_min_apply_delay).");
         }
         // The package may have been updated since this member was configured.
         String version = services.localRepository().program().version();
@@ -194,6 +197,13 @@ public final class StandbyServer {
     private boolean isStandby() {
         ServerStatus status = services.serverStatus();
         return status != null && status.inRecovery();
+    }
+
+    /// A backup would wait for the whole delay, because pgBackRest has no timeout for a replay that
+    /// makes progress.
+    private boolean isDelayed() {
+        Snapshot snapshot = services.context().snapshot();
+        return snapshot != null && snapshot.postgres().recoveryProgress().applyDelay().isPositive();
     }
 
     private static boolean accepts(HostPort address) {

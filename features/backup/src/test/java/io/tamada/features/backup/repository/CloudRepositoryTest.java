@@ -79,7 +79,7 @@ class CloudRepositoryTest {
                         directory.resolve("stand-in"),
                         "#!/bin/sh\necho \"$AWS_ROLE_ARN $AWS_WEB_IDENTITY_TOKEN_FILE\"\n");
         Files.setPosixFilePermissions(standIn, PosixFilePermissions.fromString("rwx------"));
-        var program = new PgBackRestProgram(standIn, 45);
+        var program = new PgBackRestProgram(standIn, 54);
         var config =
                 new PgBackRestConfig(
                         repository("s3://bucket", "web-id"),
@@ -115,7 +115,8 @@ class CloudRepositoryTest {
         "s3://bucket, shared, , ",
         "s3://bucket, auto, , Upgrade it",
         "azure://account/box, shared, , Upgrade it",
-        "s3://bucket, web-id, 45, ",
+        "s3://bucket, web-id, 53, requires pgBackRest 2.54",
+        "s3://bucket, web-id, 54, ",
         "s3://bucket, auto, 45, ",
         "s3://bucket, pod-id, 57, requires pgBackRest 2.58",
         "azure://account/box, auto, 57, requires pgBackRest 2.58",
