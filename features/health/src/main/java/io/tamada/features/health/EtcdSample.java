@@ -28,6 +28,9 @@ record EtcdSample(
     private static final int MAX_LEADER_CHANGES = 3;
     private static final double SLOW_FSYNC_SECONDS = 0.5;
 
+    /// An idle etcd flushes so rarely that one stall of the disk would exceed 1%.
+    private static final int MIN_SLOW_FSYNCS = 5;
+
     /// Returns null if the text lacks one of the metrics.
     static @Nullable EtcdSample parse(String text) {
         Map<String, Double> values = new HashMap<>();
@@ -88,7 +91,7 @@ record EtcdSample(
                 syncs
                         - (fsyncBuckets.getOrDefault(limit, 0L)
                                 - earlier.fsyncBuckets.getOrDefault(limit, 0L));
-        if (slow * 100 > syncs) {
+        if (slow >= MIN_SLOW_FSYNCS && slow * 100 > syncs) {
             return HealthFinding.problem(
                     "etcd",
                     Grade.WARN,

@@ -31,6 +31,7 @@ class EtcdSampleTest {
         assertThat(sample(1, 13, 1050, 1100).finding(earlier).summary()).contains("leader 4 times");
         assertThat(sample(1, 9, 1030, 1100).finding(earlier).summary()).startsWith("20 of 1000");
         assertThat(sample(0, 9, 50, 100).finding(earlier).grade()).isEqualTo(Grade.FAIL);
+        assertThat(sample(1, 9, 79, 130).finding(earlier).grade()).isEqualTo(Grade.OK);
     }
 
     @Test
