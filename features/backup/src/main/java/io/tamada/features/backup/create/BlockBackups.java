@@ -34,11 +34,13 @@ public final class BlockBackups {
                                 .values());
     }
 
-    /// Any member can run a test restore or be re-cloned. A member that reports no version is
-    /// ignored, or a short outage would make all backups of a week large.
+    /// Any member can run a test restore or be re-cloned. A member of an earlier release reports no
+    /// version, and may have any. A member with a problem is ignored, or a short outage would make
+    /// all backups of a week large.
     static boolean canAllRestore(Collection<MemberReadiness> members) {
         return members.stream()
+                .filter(member -> member.problem() == null)
                 .map(MemberReadiness::pgbackrestMinor)
-                .allMatch(minor -> minor == null || minor >= PgBackRestProgram.BLOCKS_MINOR);
+                .allMatch(minor -> minor != null && minor >= PgBackRestProgram.BLOCKS_MINOR);
     }
 }

@@ -15,8 +15,9 @@ class BlockBackupsTest {
 
     @Test
     void oneMemberWithAnOldPgBackRestPreventsBlockLevelBackups() {
-        assertThat(BlockBackups.canAllRestore(List.of(member(55), member(53), member(null))))
-                .isTrue();
+        var stopped = new MemberReadiness("db", "PostgreSQL is not running", "", "", null, null);
+        assertThat(BlockBackups.canAllRestore(List.of(member(55), member(null)))).isFalse();
+        assertThat(BlockBackups.canAllRestore(List.of(member(55), member(53), stopped))).isTrue();
         assertThat(BlockBackups.canAllRestore(List.of(member(55), member(45)))).isFalse();
     }
 }
