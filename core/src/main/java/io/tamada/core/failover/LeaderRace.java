@@ -170,7 +170,7 @@ public final class LeaderRace {
 
     /// A newer timeline outranks any position on an older one. The extra WAL on the older timeline
     /// was abandoned by the failover that started the newer one.
-    static int compare(PeerReport.Answered peer, ServerStatus own) {
+    public static int compare(PeerReport.Answered peer, ServerStatus own) {
         Timeline timeline = peer.timeline();
         if (timeline != null && !timeline.equals(own.timeline())) {
             return timeline.compareTo(own.timeline());
