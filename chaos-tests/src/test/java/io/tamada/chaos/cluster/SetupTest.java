@@ -122,7 +122,7 @@ class SetupTest {
                 .containsSubsequence(
                         "Checking this machine and the cluster ... done",
                         "Connecting to etcd ...",
-                        "Cloning from db1 ...",
+                        "Cloning db1 ...",
                         "Waiting until db2 is streaming ... done",
                         "db2 is ready after",
                         "Replication is synchronous:");

@@ -118,7 +118,7 @@ final class StartSteps {
                             ? null
                             : "Initializing PostgreSQL";
                 }
-                yield "Cloning from " + (cloneSource == null ? "the cluster" : cloneSource);
+                yield "Cloning " + (cloneSource == null ? "the cluster" : cloneSource);
             }
             case SERVER -> plan.takesOver() ? null : "Starting PostgreSQL";
             case ROLE ->

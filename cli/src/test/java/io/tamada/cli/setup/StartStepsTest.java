@@ -68,9 +68,9 @@ class StartStepsTest {
                         """
                         Starting the agent ... done
                         Connecting to etcd ... done
-                        Cloning from db1 ...
+                        Cloning db1 ...
                           15 MB
-                        Cloning from db1 ... done
+                        Cloning db1 ... done
                         Starting PostgreSQL ... done
                         Waiting until db2 is streaming ... done
                         """);
@@ -81,7 +81,7 @@ class StartStepsTest {
         hasCloneSourceTag = true;
         observe(steps(false, "--join", "db1"), 1, "creating replica", RuleId.OPERATION_RUNNING, "");
 
-        assertThat(printed.toString()).endsWith("Cloning from the cluster ...");
+        assertThat(printed.toString()).endsWith("Cloning the cluster ...");
     }
 
     @Test
