@@ -191,7 +191,7 @@ final class BackupFindings {
                     BACKUPS,
                     "the last backup was read from the primary instead of a standby: "
                             + clause(last.fallbackReason()),
-                    "check that the leader reaches the port tamada.backup.standby_port of a streaming standby, and run tamada backup create");
+                    "check that the port tamada.backup.standby_port is free on the standbys and reachable from the leader, and run tamada backup create");
         }
         // A differential backup reads only the files that have changed, so it can miss an error.
         overview.backups().reversed().stream()

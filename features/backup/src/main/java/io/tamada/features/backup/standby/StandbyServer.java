@@ -153,7 +153,9 @@ public final class StandbyServer {
         Tool server = null;
         try {
             if (accepts(address)) {
-                throw new IOException("another program listens on port " + address.port());
+                throw new IOException(
+                        "another program listens on port %d, so change %s."
+                                .formatted(address.port(), StandbySettings.PORT.key()));
             }
             server = pgBackRest.startServer(options, directory.resolve("output"));
             Monotonic deadline = services.now().plus(START_TIMEOUT);
