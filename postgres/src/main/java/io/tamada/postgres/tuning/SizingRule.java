@@ -178,7 +178,11 @@ public final class SizingRule {
         if (eachKb < JIT * 1024) {
             add("jit", "off", "the compiler would need more memory than a connection has");
         }
-        if (eachKb < MIN_WORK_MEM_KB) {
+        if (eachKb < MIN_WORK_MEM_KB && own.containsKey("shared_buffers") && buffers > usable / 2) {
+            warnings.add(
+                    "Your shared_buffers of %s leaves too little of the %d MB of memory, so the server may be killed or fail to start. Lower or remove that value."
+                            .formatted(size(buffers), node.memoryMb()));
+        } else if (eachKb < MIN_WORK_MEM_KB) {
             warnings.add(
                     "%d MB of memory may not suffice if all %d connections are busy. Add memory, or lower max_connections and use the poolers."
                             .formatted(node.memoryMb(), connections));

@@ -97,6 +97,10 @@ class SizingRuleTest {
                 .singleElement()
                 .asString()
                 .contains("all 300 connections");
+        assertThat(SizingRule.of(node(1024, 2), Map.of("shared_buffers", "4GB")).warnings())
+                .singleElement()
+                .asString()
+                .startsWith("Your shared_buffers of 4GB");
     }
 
     @Test

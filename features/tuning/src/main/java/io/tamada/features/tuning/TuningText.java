@@ -37,7 +37,12 @@ final class TuningText {
                                         .toList())
                         .text());
         for (TunedParameter parameter : report.parameters()) {
-            if (parameter.setBy() != null && !parameter.present().equals(parameter.recommended())) {
+            if (parameter.setBy() != null && parameter.pendingRestart()) {
+                text.append(
+                        "%s is not tuned, and the next restart applies your value from %s.\n"
+                                .formatted(parameter.name(), parameter.setBy()));
+            } else if (parameter.setBy() != null
+                    && !parameter.present().equals(parameter.recommended())) {
                 text.append(
                         "%s is not tuned until you remove your value from %s.\n"
                                 .formatted(parameter.name(), parameter.setBy()));
