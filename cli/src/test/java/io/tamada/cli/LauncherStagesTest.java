@@ -297,6 +297,7 @@ class LauncherStagesTest {
             throws Exception {
         fake("bin/rclone", "echo rclone v" + installed);
         fake("new-rclone", "echo rclone v1.73.3");
+        fake("bin/azurite-blob", "true");
         fake(
                 "bin/micromamba",
                 """
