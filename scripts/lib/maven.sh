@@ -40,9 +40,11 @@ maven() {
 maven_through() {
     filter=$1
     shift
-    rm -f "$root/.build/failed"
-    { maven "$@" 2>&1 || : >"$root/.build/failed"; } | "$filter"
-    [ ! -e "$root/.build/failed" ]
+    # The static checks and the tests may run at the same time, so each script has its own file.
+    succeeded=$root/.build/succeeded.$$
+    rm -f "$succeeded"
+    { maven "$@" 2>&1 && : >"$succeeded"; } | "$filter"
+    rm "$succeeded" 2>/dev/null
 }
 
 # A filter that removes Maven's advice about its own options from an error report.
