@@ -1,19 +1,25 @@
 package io.tamada.chaos.bench;
 
 import io.tamada.chaos.bench.Pgbench.PgbenchResult;
+import io.tamada.chaos.cluster.Await;
 import io.tamada.chaos.cluster.Launched;
 import io.tamada.chaos.cluster.SetupNodes;
 import io.tamada.chaos.cluster.TestBinaries;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 
 /// Measures what the agent and each replication mode cost. A transaction is one update of one row,
 /// so its latency is mostly that of its commit.
 record ReplicationSpeed(SetupNodes nodes, Pgbench pgbench) {
 
-    private static final int SECONDS = 12;
+    private static final int SECONDS = 18;
+
+    /// An agent that has just started is still compiling its code.
+    private static final Duration SETTLING = Duration.ofSeconds(20);
 
     private static final String UPDATE =
             """
@@ -42,13 +48,25 @@ record ReplicationSpeed(SetupNodes nodes, Pgbench pgbench) {
                         "unset TAMADA_TUNING_MEMORY; tamada agent '%s/db1.yml'"
                                 .formatted(nodes.place));
         awaitStandbys("");
+        Await.pause(SETTLING);
+        long startNanos = System.nanoTime();
+        Duration before = processorTime();
         PgbenchResult alone = measure();
+        double share =
+                (double) processorTime().minus(before).toNanos() / (System.nanoTime() - startNanos);
         plain.print("no standby, no agent", plain);
         alone.print("no standby, with the agent", plain);
+
+        System.out.printf(
+                Locale.ROOT,
+                "The agent used %.1f%% of a processor, and %.0f MiB.%n",
+                100 * share,
+                Round.pssMib(nodes.agentPid(1)));
 
         System.out.println("With two standbys, compared with the agent without a standby:");
         pgbench.run(join + nodes.own(2) + " && " + join + nodes.own(3));
         awaitStandbys("async,async");
+        Await.pause(SETTLING);
         measure().print("asynchronous", alone);
         pgbench.run("tamada -c db1.yml config edit --yes -s synchronous_mode=true");
         awaitStandbys("async,sync");
@@ -56,6 +74,12 @@ record ReplicationSpeed(SetupNodes nodes, Pgbench pgbench) {
         pgbench.run("tamada -c db1.yml config edit --yes -s synchronous_mode=quorum");
         awaitStandbys("quorum,quorum");
         measure().print("quorum", alone);
+    }
+
+    private Duration processorTime() {
+        return ProcessHandle.of(nodes.agentPid(1))
+                .flatMap(it -> it.info().totalCpuDuration())
+                .orElseThrow();
     }
 
     private PgbenchResult measure() throws IOException {

@@ -153,7 +153,10 @@ class InPlaceUpgradeTest {
                 1,
                 "PostgreSQL 17 rejects the view public.outdated in the database shop: column");
         application.sql("DROP VIEW outdated");
-        assertThat(nodes.tamada(2, "upgrade check --to 17")).contains("accepts all objects");
+        assertThat(nodes.tamada(2, "upgrade check --to 17"))
+                .contains("accepts all objects")
+                .containsPattern(
+                        "standbys: the cluster will have no standby for about \\d+ s, while .* \\d+ MB");
         assertNoFilesAreLeft();
 
         List<String> beforeUpgrade = application.acknowledged();

@@ -48,7 +48,7 @@ public enum RuleId {
     BOOTSTRAP_PROVISION("B450", "creating the database roles that the cluster needs"),
     BOOTSTRAP_COMPLETE("B460", "the cluster is initialized"),
     BOOTSTRAP_AWAITED("B470", "waiting for another member to bootstrap the cluster"),
-    CLONE_FROM_LEADER("B480", "no local data; cloning from the leader"),
+    CLONE_FROM_LEADER("B480", "no local data; creating a standby of the leader"),
     CLONE_AWAITS_LEADER("B490", "no local data; waiting for a leader to clone from"),
     COPY_WITHOUT_LEADER(
             "B492",

@@ -48,6 +48,16 @@ public record Caller(
         return shortened.endsWith(origin) ? shortened : shortened + origin;
     }
 
+    /// Refuses the token of an operator, for a request that only members send to each other.
+    ///
+    /// @param alternative a sentence that says what to use instead.
+    public void requireMember(String alternative) {
+        if (account.verification() == Account.Verification.TOKEN) {
+            throw new ProblemException(
+                    403, "members_only", "Only members send this request. " + alternative);
+        }
+    }
+
     /// The OpenAPI generator knows that a [Principal] parameter is not part of the request.
     @Override
     public String getName() {

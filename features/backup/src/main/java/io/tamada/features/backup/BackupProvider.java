@@ -65,7 +65,9 @@ public final class BackupProvider implements FeatureProvider, RestoreTargetSynta
 
     @Override
     public @Nullable String checkConfig(ClusterConfig config, AgentSettings agent) {
-        return RepositoryPlacement.problem(BackupSettings.of(config).repository(), agent);
+        String placement =
+                RepositoryPlacement.problem(BackupSettings.of(config).repository(), agent);
+        return placement == null ? StandbySettings.portConflict(config, agent) : placement;
     }
 
     @Override

@@ -91,15 +91,8 @@ final class OverviewReader {
 
     private @Nullable ArchiverStatus archiver() {
         Member leader = services.cluster().lastView().leaderMember();
-        if (leader == null || leader.name().value().equals(services.name())) {
-            return localArchiver.get();
-        }
-        try {
-            return services.cluster()
-                    .members()
-                    .get(leader, ArchiverStatus.PATH, ArchiverStatus.class);
-        } catch (UnavailableException _) {
-            return null;
-        }
+        return leader == null || leader.name().value().equals(services.name())
+                ? localArchiver.get()
+                : services.archiverOf(leader);
     }
 }

@@ -11,14 +11,14 @@ import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.standby.StandbyServer;
 import io.tamada.rest.api.AccessLevel;
 import io.tamada.rest.api.AccessRole;
-import io.tamada.rest.api.Account;
 import io.tamada.rest.api.Caller;
 import io.tamada.rest.api.ProblemException;
 import io.tamada.rest.api.RequiresAccess;
 import io.tamada.rest.api.RequiresRole;
 import java.util.regex.Pattern;
 
-/// Lets the leader read the files of this standby during a backup.
+/// Lets the leader read the files of this standby during a backup. Only members may ask,
+/// because the client of the server can read every file of the user that runs PostgreSQL.
 @Controller(StandbyServer.PATH)
 @RequiresAccess(AccessLevel.AUTHENTICATED)
 final class StandbyServerController {
@@ -26,6 +26,8 @@ final class StandbyServerController {
     private static final Pattern CERTIFICATE =
             Pattern.compile(
                     "-----BEGIN CERTIFICATE-----[A-Za-z0-9+/=\\s]{1,8000}-----END CERTIFICATE-----\\s?");
+
+    private static final String ALTERNATIVE = "Use tamada backup create.";
 
     private final RunningFeatures features;
 
@@ -39,7 +41,7 @@ final class StandbyServerController {
     StandbyServer.StandbyServerDetails startStandbyServer(
             Caller caller, @Body StandbyServer.StandbyServerRequest request)
             throws InterruptedException {
-        requireMember(caller);
+        caller.requireMember(ALTERNATIVE);
         if (!CERTIFICATE.matcher(request.certificate()).matches()) {
             throw ProblemException.invalidRequest(
                     "certificate: found other text, expected one certificate in PEM format of at most 8000 characters");
@@ -56,17 +58,7 @@ final class StandbyServerController {
     @Status(HttpStatus.NO_CONTENT)
     @RequiresRole(AccessRole.ADMIN)
     void stopStandbyServer(Caller caller) throws InterruptedException {
-        requireMember(caller);
+        caller.requireMember(ALTERNATIVE);
         features.get(BackupFeature.class).standbyServer().stop();
-    }
-
-    /// The client of the server can read every file of the user that runs PostgreSQL.
-    private static void requireMember(Caller caller) {
-        if (caller.account().verification() == Account.Verification.TOKEN) {
-            throw new ProblemException(
-                    403,
-                    "members_only",
-                    "Only members send this request. Use tamada backup create.");
-        }
     }
 }

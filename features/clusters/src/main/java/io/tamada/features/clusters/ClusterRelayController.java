@@ -10,7 +10,6 @@ import io.tamada.features.clusters.lifecycle.ClusterRequest;
 import io.tamada.features.clusters.shared.HostedClusters;
 import io.tamada.rest.api.AccessLevel;
 import io.tamada.rest.api.AccessRole;
-import io.tamada.rest.api.Account;
 import io.tamada.rest.api.Caller;
 import io.tamada.rest.api.ProblemException;
 import io.tamada.rest.api.RequiresAccess;
@@ -38,12 +37,7 @@ final class ClusterRelayController {
     @RequiresRole(AccessRole.ADMIN)
     JsonNode relayRequest(Caller caller, String name, @Body HostedClusters.RelayedRequest request) {
         // The request names its own actor, which would hide the token from the audit log.
-        if (caller.account().verification() == Account.Verification.TOKEN) {
-            throw new ProblemException(
-                    403,
-                    "members_only",
-                    "Only members send this request. Use the parameter cluster of /v1/databases.");
-        }
+        caller.requireMember("Use the parameter cluster of /v1/databases.");
         String problem = ClusterRequest.nameProblem(name);
         if (problem != null) {
             throw ProblemException.invalidRequest(problem);

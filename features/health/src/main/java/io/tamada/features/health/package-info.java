@@ -1,4 +1,4 @@
-/// This package is the feature `health`.
+/// This package watches for problems that grow slowly, such as transaction ID wraparound.
 @NullMarked
 package io.tamada.features.health;
 

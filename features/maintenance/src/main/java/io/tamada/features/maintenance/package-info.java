@@ -1,4 +1,4 @@
-/// This package is the feature `maintenance`.
+/// This package finds servers that run replaced binaries, and restarts them in the weekly window.
 @NullMarked
 package io.tamada.features.maintenance;
 

@@ -1,4 +1,4 @@
-/// This package is the feature `tuning`.
+/// This package recommends and applies the PostgreSQL parameters that suit each machine.
 @NullMarked
 package io.tamada.features.tuning;
 

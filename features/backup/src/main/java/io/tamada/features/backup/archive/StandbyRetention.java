@@ -1,6 +1,5 @@
 package io.tamada.features.backup.archive;
 
-import io.tamada.core.member.Member;
 import io.tamada.core.time.Monotonic;
 import io.tamada.core.wal.Lsn;
 import io.tamada.features.backup.archive.ArchiveSession.ArchiveObservation;
@@ -8,7 +7,6 @@ import io.tamada.features.backup.catalog.WalSegment;
 import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.owner.OwnerRecord;
 import io.tamada.features.backup.report.ArchiverStatus;
-import io.tamada.rest.api.UnavailableException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -47,7 +45,7 @@ final class StandbyRetention {
             return;
         }
         pollAt = now.plus(POLL_INTERVAL);
-        ArchiverStatus leader = leaderStatus();
+        ArchiverStatus leader = services.archiverOf(services.cluster().lastView().leaderMember());
         String archived = leader == null ? null : leader.archivedLsn();
         Lsn target = archived == null ? slot : Lsn.max(slot, Lsn.parse(archived));
         boolean isFailing = leader == null || leader.problem() != null;
@@ -109,19 +107,5 @@ final class StandbyRetention {
                 settings.maxUnarchivedBytes(),
                 server.wal().freeBytes(),
                 isFailing);
-    }
-
-    private @Nullable ArchiverStatus leaderStatus() {
-        Member leader = services.cluster().lastView().leaderMember();
-        try {
-            return leader == null
-                    ? null
-                    : services.cluster()
-                            .members()
-                            .get(leader, ArchiverStatus.PATH, ArchiverStatus.class);
-        } catch (UnavailableException failure) {
-            LOG.debug("It is not known how much WAL is archived. {}", failure.getMessage());
-            return null;
-        }
     }
 }

@@ -189,16 +189,22 @@ public class BackupServices {
     private @Nullable ArchivedPosition archivedPosition() {
         Member leader = cluster().lastView().leaderMember();
         Timeline timeline = leader == null ? null : leader.timeline();
-        if (leader == null || timeline == null) {
+        if (timeline == null) {
             return null;
         }
+        ArchiverStatus status = archiverOf(leader);
+        String lsn = status == null ? null : status.archivedLsn();
+        return lsn == null ? null : new ArchivedPosition(timeline.id(), Lsn.parse(lsn));
+    }
+
+    /// Asks the leader for the state of its archiving.
+    ///
+    /// @return null if there is no leader, or if it is unreachable.
+    public @Nullable ArchiverStatus archiverOf(@Nullable Member leader) {
         try {
-            String lsn =
-                    cluster()
-                            .members()
-                            .get(leader, ArchiverStatus.PATH, ArchiverStatus.class)
-                            .archivedLsn();
-            return lsn == null ? null : new ArchivedPosition(timeline.id(), Lsn.parse(lsn));
+            return leader == null
+                    ? null
+                    : cluster().members().get(leader, ArchiverStatus.PATH, ArchiverStatus.class);
         } catch (UnavailableException _) {
             return null;
         }
