@@ -48,6 +48,7 @@
     <module>features/tuning</module>
     <module>features/health</module>
     <module>features/maintenance</module>
+    <module>features/sites</module>
     <module>agent</module>
     <module>cli</module>
     <module>chaos-tests</module>
@@ -191,6 +192,11 @@
       <dependency>
         <groupId>io.tamada</groupId>
         <artifactId>tamada-maintenance</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tamada</groupId>
+        <artifactId>tamada-sites</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

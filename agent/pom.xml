@@ -119,6 +119,11 @@
     </dependency>
     <dependency>
       <groupId>io.tamada</groupId>
+      <artifactId>tamada-sites</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.tamada</groupId>
       <artifactId>tamada-access</artifactId>
       <version>${project.version}</version>
       <scope>runtime</scope>

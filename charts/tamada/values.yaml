@@ -97,6 +97,7 @@ networkPolicy:
   monitoring: []
 
 antiAffinity: preferred
+zonesAsSites: false
 affinity: {}
 nodeSelector: {}
 tolerations: []

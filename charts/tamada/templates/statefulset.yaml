@@ -52,6 +52,9 @@ spec:
             - {name: NODE_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: NODE_HOST, value: "$(NODE_NAME).{{ include "tamada.podDomain" . }}"}
             - {name: LOCATION_DNS, value: {{ include "tamada.podDomain" . }}}
+            {{- if .Values.zonesAsSites }}
+            - {name: PATRONI_SITE, valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}}
+            {{- end }}
             - {name: HAPROXY, value: "true"}
             - {name: CLUSTER_CONFIG_FILE, value: /etc/tamada/release/config.json}
             - {name: POSTGRES_DB, value: {{ quote .Values.database.name }}}

@@ -19,6 +19,7 @@ export type Import = Schemas["ImportStatus"];
 export type ImportList = Schemas["ImportStatus.ImportList"];
 export type HealthReport = Schemas["HealthReport"];
 export type HealthFinding = HealthReport["findings"][number];
+export type SiteReport = Schemas["SiteReport"];
 export type Maintenance = Schemas["MaintenanceStatus"];
 export type Operation = Schemas["OperationDocument"];
 export type ClusterInfo = Schemas["ClusterInfo"];

@@ -1,6 +1,6 @@
 // Reads the results of the health checks, and reports their problems on the Overview tab.
 import { useDocument, withQuery } from "../api/documents";
-import type { Health, HealthFinding, HealthReport, Maintenance } from "../api/types";
+import type { Health, HealthFinding, HealthReport, Maintenance, SiteReport } from "../api/types";
 import { useConsole } from "../shell/context";
 import { link } from "../shell/route";
 import { Notice } from "../ui/parts";
@@ -22,6 +22,10 @@ export function useHealthReport(member: string, withNames: boolean) {
 
 export function useMaintenance() {
   return useDocument<Maintenance>("/v1/maintenance", { everyMs: POLL_MS, version: useConsole().version });
+}
+
+export function useSites() {
+  return useDocument<SiteReport>("/v1/sites", { everyMs: POLL_MS, version: useConsole().version });
 }
 
 function MemberNotice({ member, needsRestart }: { member: string; needsRestart: boolean }) {

@@ -1,11 +1,11 @@
-// Shows the Health tab: the checks of each member, and the servers that run replaced binaries.
+// Shows the Health tab: the sites, the checks of each member, and the servers that run replaced binaries.
 import { shellLine } from "../actions/action";
 import type { HealthFinding } from "../api/types";
 import { useConsole } from "../shell/context";
 import { Command } from "../ui/copy";
 import { sentence } from "../ui/format";
 import { Card, Mark, Page, Pending, Time } from "../ui/parts";
-import { TONES, useHealthReport, useMaintenance } from "./reports";
+import { TONES, useHealthReport, useMaintenance, useSites } from "./reports";
 
 const ORDER = ["FAIL", "WARN", "OK"];
 
@@ -89,11 +89,34 @@ function PackageUpdates() {
   );
 }
 
+function Sites() {
+  const { value, error } = useSites();
+  const findings = value && [
+    ...value.sites.map(
+      ({ name, nodes, summary, remedy }): HealthFinding => ({
+        check: name,
+        grade: remedy ? "WARN" : "OK",
+        summary,
+        detail: nodes.join(", "),
+        remedy,
+      }),
+    ),
+    ...value.warnings.map((warning): HealthFinding => ({ check: "layout", grade: "WARN", ...warning })),
+  ];
+  return (
+    <Card title="Sites">
+      {(error || !value) && <Pending error={error} />}
+      {findings && <Findings findings={findings} />}
+    </Card>
+  );
+}
+
 export function HealthTab() {
   const { members, leader } = useConsole().cluster;
   const names = members.map(({ name }) => name).sort((one, other) => Number(other === leader) - Number(one === leader));
   return (
     <Page title="Health">
+      {members.some(({ site }) => site) && <Sites />}
       {names.map((name) => (
         <MemberChecks key={name} member={name} />
       ))}

@@ -141,7 +141,8 @@ export function Diagram({ topology }: { topology?: Topology }) {
         {sortedBy(etcdNodes, ({ name }) => name).map(({ name, etcd }) => (
           <li key={name} class="node">
             <h4>
-              {name} <span class="tag">{etcd}</span>
+              {name} <span class="tag">{etcd}</span>{" "}
+              {cluster.witnesses?.some((witness) => witness.name === name) && <span class="tag">witness</span>}
             </h4>
           </li>
         ))}

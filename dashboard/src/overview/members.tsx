@@ -83,7 +83,10 @@ export function MemberNode({ member }: { member: Member }) {
         <Mark health={trouble ? "critical" : waiting ? "busy" : "good"} /> {state}
         {streams && ` from ${upstream}, lag ${bytes(member.lag_bytes ?? 0)}`}
       </p>
-      <p class="quiet">{host && `${host}:${port}`}</p>
+      <p class="quiet">
+        {host && `${host}:${port}`}
+        {member.site && ` in the site ${member.site}`}
+      </p>
       {remark && <p class="quiet">{remark}</p>}
       {member.pending_restart && (
         <p>

@@ -124,6 +124,7 @@ export function commandOf(request: TopologyRequest, { leader }: Overview): strin
     keep: request.keep,
     grace: seconds(request.grace_seconds),
   }).flatMap(([flag, value]) => (value === undefined ? [] : [`--${flag}`, `${value}`]));
+  if (request.witness) flags.push("--witness");
   if (change === "rollback") return ["expand", "rollback"];
   // No command removes only the pooling of several nodes with a grace period.
   if (change === "remove_pooling") return request.grace_seconds === 0 ? ["config", "pooling", "off"] : [];

@@ -25,6 +25,7 @@ import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberProfile;
 import io.tamada.core.member.MemberRole;
 import io.tamada.core.port.ClusterStore;
+import io.tamada.core.port.ClusterStore.ReadResult;
 import io.tamada.core.postgres.DataDirectory;
 import io.tamada.core.postgres.Upstream;
 import io.tamada.core.takeover.TakeoverCheck;
@@ -126,6 +127,11 @@ public final class Wiring {
             @Nullable NodeServices node,
             @Nullable NodeSecret secret,
             Consumer<Snapshot> observer) {
+        String noWitness = StartupCheck.whyNoWitness(settings, node);
+        if (noWitness != null) {
+            LOG.error("{}", noWitness);
+            return BAD_CONFIGURATION;
+        }
         Path binDirectory = StartupCheck.binaries(settings);
         return binDirectory == null
                 ? BAD_CONFIGURATION
@@ -393,6 +399,11 @@ public final class Wiring {
         var departure = DepartureCheck.of(settings, node, hasBeenMember, etcd.kv(), this::stop);
         return new PatroniClusterStore(
                 etcd.kv(), shared.clock, settings.namespace(), settings.scope(), settings.name()) {
+            @Override
+            protected boolean isWitness() {
+                return settings.tamada().witness();
+            }
+
             @Override
             public ReadResult read(Duration timeout) {
                 Monotonic sent = shared.clock.now();

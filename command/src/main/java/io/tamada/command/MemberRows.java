@@ -7,6 +7,7 @@ import io.tamada.core.cluster.FailoverRequest;
 import io.tamada.core.cluster.Initialization;
 import io.tamada.core.member.Member;
 import io.tamada.core.net.HostPort;
+import io.tamada.core.text.Quoting;
 import io.tamada.core.wal.Lsn;
 import io.tamada.rest.control.JsonBody;
 import java.time.Instant;
@@ -46,9 +47,18 @@ public record MemberRows(String scope, ClusterView view) {
     }
 
     public String write(OutputFormat format, boolean extended) {
+        return write(format, extended, null);
+    }
+
+    /// @param site restricts the rows to one site; null for all members.
+    public String write(OutputFormat format, boolean extended, @Nullable String site) {
         List<Member> members = new ArrayList<>(view.members());
+        members.removeIf(member -> site != null && !site.equals(member.site()));
         members.sort(Comparator.comparing(member -> member.name().value()));
         List<String> columns = new ArrayList<>(ALWAYS);
+        if (members.stream().anyMatch(member -> member.site() != null)) {
+            columns.add(1, "Site");
+        }
         if (extended || members.stream().anyMatch(Member::pendingRestart)) {
             columns.add("Pending restart");
         }
@@ -92,6 +102,7 @@ public record MemberRows(String scope, ClusterView view) {
         boolean leads = leads(member);
         Map<String, Object> cells = new HashMap<>();
         cells.put("Cluster", scope);
+        cells.put("Site", Objects.requireNonNullElse(member.site(), ""));
         cells.put("Member", name);
         HostPort host = HostPort.ofUrl(member.connUrl(), 0);
         if (host != null) {
@@ -274,6 +285,16 @@ public record MemberRows(String scope, ClusterView view) {
             text.append(" Maintenance mode: on").append(note.isEmpty() ? "" : ", " + note);
             text.append('\n');
         }
+        for (Member witness : view.witnesses()) {
+            text.append(" Witness: ")
+                    .append(
+                            Quoting.printable(
+                                    witness.name()
+                                            + (witness.site() == null
+                                                    ? ""
+                                                    : ", in the site " + witness.site())))
+                    .append('\n');
+        }
         AbsentMembers.of(view, List.of(), Instant.now())
                 .forEach(
                         (name, left) ->
@@ -287,6 +308,7 @@ public record MemberRows(String scope, ClusterView view) {
             text.append(" Switchover scheduled at: ").append(request.scheduledAt()).append('\n');
             line(text, "from", request.leader());
             line(text, "to", request.candidate());
+            line(text, "site", request.options().site());
         }
         return text.toString();
     }

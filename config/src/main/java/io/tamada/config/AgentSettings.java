@@ -4,11 +4,13 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberTags;
 import io.tamada.platform.log.LogSettings;
+import org.jspecify.annotations.Nullable;
 
 /// The settings of one agent, from its file and its environment.
 ///
 /// @param scope the name of the cluster.
 /// @param namespace the first part of every key in etcd, without slashes at its ends.
+/// @param site null if the node has none.
 /// @param values the settings that features declare.
 /// @param rotated the passwords of `tamada rotate` that have replaced those of the file.
 @RecordBuilder
@@ -16,6 +18,7 @@ public record AgentSettings(
         String scope,
         String namespace,
         MemberName name,
+        @Nullable String site,
         RestSettings rest,
         Etcd3Settings etcd3,
         BootstrapSettings bootstrap,

@@ -43,6 +43,13 @@ public final class NodeSchema {
                     .variable("PATRONI_NAMESPACE")
                     .describedAs("Specifies the prefix of the cluster's keys in etcd.");
 
+    static final SettingDefinition<String> SITE =
+            CATALOG.declare("site", SettingType.TEXT)
+                    .needsRestart()
+                    .variable("PATRONI_SITE")
+                    .describedAs(
+                            "Specifies the [site](../concepts/sites.md) of this node, such as its data center, availability zone or region.");
+
     static {
         CATALOG.declare("thread_pool_size", SettingType.integerFrom(0))
                 .takesEffect(SettingEffect.NONE)

@@ -92,6 +92,7 @@ public final class SettingsReader {
                         scope,
                         namespace,
                         member,
+                        site(root),
                         rest,
                         etcd,
                         bootstrap,
@@ -119,6 +120,11 @@ public final class SettingsReader {
                 settings.etcd3().hosts());
         root.warnAboutTheRest();
         return RotatedPasswords.read(postgresql.dataDirectory()).applyTo(settings);
+    }
+
+    private static @Nullable String site(Section root) {
+        String site = root.find(NodeSchema.SITE);
+        return site == null || site.isBlank() ? null : site.strip();
     }
 
     /// Reads a name that becomes one part of a key in etcd.
@@ -162,6 +168,7 @@ public final class SettingsReader {
                 NodePoolerSettings.read(section.section("pooler")),
                 Objects.requireNonNullElse(
                         section.find(TamadaSchema.PLAIN_HEALTH_CHECKS), node != null),
-                memoryMb);
+                memoryMb,
+                section.get(TamadaSchema.WITNESS));
     }
 }

@@ -26,6 +26,14 @@ final class TamadaSchema {
                             leader without the guard.
                             """);
 
+    static final SettingDefinition<Boolean> WITNESS =
+            CATALOG.declare("tamada.witness", SettingType.BOOLEAN)
+                    .withDefault(false)
+                    .needsRestart()
+                    .variable("TAMADA_WITNESS")
+                    .describedAs(
+                            "Makes this node a [witness](../how-to/witness.md), which votes in the managed etcd and runs no PostgreSQL. Its data directory must be empty.");
+
     static final SettingDefinition<String> NODE_SECRET =
             CATALOG.declare("tamada.node.secret", SettingType.TEXT)
                     .secret()

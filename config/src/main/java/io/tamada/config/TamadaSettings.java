@@ -12,13 +12,15 @@ import org.jspecify.annotations.Nullable;
 /// @param joins whether this node joins a cluster that another node bootstraps.
 /// @param plainHealthChecks whether a REST API with TLS also answers health checks without it.
 /// @param tuningMemoryMb the value of `tamada.tuning.memory`; zero if it is not set.
+/// @param witness whether this node runs no PostgreSQL.
 public record TamadaSettings(
         FencingStatus.FencingMode guard,
         @Nullable Node node,
         boolean joins,
         NodePoolerSettings pooler,
         boolean plainHealthChecks,
-        long tuningMemoryMb) {
+        long tuningMemoryMb,
+        boolean witness) {
 
     /// Returns the running settings with the value that a reload can change.
     TamadaSettings reloadedInto(TamadaSettings running) {
@@ -28,7 +30,8 @@ public record TamadaSettings(
                 running.joins,
                 running.pooler,
                 running.plainHealthChecks,
-                tuningMemoryMb);
+                tuningMemoryMb,
+                running.witness);
     }
 
     /// The section `tamada.node`. With it, the node manages its own certificates, and also runs

@@ -25,6 +25,7 @@ import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.postgres.Storage;
 import io.tamada.core.postgres.Upstream;
+import io.tamada.core.site.SiteSettings;
 import io.tamada.core.time.Monotonic;
 import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
@@ -95,7 +96,9 @@ public final class Facts {
                 null,
                 null,
                 "postgres://10.0.0.1:6432/postgres",
-                createsCluster);
+                createsCluster,
+                null,
+                false);
     }
 
     /// History that ends each timeline at a thousand times its number.
@@ -420,6 +423,10 @@ public final class Facts {
                             c.withTtl(Duration.ofSeconds(ttl))
                                     .withLoopWait(Duration.ofSeconds(loopWait))
                                     .withRetryTimeout(Duration.ofSeconds(retryTimeout)));
+        }
+
+        public ConfigBuilder preferredSites(String... sites) {
+            return with(c -> c.withSites(new SiteSettings(true, List.of(sites))));
         }
 
         public ConfigBuilder pooling() {

@@ -89,6 +89,7 @@ public final class Scene {
     private @Nullable Duration pauseEndsIn;
     private @Nullable Monotonic leaderlessSince;
     private List<PeerReport> peers = List.of();
+    private boolean witness;
     private MemberTags tags = MemberTags.NONE;
     private boolean createsCluster = true;
     private boolean everRead = true;
@@ -308,6 +309,11 @@ public final class Scene {
         return this;
     }
 
+    public Scene witness() {
+        witness = true;
+        return this;
+    }
+
     public Scene tags(MemberTags value) {
         tags = value;
         return this;
@@ -472,7 +478,7 @@ public final class Scene {
                         .build();
         return new Observation(
                 Facts.NOW,
-                Facts.profile(tags, createsCluster),
+                Facts.profile(tags, createsCluster).withWitness(witness),
                 runMode,
                 storeAnswers ? view.withTakeover(takeover) : null,
                 storeAnswers ? null : "no answer",

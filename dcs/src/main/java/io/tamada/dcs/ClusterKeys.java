@@ -3,6 +3,7 @@ package io.tamada.dcs;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.membership.NodeId;
 import io.tamada.core.slot.SlotName;
+import io.tamada.dcs.codec.ClusterViewCodec;
 import io.tamada.dcs.codec.MemberCodec;
 import io.tamada.dcs.codec.TakeoverCodec;
 import io.tamada.dcs.kv.Bytes;
@@ -151,6 +152,11 @@ public final class ClusterKeys {
 
     Bytes member(MemberName name) {
         return key(MEMBERS + name);
+    }
+
+    /// The key is not below `members/`, so Patroni and earlier releases do not see it.
+    Bytes witness(MemberName name) {
+        return key(ClusterViewCodec.WITNESSES + name);
     }
 
     Bytes pledge(MemberName name) {

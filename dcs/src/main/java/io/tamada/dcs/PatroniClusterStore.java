@@ -8,6 +8,10 @@ import io.tamada.core.cluster.SystemIdentifier;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.port.ClusterStore;
+import io.tamada.core.port.ClusterStore.AcquireResult;
+import io.tamada.core.port.ClusterStore.ReadResult;
+import io.tamada.core.port.ClusterStore.RenewResult;
+import io.tamada.core.port.ClusterStore.WriteResult;
 import io.tamada.core.port.TimeSource;
 import io.tamada.core.takeover.TakeoverWrite;
 import io.tamada.core.wal.Timeline;
@@ -47,7 +51,7 @@ public class PatroniClusterStore implements ClusterStore {
     private final EtcdKv kv;
     private final TimeSource clock;
     private final ClusterKeys keys;
-    private final Bytes memberKey;
+    private final MemberName self;
     private final ClusterViewCodec codec;
     private final LeaseSession session;
     private final Leadership leadership;
@@ -88,7 +92,7 @@ public class PatroniClusterStore implements ClusterStore {
         this.kv = kv;
         this.clock = clock;
         keys = new ClusterKeys(namespace, scope);
-        memberKey = keys.member(self);
+        this.self = self;
         codec = new ClusterViewCodec(warnings);
         session = new LeaseSession(kv, clock);
         leadership = new Leadership(kv, keys, session, self);
@@ -108,12 +112,21 @@ public class PatroniClusterStore implements ClusterStore {
         };
     }
 
+    /// Whether this agent publishes itself as a witness instead of as a member.
+    protected boolean isWitness() {
+        return false;
+    }
+
+    private Bytes memberKey() {
+        return isWitness() ? keys.witness(self) : keys.member(self);
+    }
+
     private ReadResult view(RangeResult answer) {
         Map<String, KeyValue> byName = new HashMap<>();
         for (KeyValue key : answer.kvs()) {
             byName.put(keys.nameOf(key.key()), key);
         }
-        KeyValue member = byName.get(keys.nameOf(memberKey));
+        KeyValue member = byName.get(keys.nameOf(memberKey()));
         memberShown = member == null ? null : new Published(member.value(), member.leaseId());
         KeyValue status = byName.get("status");
         statusShown = status == null ? null : status.value();
@@ -175,7 +188,7 @@ public class PatroniClusterStore implements ClusterStore {
         memberShown = null;
         return writes.send(
                 List.of(),
-                new Op.Put(memberKey, wanted.value(), lease),
+                new Op.Put(memberKey(), wanted.value(), lease),
                 "the member key was not written",
                 TimeBudget.of(clock, timeout),
                 _ -> memberShown = wanted);

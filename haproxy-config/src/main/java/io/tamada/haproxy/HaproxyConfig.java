@@ -1,5 +1,7 @@
 package io.tamada.haproxy;
 
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
@@ -44,9 +46,10 @@ public final class HaproxyConfig {
                 + global(settings)
                 + defaults(settings.timing())
                 + (settings.lookedUp().isEmpty() ? "" : RESOLVERS)
-                + frontends(settings.listen())
+                + frontends(settings)
                 + backend(ProxyBackend.PRIMARY, settings, slots)
                 + backend(ProxyBackend.REPLICAS, settings, slots)
+                + backend(ProxyBackend.LOCAL_REPLICAS, settings, slots)
                 + (settings.pooledPort() == 0 ? "" : pooled(settings, slots))
                 + statistics(settings.listen());
     }
@@ -137,7 +140,8 @@ public final class HaproxyConfig {
                 .formatted(text(timing.answer()));
     }
 
-    private static String frontends(ProxySettings.ProxyListen listen) {
+    private static String frontends(ProxySettings settings) {
+        ProxySettings.ProxyListen listen = settings.listen();
         return """
         frontend read_write
             bind %1$s:%2$d
@@ -147,7 +151,7 @@ public final class HaproxyConfig {
         frontend read_only
             bind %1$s:%4$d
             option tcplog
-            default_backend %5$s
+            %6$sdefault_backend %5$s
 
         """
                 .formatted(
@@ -155,7 +159,8 @@ public final class HaproxyConfig {
                         listen.writePort(),
                         ProxyBackend.PRIMARY.label(),
                         listen.readPort(),
-                        ProxyBackend.REPLICAS.label());
+                        ProxyBackend.REPLICAS.label(),
+                        preference(ProxyBackend.LOCAL_REPLICAS, settings));
     }
 
     private static String pooled(ProxySettings settings, ProxySlots slots) {
@@ -169,18 +174,37 @@ public final class HaproxyConfig {
             frontend pooled_read_only
                 bind %1$s:%3$d
                 option tcplog
-                default_backend read_poolers
+                %4$sdefault_backend read_poolers
 
             """
                         .formatted(
                                 settings.listen().address(),
                                 settings.pooledPort(),
-                                settings.pooledPort() + 1)
+                                settings.pooledPort() + 1,
+                                preference(ProxyBackend.LOCAL_READ_POOLERS, settings))
                 + backend(ProxyBackend.POOLERS, settings, slots)
-                + backend(ProxyBackend.READ_POOLERS, settings, slots);
+                + backend(ProxyBackend.READ_POOLERS, settings, slots)
+                + backend(ProxyBackend.LOCAL_READ_POOLERS, settings, slots);
+    }
+
+    /// Returns the line that prefers the proxy's own site, and the indentation of the next line.
+    private static String preference(ProxyBackend local, ProxySettings settings) {
+        return settings.site() == null
+                ? ""
+                : "use_backend %1$s if { nbsrv(%1$s) gt 0 }\n    ".formatted(local.label());
     }
 
     private static String backend(ProxyBackend backend, ProxySettings settings, ProxySlots slots) {
+        String query = "";
+        if (backend.isLocal()) {
+            if (settings.site() == null) {
+                return "";
+            }
+            query =
+                    "?site="
+                            + URLEncoder.encode(settings.site(), StandardCharsets.UTF_8)
+                                    .replace("+", "%20");
+        }
         var out = new StringBuilder();
         out.append("backend ").append(backend.label()).append('\n');
         switch (backend) {
@@ -190,7 +214,8 @@ public final class HaproxyConfig {
                                 # At most one member answers 200: the holder of a valid leader lease.
                                 balance first
                             """);
-            case REPLICAS, POOLERS, READ_POOLERS -> out.append(balance(settings.reads()));
+            case REPLICAS, POOLERS, READ_POOLERS, LOCAL_REPLICAS, LOCAL_READ_POOLERS ->
+                    out.append(balance(settings.reads()));
         }
         // A paused pooler lets logins wait.
         if (!backend.isPooled()) {
@@ -216,7 +241,8 @@ public final class HaproxyConfig {
         out.append("    http-check send meth ")
                 .append(settings.check().method())
                 .append(" uri ")
-                .append(backend.checkPath());
+                .append(backend.checkPath())
+                .append(query);
         RestCheck.CheckCredentials credentials = settings.check().credentials();
         if (credentials != null) {
             out.append(" hdr Authorization \"").append(credentials.basic()).append('"');

@@ -92,13 +92,25 @@ public final class HaproxyRuntime {
         return ServerState.parse(exchange("show servers state"));
     }
 
+    /// The sessions of a read-only backend include those that went to the proxy's own site.
+    ///
     /// @throws IOException if HAProxy is unreachable, or does not have this backend.
     public BackendLoad load(ProxyBackend backend) throws IOException {
-        BackendLoad load = BackendLoad.parse(exchange("show stat"), backend);
+        String statistics = exchange("show stat");
+        BackendLoad load = BackendLoad.parse(statistics, backend);
         if (load == null) {
             throw new IOException("HAProxy has no backend " + backend.label());
         }
-        return load;
+        BackendLoad local =
+                switch (backend) {
+                    case REPLICAS -> BackendLoad.parse(statistics, ProxyBackend.LOCAL_REPLICAS);
+                    case READ_POOLERS ->
+                            BackendLoad.parse(statistics, ProxyBackend.LOCAL_READ_POOLERS);
+                    default -> null;
+                };
+        return local == null
+                ? load
+                : new BackendLoad(load.activeServers(), load.sessions() + local.sessions());
     }
 
     private Reconciliation run(List<String> commands, ProxySlots after, List<ProxyMember> wanted) {

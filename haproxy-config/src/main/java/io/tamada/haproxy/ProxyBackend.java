@@ -8,7 +8,9 @@ public enum ProxyBackend {
     PRIMARY("primary", "/primary"),
     REPLICAS("replicas", "/replica"),
     POOLERS("poolers", "/pooler"),
-    READ_POOLERS("read_poolers", "/pooler/read-only");
+    READ_POOLERS("read_poolers", "/pooler/read-only"),
+    LOCAL_REPLICAS("local_replicas", "/replica"),
+    LOCAL_READ_POOLERS("local_read_poolers", "/pooler/read-only");
 
     private final String label;
     private final String checkPath;
@@ -40,6 +42,11 @@ public enum ProxyBackend {
 
     /// Whether it is there only with pooling.
     boolean isPooled() {
-        return this == POOLERS || this == READ_POOLERS;
+        return this == POOLERS || this == READ_POOLERS || this == LOCAL_READ_POOLERS;
+    }
+
+    /// Whether it has only the members of the proxy's site, and exists only if the proxy has one.
+    boolean isLocal() {
+        return this == LOCAL_REPLICAS || this == LOCAL_READ_POOLERS;
     }
 }

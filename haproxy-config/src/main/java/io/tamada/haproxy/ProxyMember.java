@@ -45,9 +45,9 @@ public record ProxyMember(
 
     int port(ProxyBackend backend) {
         return switch (backend) {
-            case PRIMARY, REPLICAS -> postgresPort;
+            case PRIMARY, REPLICAS, LOCAL_REPLICAS -> postgresPort;
             case POOLERS -> poolerPort;
-            case READ_POOLERS -> poolerPort + 1;
+            case READ_POOLERS, LOCAL_READ_POOLERS -> poolerPort + 1;
         };
     }
 

@@ -35,6 +35,7 @@ public sealed interface ProxyPlan {
             // An HAProxy can have the direct backends, the pooled ones, or both.
             if (servers.isEmpty()
                     && (backend.isPooled()
+                            || backend.isLocal()
                             || live.stream().anyMatch(it -> it.backend().isPooled()))) {
                 continue;
             }

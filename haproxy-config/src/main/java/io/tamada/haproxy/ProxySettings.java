@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// The settings of a configuration, apart from the members.
 ///
@@ -18,6 +19,7 @@ import java.util.stream.IntStream;
 ///     `/etc/resolv.conf`. All others are resolved once, when HAProxy starts
 /// @param pooledPort routes to the read-write poolers, and the next port to the read-only ones;
 ///     zero for none
+/// @param site the site whose standbys get the readers while it has any; null for none
 @RecordBuilder
 public record ProxySettings(
         ProxyListen listen,
@@ -29,7 +31,8 @@ public record ProxySettings(
         Duration oldWorkerTimeout,
         int maxConnections,
         Set<String> lookedUp,
-        int pooledPort)
+        int pooledPort,
+        @Nullable String site)
         implements ProxySettingsBuilder.With {
 
     /// The longest path that the kernel takes for a Unix socket (`sun_path`, less its final
@@ -115,6 +118,7 @@ public record ProxySettings(
                 Duration.ofSeconds(10),
                 1_000,
                 Set.of(),
-                0);
+                0,
+                null);
     }
 }

@@ -73,6 +73,8 @@ final class ManagedEtcdNode implements NodeServices, AutoCloseable {
     private final NodeSettings settings;
     private final NodeId id;
     private final MemberName name;
+    private final @Nullable String site;
+    private final boolean isWitness;
     private final ConfigurationWriter configuration;
     private final MembershipStatusHolder membershipStatus = new MembershipStatusHolder();
     private final HandshakeApi desk;
@@ -104,6 +106,8 @@ final class ManagedEtcdNode implements NodeServices, AutoCloseable {
         this.settings = parts.settings();
         this.id = files.identity();
         this.name = parts.agent().name();
+        this.site = parts.agent().site();
+        this.isWitness = parts.agent().tamada().witness();
         this.configuration = configuration;
         this.remembered = PreviousRunState.of(files, id);
         this.certificates = new CertificateWatch(parts.secret().certificates(), () -> reload.run());
@@ -194,6 +198,7 @@ final class ManagedEtcdNode implements NodeServices, AutoCloseable {
                                         ports.readPort(),
                                         ports.statisticsPort()),
                                 RestCheck.plain(),
+                                site,
                                 settings.places().volume(),
                                 this::snapshot);
         if (proxy != null) {
@@ -240,7 +245,9 @@ final class ManagedEtcdNode implements NodeServices, AutoCloseable {
                 leaves,
                 StoredSystem.identifier(settings.places().data()),
                 view == null || view.leader() == null ? null : view.leader().name(),
-                synchronous);
+                synchronous,
+                site,
+                isWitness);
     }
 
     @Override

@@ -74,7 +74,7 @@ final class OperatorRequests {
         if (waitingSinceNanos == null) {
             if (snapshot == null
                     || snapshot.view() == null
-                    || snapshot.view().members().size() < 2) {
+                    || snapshot.view().agents().size() < 2) {
                 return false;
             }
             waitingSinceNanos = System.nanoTime();

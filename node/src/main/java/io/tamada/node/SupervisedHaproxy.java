@@ -73,10 +73,12 @@ public final class SupervisedHaproxy implements SupervisedProgram, AutoCloseable
     /// @param sessions the number of clients on both ports.
     public record ProxyTraffic(int primaries, int standbys, int sessions) {}
 
+    /// @param site the site of this node; null if it has none.
     /// @param volume the directory for the files of HAProxy.
     public SupervisedHaproxy(
             ProxySettings.ProxyListen listen,
             RestCheck check,
+            @Nullable String site,
             Path volume,
             Supplier<@Nullable Snapshot> snapshots) {
         this(
@@ -84,6 +86,7 @@ public final class SupervisedHaproxy implements SupervisedProgram, AutoCloseable
                         .withSlots(SLOTS)
                         .withRuntimeSocket(SOCKET)
                         .withCheck(check)
+                        .withSite(site)
                         .withTiming(CheckTiming.forFailoverInASecond().withAnswer(CHECK_TIMEOUT))
                         .withListen(listen),
                 volume,

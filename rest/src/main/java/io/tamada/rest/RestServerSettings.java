@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// @param allowlist the names, addresses and networks that may change something; if it is empty,
 ///     addresses are not checked.
 /// @param allowlistIncludesMembers whether the members are added to the allowlist.
+/// @param site the member's site; null if it has none.
 /// @param productVersion the version of Tamada.
 /// @param patroniVersion the Patroni version whose API and rules the agent implements.
 public record RestServerSettings(
@@ -33,6 +34,7 @@ public record RestServerSettings(
         boolean allowlistIncludesMembers,
         String scope,
         MemberName member,
+        @Nullable String site,
         MemberTags tags,
         String productVersion,
         String patroniVersion) {

@@ -365,6 +365,7 @@ public final class ApiFixture implements TimeSource {
                 false,
                 "demo",
                 new MemberName("node-a"),
+                null,
                 tags,
                 "0.1.0",
                 "4.1.3");

@@ -25,6 +25,7 @@ public final class ServeOnly {
                         settings.allowlistIncludesMembers(),
                         settings.scope(),
                         settings.member(),
+                        null,
                         settings.tags(),
                         settings.productVersion(),
                         settings.patroniVersion());

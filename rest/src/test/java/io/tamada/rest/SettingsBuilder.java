@@ -26,6 +26,7 @@ final class SettingsBuilder {
                 base.allowlistIncludesMembers(),
                 base.scope(),
                 base.member(),
+                null,
                 base.tags(),
                 base.productVersion(),
                 base.patroniVersion());

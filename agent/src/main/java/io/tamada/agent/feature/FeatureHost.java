@@ -48,7 +48,17 @@ public final class FeatureHost implements RunningFeatures, FeatureReports {
 
     /// Finds the providers on the class path. [#construct] must be called before [#start].
     public static FeatureHost load(AgentServices agent) {
-        return new FeatureHost(InstalledFeatures.discover(), agent, FeatureTimeouts.DEFAULTS);
+        Map<String, Supplier<FeatureProvider>> providers = InstalledFeatures.discover();
+        if (agent.settings().get().tamada().witness()) {
+            providers
+                    .keySet()
+                    .retainAll(
+                            InstalledFeatures.providers().stream()
+                                    .filter(FeatureProvider::runsOnWitness)
+                                    .map(it -> it.getClass().getName())
+                                    .toList());
+        }
+        return new FeatureHost(providers, agent, FeatureTimeouts.DEFAULTS);
     }
 
     /// @param providers by the name of their class.

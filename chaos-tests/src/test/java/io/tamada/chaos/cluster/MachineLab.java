@@ -10,18 +10,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 
-/// Three machines that `tamada setup` has made into a cluster, and a fourth one for applications.
+/// The machines that `tamada setup` has made into a cluster, and another one for applications.
 /// Each is a network namespace on one bridge, so a machine that fails resets no connection. It
 /// needs root.
 public final class MachineLab implements AutoCloseable {
 
     public static final int APPLICATION = 0;
+
+    /// The nodes of the default cluster.
     public static final List<Integer> NODES = List.of(1, 2, 3);
     public static final String VIRTUAL_IP = "192.0.2.10";
     public static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     private final Path place;
+    private final List<Integer> nodes;
 
     /// A sleeping process keeps each namespace alive.
     private final List<Launched> machines = new ArrayList<>();
@@ -29,10 +33,15 @@ public final class MachineLab implements AutoCloseable {
     private int commands;
 
     public MachineLab() throws IOException {
+        this(NODES.size());
+    }
+
+    public MachineLab(int size) throws IOException {
+        nodes = IntStream.rangeClosed(1, size).boxed().toList();
         place = Files.createTempDirectory("tamada-lab");
         Files.setPosixFilePermissions(place, PosixFilePermissions.fromString("rwxr-xr-x"));
         String own = namespace(ProcessHandle.current().pid());
-        for (int machine = 0; machine <= NODES.size(); machine++) {
+        for (int machine = 0; machine <= size; machine++) {
             Launched holder =
                     Launched.start(
                             Launched.As.CALLER,
@@ -52,7 +61,7 @@ public final class MachineLab implements AutoCloseable {
         run(
                 APPLICATION,
                 "ip link add lan address 02:00:00:00:00:fe type bridge; ip address add 192.0.2.254/24 dev lan; ip link set lan up");
-        for (int node : NODES) {
+        for (int node : nodes) {
             run(
                     APPLICATION,
                     "ip link add v%d type veth peer name eth0 netns %d; ip link set v%1$d master lan up"
@@ -78,22 +87,24 @@ public final class MachineLab implements AutoCloseable {
 
     /// Creates the cluster with these options of `tamada setup`, and the database `shop`.
     public void createCluster(String options) {
-        for (int node : NODES) {
-            run(
-                    node,
-                    ("TAMADA_SECRET=0123456789abcdef0123456789abcdef tamada setup --yes --no-start --name n%1$d --address 192.0.2.1%1$d"
-                                    + " --bin-dir %2$s --data-dir $PWD/n%1$d/main --output $PWD/n%1$d/main.yml %3$s;"
-                                    + " sed -i \"s|\\(unix_socket_directories:\\) .*|\\1 $PWD/n%1$d|\" n%1$d/main.yml")
-                            .formatted(
-                                    node,
-                                    TestBinaries.POSTGRES,
-                                    node == 1 ? options : "--join 192.0.2.11"));
-            startAgent(node);
-            await(
-                    "n%d to be ready".formatted(node),
-                    () -> responds(node, "readiness") && responds(1, "primary"));
+        for (int node : nodes) {
+            setUp(node, node == 1 ? options : "--join 192.0.2.11");
         }
         tamada(1, "db create shop");
+    }
+
+    /// Runs `tamada setup` with these options, and starts the agent.
+    public void setUp(int node, String options) {
+        run(
+                node,
+                ("TAMADA_SECRET=0123456789abcdef0123456789abcdef tamada setup --yes --no-start --name n%1$d --address 192.0.2.1%1$d"
+                                + " --bin-dir %2$s --data-dir $PWD/n%1$d/main --output $PWD/n%1$d/main.yml %3$s;"
+                                + " sed -i \"s|\\(unix_socket_directories:\\) .*|\\1 $PWD/n%1$d|\" n%1$d/main.yml")
+                        .formatted(node, TestBinaries.POSTGRES, options));
+        startAgent(node);
+        await(
+                "n%d to be ready".formatted(node),
+                () -> responds(node, "readiness") && primary() != 0);
     }
 
     public void startAgent(int node) {
@@ -164,13 +175,13 @@ public final class MachineLab implements AutoCloseable {
 
     /// Returns the nodes that have the virtual IP address.
     public List<Integer> holders() {
-        return NODES.stream()
+        return nodes.stream()
                 .filter(node -> run(node, "ip -o address").contains(VIRTUAL_IP + "/"))
                 .toList();
     }
 
     public int primary() {
-        return NODES.stream().filter(node -> responds(node, "primary")).findFirst().orElse(0);
+        return nodes.stream().filter(node -> responds(node, "primary")).findFirst().orElse(0);
     }
 
     /// Returns the processes of a machine whose command lines contain the text.

@@ -40,6 +40,9 @@ enum MembershipMutation {
         }
     },
 
+    /// The first nodes get the votes, wherever they are.
+    IGNORES_SITES("would take etcd's majority with it"),
+
     /// A new member has a vote before it has run.
     ADDS_VOTERS("without a majority"),
 

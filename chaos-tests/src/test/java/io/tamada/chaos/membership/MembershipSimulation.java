@@ -11,6 +11,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// One life of a cluster, drawn from a seed: it is founded, and then one thing after another
@@ -55,7 +59,12 @@ final class MembershipSimulation {
     }
 
     static Result run(long seed, double days, MembershipMutation error, boolean echo) {
-        MembershipWorld world = new MembershipWorld(seed, error, echo);
+        return run(seed, days, error, error == MembershipMutation.IGNORES_SITES, echo);
+    }
+
+    static Result run(
+            long seed, double days, MembershipMutation error, boolean hasSites, boolean echo) {
+        MembershipWorld world = new MembershipWorld(seed, error, hasSites, echo);
         MembershipSimulation simulation = new MembershipSimulation(world);
         String violation = null;
         try {
@@ -81,7 +90,9 @@ final class MembershipSimulation {
             happen();
             clear();
             settle(LIMIT);
-            if (alive().size() == 2 && world.etcd.records.size() == 2) {
+            if (alive().size() == 2
+                    && world.etcd.records.size() == 2
+                    && alive().stream().noneMatch(it -> it.witness)) {
                 switchOver();
             }
             world.leap(world.between(0, MAX_REST));
@@ -309,7 +320,7 @@ final class MembershipSimulation {
             }
             case 3 -> {
                 world.fault("the network parts");
-                alive().forEach(each -> each.side = world.random.nextInt(2));
+                alive().forEach(each -> each.side = sideOf(each, node));
             }
             case 4 -> {
                 world.fault("the network heals");
@@ -334,6 +345,14 @@ final class MembershipSimulation {
                 node.stepWallClock(world.between(-4 * 3600_000, 4 * 3600_000));
             }
         }
+    }
+
+    /// With sites, the network parts between the given node's site and the others.
+    private int sideOf(SimNode node, SimNode isolated) {
+        if (!world.hasSites) {
+            return world.random.nextInt(2);
+        }
+        return Objects.equals(node.site, isolated.site) ? 1 : 0;
     }
 
     private void lie() {
@@ -440,6 +459,29 @@ final class MembershipSimulation {
             }
         }
         int wanted = Math.min(all.size(), MembershipSettings.MAX_VOTERS);
+        Map<String, Long> sizes =
+                all.stream()
+                        .collect(
+                                Collectors.groupingBy(
+                                        it -> String.valueOf(it.site),
+                                        TreeMap::new,
+                                        Collectors.counting()));
+        if (sizes.size() >= 3 && lost == 0) {
+            for (String site : sizes.keySet()) {
+                long own =
+                        world.etcd.members().stream()
+                                .filter(it -> !it.learner && site.equals(it.node.site))
+                                .count();
+                if (votes - own <= votes / 2) {
+                    return "the site " + site + " would take etcd's majority with it";
+                }
+            }
+        }
+        if (sizes.size() >= 3
+                && sizes.values().stream().mapToLong(size -> Math.min(size, 2)).sum()
+                        < MembershipSettings.MAX_VOTERS) {
+            wanted = 3;
+        }
         if (votes < wanted - (wanted + 1) % 2) {
             return votes + " votes for " + all.size() + " nodes";
         }
@@ -469,7 +511,7 @@ final class MembershipSimulation {
         return world.nodes.get(world.random.nextInt(world.nodes.size()));
     }
 
-    /// `[--seeds N] [--from S] [--days D] [--mistake NAME] [-v]`.
+    /// `[--seeds N] [--from S] [--days D] [--mistake NAME] [--sites] [-v]`.
     public static void main(String[] arguments) {
         List<String> all = Arrays.asList(arguments);
         long from = number(all, "--from", number(all, "--seed", 1));
@@ -481,7 +523,8 @@ final class MembershipSimulation {
         List<Result> results = new ArrayList<>();
         long began = System.nanoTime();
         for (long seed = from; seed < from + seeds; seed++) {
-            results.add(run(seed, (double) days, error, all.contains("-v")));
+            results.add(
+                    run(seed, (double) days, error, all.contains("--sites"), all.contains("-v")));
         }
         System.out.printf(
                 "%s, %.1f s%n", text(results), (double) (System.nanoTime() - began) / 1e9);

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
 @Isolated("it keeps the processors busy")
@@ -47,6 +48,24 @@ class MembershipSimulationTest {
         }
         assertThat(results.stream().mapToDouble(Result::days).sum()).isGreaterThan(3000);
         assertThat(results.stream().mapToLong(Result::faults).sum()).isGreaterThan(1000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+    void noSiteKeepsAMajorityOfTheVotes(long seed) {
+        Result result =
+                MembershipSimulation.run(
+                        seed,
+                        DAYS,
+                        MembershipMutation.NONE,
+                        /* hasSites= */ true,
+                        /* echo= */ false);
+
+        assertThat(result.violation())
+                .as(
+                        "replay with: ./tamada sim --membership --sites --seed %d -v%n%s",
+                        seed, String.join("\n", result.lastLines()))
+                .isNull();
     }
 
     @Test

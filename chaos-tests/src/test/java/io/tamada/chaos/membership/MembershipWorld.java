@@ -22,6 +22,10 @@ final class MembershipWorld {
     final Scheduler scheduler = new Scheduler();
     final SplittableRandom random;
     final MembershipMutation error;
+
+    /// Whether the nodes are in sites, and some are witnesses.
+    final boolean hasSites;
+
     final List<SimNode> nodes = new ArrayList<>();
     final List<SimNode> gone = new ArrayList<>();
     final Map<String, SimNode> places = new HashMap<>();
@@ -43,7 +47,8 @@ final class MembershipWorld {
     long faults;
     private int hosts;
 
-    MembershipWorld(long seed, MembershipMutation error, boolean echo) {
+    MembershipWorld(long seed, MembershipMutation error, boolean hasSites, boolean echo) {
+        this.hasSites = hasSites;
         this.random = new SplittableRandom(seed);
         this.error = error;
         this.echo = echo;

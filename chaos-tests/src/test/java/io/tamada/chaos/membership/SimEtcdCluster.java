@@ -9,6 +9,7 @@ import io.tamada.core.port.EtcdCluster.Members;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -308,7 +309,21 @@ final class SimEtcdCluster {
                         && members.size() == 2
                         && world.primary != null
                         && world.primary != member.node;
-        if (lives && silence < least && !hasMoved && !yieldsVote && !isBanned(member.node.id())) {
+        boolean sharesSite =
+                world.hasSites
+                        && members.values().stream()
+                                .anyMatch(
+                                        it ->
+                                                it != member
+                                                        && !it.learner
+                                                        && Objects.equals(
+                                                                it.node.site, member.node.site));
+        if (lives
+                && silence < least
+                && !hasMoved
+                && !yieldsVote
+                && !sharesSite
+                && !isBanned(member.node.id())) {
             throw new MembershipViolation(
                     member.node
                             + " is removed "

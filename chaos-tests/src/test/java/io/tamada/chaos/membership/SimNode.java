@@ -16,8 +16,14 @@ import io.tamada.core.membership.NodeId;
 import io.tamada.core.membership.NodeRecord;
 import io.tamada.core.membership.ThisNode;
 import io.tamada.core.port.EtcdCluster;
+import io.tamada.core.port.EtcdCluster.EtcdMemberStatus;
+import io.tamada.core.port.EtcdCluster.EtcdResult;
+import io.tamada.core.port.EtcdCluster.Members;
 import io.tamada.core.port.HandshakePeers;
+import io.tamada.core.port.HandshakePeers.HandshakeResult;
+import io.tamada.core.port.HandshakePeers.NodeEndpoint;
 import io.tamada.core.port.LocalEtcd;
+import io.tamada.core.port.LocalEtcd.DataState;
 import io.tamada.core.port.MembershipJournal;
 import io.tamada.core.port.NodeDiscovery;
 import io.tamada.core.port.NodeFiles;
@@ -69,11 +75,17 @@ final class SimNode {
     /// Only nodes on the same side reach each other.
     int side;
 
+    final @Nullable String site;
+    final boolean witness;
+
     SimNode(MembershipWorld world, int number, int founders) {
         this.world = world;
         this.number = number;
         this.founders = founders;
         this.clockOffset = world.random.nextLong(1L << 50);
+        this.site =
+                world.hasSites ? String.valueOf("aaabbcd".charAt(world.random.nextInt(7))) : null;
+        this.witness = "d".equals(site);
         this.id = newId();
         moveTo(world.newHost());
     }
@@ -253,7 +265,9 @@ final class SimNode {
                 leaves,
                 null,
                 world.primary == null ? PRIMARY : new MemberName(world.primary.toString()),
-                List.of());
+                List.of(),
+                world.error == MembershipMutation.IGNORES_SITES ? null : site,
+                witness);
     }
 
     /// Time goes by for the process that runs.

@@ -6,8 +6,10 @@ import io.tamada.core.cluster.SynchronousMode;
 import io.tamada.core.lease.LeaseTiming;
 import io.tamada.core.order.ServerRequest;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Breaks things, one after the other or several at a time, and mends each after a while.
@@ -49,7 +51,11 @@ final class Faults {
                         () -> {
                             if (active && own == spell) {
                                 var kinds = world.options().course().faults();
-                                inject(kinds.get(random.nextInt(kinds.size())));
+                                if (world.options().sites() && random.nextInt(4) == 0) {
+                                    loseSite(world.sites().around(victim()));
+                                } else {
+                                    inject(kinds.get(random.nextInt(kinds.size())));
+                                }
                                 next();
                             }
                         });
@@ -253,6 +259,31 @@ final class Faults {
                 world.network().slow(etcd, node.index(), upTo(ttl() / 8));
                 later(upTo(4 * ttl()), () -> world.network().heal(node.index(), etcd));
             }
+        }
+    }
+
+    /// The site loses its power, or its connection to the other sites and to etcd's majority.
+    private void loseSite(List<Node> site) {
+        boolean losesPower = random.nextBoolean();
+        long lasts = upTo(6 * ttl());
+        world.report().lostSites++;
+        for (Node node : site) {
+            FaultKind kind = losesPower ? FaultKind.NODE_CRASH : FaultKind.CUT_FROM_ALL;
+            world.report().fault(kind);
+            world.trace().line("fault", kind + " of a site", node.name());
+            if (losesPower) {
+                node.crash();
+                later(lasts + upTo(ttl()), node::boot);
+                continue;
+            }
+            IntStream.rangeClosed(0, world.network().etcd())
+                    .filter(other -> site.stream().noneMatch(it -> it.index() == other))
+                    .forEach(
+                            other -> {
+                                world.network().cut(node.index(), other);
+                                world.network().cut(other, node.index());
+                                later(lasts, () -> world.network().heal(node.index(), other));
+                            });
         }
     }
 

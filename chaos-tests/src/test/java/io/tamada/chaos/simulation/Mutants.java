@@ -6,10 +6,16 @@ import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberTags;
 import io.tamada.core.port.ClusterStore;
 import io.tamada.core.port.TimeSource;
+import io.tamada.core.site.RecordedSites;
 import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
 import io.tamada.core.wal.TimelineHistory;
 import io.tamada.dcs.kv.EtcdKv;
+import io.tamada.dcs.kv.EtcdKv.GrantResult;
+import io.tamada.dcs.kv.EtcdKv.Header;
+import io.tamada.dcs.kv.EtcdKv.LeaseRenewal;
+import io.tamada.dcs.kv.EtcdKv.RangeResult;
+import io.tamada.dcs.kv.EtcdKv.TxnResult;
 import io.tamada.dcs.kv.KeyRange;
 import io.tamada.dcs.kv.KvResult;
 import io.tamada.dcs.kv.Txn;
@@ -41,6 +47,14 @@ final class Mutants {
                     case RECORDS_UNSEEN -> new RecordsUnseen();
                     case STATUS_FORGOTTEN -> new StatusForgotten();
                     case OLD_TIMELINE_COUNTS -> new TimelinesUnread(world);
+                    case FAILED_SITE_FORGOTTEN ->
+                            view -> view.withStatus(view.status().withSites(RecordedSites.NONE));
+                    case NEIGHBOR_TAKEN_FOR_REMOTE ->
+                            view ->
+                                    view.withMembers(
+                                            view.members().stream()
+                                                    .map(it -> it.withSite(it.name().value()))
+                                                    .toList());
                     default -> null;
                 };
         if (change == null

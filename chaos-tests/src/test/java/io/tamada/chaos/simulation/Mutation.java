@@ -47,6 +47,15 @@ enum Mutation {
     RELEASED_WITHOUT_THE_GUARD,
     /// A release that comes late deletes the key that the next agent has taken back.
     KEY_OF_THE_NEXT_AGENT_RELEASED,
+    /// A standby in the leader's site may confirm commits alone.
+    LOCAL_COMMITS_SUFFICE,
+
+    /// A site is forgotten as soon as the keys of its members have expired.
+    FAILED_SITE_FORGOTTEN,
+
+    /// Every standby is believed to be in another site than the leader.
+    NEIGHBOR_TAKEN_FOR_REMOTE,
+
     /// A restarted agent does not know that its standby has pledged.
     PLEDGE_FORGOTTEN,
     /// A standby ends its pledge without closing the proposal in etcd.
@@ -71,6 +80,10 @@ enum Mutation {
     LEADER_KEY_REPLACED,
     /// A leader takes a valid lease for proof that it still has the leader lock.
     LEADER_KEY_RENEWED_BLINDLY;
+
+    boolean needsSites() {
+        return symptoms().contains(Kind.COMMIT_IN_ONE_SITE);
+    }
 
     boolean needsFastFailover() {
         return compareTo(PLEDGE_FORGOTTEN) >= 0;
@@ -164,6 +177,8 @@ enum Mutation {
                             Kind.WRITER_WITHOUT_LEASE,
                             Kind.TWO_WRITERS,
                             Kind.PRIMARY_WITHOUT_LEASE);
+            case LOCAL_COMMITS_SUFFICE, FAILED_SITE_FORGOTTEN, NEIGHBOR_TAKEN_FOR_REMOTE ->
+                    List.of(Kind.COMMIT_IN_ONE_SITE);
             case TAGS_UNREAD -> List.of(Kind.NOFAILOVER_LEADS);
             case STANDBYS_NOT_AWAITED -> List.of(Kind.SWITCHOVER_LOSES);
         };

@@ -13,7 +13,12 @@ import java.util.SplittableRandom;
 /// What one run is like, drawn from its seed: the cluster, how fast things are, and what goes
 /// wrong. Leaving out some faults altogether lets the others go deeper.
 record Options(
-        Cluster cluster, SimTimings pace, Course course, FaultRates weather, boolean fastFailover) {
+        Cluster cluster,
+        SimTimings pace,
+        Course course,
+        FaultRates weather,
+        boolean fastFailover,
+        boolean sites) {
 
     private static final long SECOND = 1_000_000_000;
     private static final long QUIET_BETWEEN_FAULTS = 120 * SECOND;
@@ -117,6 +122,7 @@ record Options(
                 SimTimings.draw(random.split(), pattern.writeSlowness),
                 course(random.split(), pattern),
                 FaultRates.draw(random.split()),
+                false,
                 false);
     }
 
@@ -188,6 +194,38 @@ record Options(
                 true);
     }
 
+    /// Spreads the members over sites. Every second cluster is strictly synchronous and has no
+    /// fault that ends the promise of two sites, so that [SimSites] can judge all of its commits.
+    Options withSites() {
+        if (cluster.tagSeed % 2 == 0) {
+            return new Options(cluster, pace, course, weather, fastFailover, true);
+        }
+        SynchronousMode mode = cluster.checkTimeline ? SynchronousMode.ON : SynchronousMode.QUORUM;
+        var strict =
+                new Cluster(
+                        cluster.nodes,
+                        cluster.timing,
+                        Tagging.NONE,
+                        cluster.tagSeed,
+                        cluster.guard,
+                        cluster.driftPartsPerMillion,
+                        cluster.maximumLag,
+                        cluster.checkTimeline,
+                        cluster.removeOnRewindFailure,
+                        cluster.primaryStartTimeoutSeconds,
+                        mode,
+                        true,
+                        cluster.syncNodes,
+                        cluster.failsafe,
+                        cluster.archive,
+                        cluster.useSlots);
+        return new Options(strict, pace, course, weather, fastFailover, true)
+                .withFaults(
+                        course.faults.stream()
+                                .filter(it -> !SimSites.END_THE_PROMISE.contains(it))
+                                .toList());
+    }
+
     private Options with(SynchronousMode mode, boolean failsafe, boolean fast) {
         return new Options(
                 new Cluster(
@@ -210,7 +248,8 @@ record Options(
                 pace,
                 course,
                 weather,
-                fast);
+                fast,
+                sites);
     }
 
     /// The same at the same pace, but with these faults only.
@@ -220,7 +259,8 @@ record Options(
                 pace,
                 new Course(course.lastsNanos, course.faultEveryNanos, faults, course.lulls),
                 weather,
-                fastFailover);
+                fastFailover,
+                sites);
     }
 
     private Options only(List<FaultKind> faults) {
@@ -229,7 +269,8 @@ record Options(
                 pace,
                 new Course(10 * QUIET_BETWEEN_FAULTS, QUIET_BETWEEN_FAULTS, faults, 0),
                 FaultRates.CALM,
-                fastFailover);
+                fastFailover,
+                sites);
     }
 
     long ttlNanos() {

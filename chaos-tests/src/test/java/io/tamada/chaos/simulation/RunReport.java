@@ -23,6 +23,8 @@ final class RunReport {
     long failoversWithLoss;
     long switchovers;
     long takeovers;
+    long lostSites;
+    long commitsInTwoSites;
     long switchoversWithLoss;
     long greatestLossBytes;
     long acknowledgedWhileExcused;
@@ -96,6 +98,8 @@ final class RunReport {
         failoversWithLoss += other.failoversWithLoss;
         switchovers += other.switchovers;
         takeovers += other.takeovers;
+        lostSites += other.lostSites;
+        commitsInTwoSites += other.commitsInTwoSites;
         switchoversWithLoss += other.switchoversWithLoss;
         greatestLossBytes = Math.max(greatestLossBytes, other.greatestLossBytes);
         acknowledgedWhileExcused += other.acknowledgedWhileExcused;

@@ -164,12 +164,13 @@ final class SimAgent {
     private MemberProfile profile() {
         String host = Node.host(node.index());
         return new MemberProfile(
-                new MemberName(node.name()),
-                "postgres://" + host + ":5432/postgres",
-                "http://" + host + ":8008/patroni",
-                "installation-" + node.index(),
-                "4.0.4",
-                Mutants.tags(world, node.tags()));
+                        new MemberName(node.name()),
+                        "postgres://" + host + ":5432/postgres",
+                        "http://" + host + ":8008/patroni",
+                        "installation-" + node.index(),
+                        "4.0.4",
+                        Mutants.tags(world, node.tags()))
+                .withSite(world.sites().of(node));
     }
 
     /// What the loop is told in the store, just when it hears it.
@@ -179,7 +180,8 @@ final class SimAgent {
             node.maintenance().seen(seesPause);
             fencingThread.checkSoon();
         }
-        return config.withPooling(ClusterPoolingSettings.OFF.withEnabled(node.index() % 2 == 1));
+        return config.withSites(world.sites().settings())
+                .withPooling(ClusterPoolingSettings.OFF.withEnabled(node.index() % 2 == 1));
     }
 
     boolean seesPause() {

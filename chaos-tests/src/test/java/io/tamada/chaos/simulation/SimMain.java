@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 public final class SimMain {
 
     private static final String USAGE =
-            "usage: ./tamada sim [--seeds N [--from S] | --seed S] [--faults NAME,…] [--mistake NAME] [--fast-failover] [--hashes] [-v]";
+            "usage: ./tamada sim [--seeds N [--from S] | --seed S] [--faults NAME,…] [--mistake NAME] [--fast-failover] [--sites] [--hashes] [-v]";
     private static final int DEFAULT_SEEDS = 200;
 
     private SimMain() {}
@@ -37,6 +37,7 @@ public final class SimMain {
                             manner = Simulation.Manner.with(Mutation.valueOf(arguments[++i]));
                     case "--faults" -> manner = Simulation.Manner.with(faults(arguments[++i]));
                     case "--fast-failover" -> manner = manner.withFastFailover();
+                    case "--sites" -> manner = manner.withSites();
                     case "--hashes" -> hashes = true;
                     case "-v" -> manner = manner.echoing(Trace.Echo.ALL);
                     default -> {
@@ -109,6 +110,7 @@ public final class SimMain {
         text.append("replay with: ./tamada sim --seed ")
                 .append(failure.seed())
                 .append(failure.options().fastFailover() ? " --fast-failover" : "")
+                .append(failure.options().sites() ? " --sites" : "")
                 .append(" -v   # at commit ")
                 .append(commit())
                 .append('\n');

@@ -185,6 +185,7 @@ final class SimSynchronous {
         }
         waiting = left;
         for (Waiting commit : done) {
+            world.sites().judge(instance, commit.endLsn);
             commit.acknowledged.run();
         }
     }

@@ -28,6 +28,7 @@ final class SimWorld {
     private final Archive archive;
     private final Switchovers switchovers;
     private final Timelines timelines;
+    private final SimSites sites;
     private final List<Node> nodes = new ArrayList<>();
     private final List<SimInstance> instances = new ArrayList<>();
     private final RunReport report = new RunReport();
@@ -54,6 +55,7 @@ final class SimWorld {
         this.archive = new Archive(this, options.cluster().archive());
         this.switchovers = new Switchovers(this);
         this.timelines = new Timelines(this);
+        this.sites = new SimSites(this);
         for (int i = 0; i < options.cluster().nodes(); i++) {
             SimClock clock = new SimClock(scheduler, clocks.nextLong(1L << 50), drift(clocks));
             Node node = new Node(i, this, clock, random.split());
@@ -108,6 +110,10 @@ final class SimWorld {
 
     SimOperator operator() {
         return operator;
+    }
+
+    SimSites sites() {
+        return sites;
     }
 
     Timelines timelines() {

@@ -27,6 +27,9 @@ final class Simulation {
                 new Manner(Mutation.NONE, Trace.Echo.NONE, UnaryOperator.identity());
 
         static Manner with(Mutation mutation) {
+            if (mutation.needsSites()) {
+                return USUAL.mistaken(mutation).withSites();
+            }
             if (mutation.needsFastFailover()) {
                 return with(mutation.faults()).mistaken(mutation).withFastFailover();
             }
@@ -43,6 +46,10 @@ final class Simulation {
 
         Manner withFastFailover() {
             return new Manner(mutation, echo, drawn -> options.apply(drawn).withFastFailover());
+        }
+
+        Manner withSites() {
+            return new Manner(mutation, echo, drawn -> options.apply(drawn).withSites());
         }
 
         Manner echoing(Trace.Echo wanted) {

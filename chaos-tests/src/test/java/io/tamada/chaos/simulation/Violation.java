@@ -37,6 +37,9 @@ record Violation(long atNanos, Kind kind, String details) {
         TRANSACTION_LOST("I3"),
         /// A commit was acknowledged for a standby by name that does not have it.
         CONFIRMED_WITHOUT_HAVING_IT("I2"),
+        /// A strictly synchronous commit was acknowledged while only one site had it.
+        COMMIT_IN_ONE_SITE("I2"),
+
         /// An exception came out of the loop.
         LOOP_FAILED("a bug"),
         /// Whoever was promoted lacked more of the published WAL than the bound allows.

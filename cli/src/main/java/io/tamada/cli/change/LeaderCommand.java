@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -70,6 +71,13 @@ public abstract class LeaderCommand extends ControlCommand {
                 description = "Time of the switchover, such as '2027-01-31 03:00'. Default: now.")
         private @Nullable String scheduled;
 
+        @Option(
+                names = "--site",
+                paramLabel = "SITE",
+                description =
+                        "Site from which the candidate is chosen. It cannot be combined with --candidate. Default: any site.")
+        private @Nullable String site;
+
         @Mixin private StopOptionsMixin stop = new StopOptionsMixin();
 
         @Option(
@@ -80,7 +88,12 @@ public abstract class LeaderCommand extends ControlCommand {
 
         @Override
         public void run(DcsOptions store) throws DcsOptions.CommandException {
+            if (site != null && candidate != null) {
+                throw DcsOptions.CommandException.usage(
+                        "--site: found --candidate too, expected only one of them");
+            }
             ClusterContext place = place(store, clusterArgument.name);
+            requireSite(place);
             showTopology(place);
             Member now = place.leader();
             if (now == null) {
@@ -101,7 +114,7 @@ public abstract class LeaderCommand extends ControlCommand {
                         1,
                         "Member %s is not the leader of cluster %s".formatted(from, place.scope()));
             }
-            String to = candidate(place, "switchover");
+            String to = site == null ? candidate(place, "switchover") : "";
             ProxySurvey.warnAboutCandidate(place.settings(), place.view(), to, this::warn);
             String at = scheduled;
             if (at == null && prompts()) {
@@ -134,6 +147,9 @@ public abstract class LeaderCommand extends ControlCommand {
             if (!to.isEmpty()) {
                 body.put("candidate", to);
             }
+            if (site != null) {
+                body.put("site", site);
+            }
             if (at != null) {
                 body.put("scheduled_at", at);
             }
@@ -142,6 +158,23 @@ public abstract class LeaderCommand extends ControlCommand {
                 body.put(RequestOptions.ALLOW_SLOT_LOSS, true);
             }
             finish(place, "/switchover", body, place.everybody(), stop.waitTime());
+        }
+
+        private void requireSite(ClusterContext place) throws DcsOptions.CommandException {
+            List<String> sites =
+                    place.view().members().stream()
+                            .flatMap(member -> Stream.ofNullable(member.site()))
+                            .distinct()
+                            .sorted()
+                            .toList();
+            if (site != null && !sites.contains(site)) {
+                throw DcsOptions.CommandException.invalid(
+                        "--site",
+                        "'%.70s'".formatted(site),
+                        sites.isEmpty()
+                                ? "no site, because no member has one"
+                                : "one of " + String.join(", ", sites));
+            }
         }
     }
 

@@ -6,6 +6,7 @@ import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DistributionServers;
 import io.tamada.command.DocumentFormatOption;
+import io.tamada.command.EtcdMembershipReader;
 import io.tamada.command.LeaderChangeReader;
 import io.tamada.command.LeaderHistory;
 import io.tamada.command.MajorityAdvice;
@@ -19,6 +20,8 @@ import io.tamada.config.SettingsResult;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.failover.LeaderChange;
 import io.tamada.core.member.Member;
+import io.tamada.core.member.MemberRole;
+import io.tamada.core.membership.EtcdMembership;
 import io.tamada.core.net.HostPort;
 import io.tamada.features.api.Diagnosis;
 import io.tamada.features.api.DoctorContext;
@@ -91,7 +94,8 @@ public final class DoctorCommand extends DcsCommand {
                         "disable it with: echo manual >" + start);
             }
         }
-        EtcdVotes votes = EtcdVotes.read(settings);
+        EtcdMembership etcd = EtcdMembershipReader.read(settings);
+        EtcdVotes votes = etcd == null ? null : EtcdVotes.of(etcd);
         boolean managedEtcd =
                 votes == null
                         ? agent != null && NodeVolume.hasNode(NodeVolume.of(agent))
@@ -104,9 +108,9 @@ public final class DoctorCommand extends DcsCommand {
             cluster(settings, scope, view, change, diagnosis);
             FeatureChecks.cluster(
                     InstalledFeatures.providers(),
-                    new DoctorContext(view, new MemberApi(settings), agent),
+                    new DoctorContext(view, etcd, new MemberApi(settings), agent),
                     diagnosis);
-            view.members().forEach(member -> served(node, member));
+            view.agents().forEach(member -> served(node, member));
             Member leader = view.leaderMember();
             HostPort server =
                     leader == null
@@ -141,7 +145,7 @@ public final class DoctorCommand extends DcsCommand {
             served(node, member.name() + " API certificate", api, false);
         }
         HostPort server = HostPort.ofUrl(member.connUrl(), MemberRows.POSTGRES_PORT);
-        if (server != null) {
+        if (server != null && member.role() != MemberRole.UNINITIALIZED) {
             served(node, member.name() + " PostgreSQL certificate", server, true);
         }
     }
@@ -196,6 +200,11 @@ public final class DoctorCommand extends DcsCommand {
         reported.forEach((name, answer) -> checks.member(view, name, answer));
         new StartChecks(diagnosis).run(api, view.members(), reported);
         features(api, view.members(), reported, diagnosis);
+        for (Member witness : view.witnesses()) {
+            MemberChecks.MemberReport answer = query(api, witness);
+            checks.witness(witness.name().value(), answer);
+            features(api, List.of(witness), Map.of(witness.name().value(), answer), diagnosis);
+        }
     }
 
     /// A member that did not respond earlier is not queried again.

@@ -9,6 +9,7 @@ import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.LeaderTerm;
 import io.tamada.core.cluster.SyncState;
+import io.tamada.core.decision.RuleId;
 import io.tamada.core.failover.LeaderChange;
 import io.tamada.core.lease.LeaseTiming;
 import io.tamada.core.member.Member;
@@ -211,8 +212,28 @@ record MemberChecks(Diagnosis diagnosis, @Nullable LeaderChange change) {
                                                 + name));
     }
 
+    void witness(String name, MemberReport reported) {
+        if (reported.status() == null) {
+            diagnosis.fail(
+                    name,
+                    "the REST API of this witness does not answer: " + reported.unreachableReason(),
+                    "check that its agent is running, and that no firewall blocks the port");
+        } else {
+            diagnosis.ok(name, "is a witness");
+            clock(name, reported);
+        }
+    }
+
     void member(ClusterView view, String name, MemberReport reported) {
         JsonNode status = reported.status();
+        // Without etcd, the members are those of the local record, which includes a local witness.
+        if (status != null
+                && status.at("/tamada/rule/code")
+                        .asText()
+                        .equals(RuleId.WITNESS_WITHOUT_ETCD.code())) {
+            witness(name, reported);
+            return;
+        }
         if (status == null) {
             diagnosis.fail(
                     name,

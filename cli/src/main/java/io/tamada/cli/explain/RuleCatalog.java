@@ -52,6 +52,7 @@ final class RuleCatalog {
                         case 'V' -> "Restart and reinitialization";
                         case 'Y' -> "Standby cluster";
                         case 'H' -> "Fast failover";
+                        case 'W' -> "Witness";
                         case 'P' -> "In-place restore";
                         case 'D' -> "Membership of the managed etcd";
                         default -> throw new IllegalStateException(code + " has no group");

@@ -126,6 +126,13 @@ public final class HaproxyConfigCommand implements Callable<Integer> {
                             + " for the poolers.")
     private int pooledPort;
 
+    @Option(
+            names = "--site",
+            paramLabel = "SITE",
+            description =
+                    "Site of the proxy. Readers go to the standbys of that site while it has any. Default: all standbys are equal.")
+    private @Nullable String site;
+
     /// The algorithms by HAProxy's own names, as a user of HAProxy would type them.
     enum Balance {
         source(ReadBalance.SOURCE),
@@ -376,6 +383,7 @@ public final class HaproxyConfigCommand implements Callable<Integer> {
                             .withReads(balance.reads)
                             .withSlots(slots)
                             .withPooledPort(pooledPort)
+                            .withSite(site == null || site.isBlank() ? null : site.strip())
                             .withLookedUp(names.hosts())
                             .withRuntimeSocket(runtimeSocket)
                             .withCheck(new RestCheck(method, transport, credentials()));

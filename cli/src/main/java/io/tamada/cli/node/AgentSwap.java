@@ -69,14 +69,16 @@ final class AgentSwap {
 
     /// @return the time from the signal to the first response of the new agent.
     Duration run() throws CommandException, IOException {
-        MemberApi.MemberApiResponse health = api.get(self, "/health");
+        MemberApi.MemberApiResponse health = api.get(self, healthPath());
         if (!health.isSuccess()) {
             throw new CommandException(
                     1,
                     health.status() == 0
                             ? "the agent is not responding: " + health.text()
-                            : "PostgreSQL is not running on this node; run `tamada why` to see"
-                                    + " what the agent is doing");
+                            : settings.tamada().witness()
+                                    ? "etcd is unreachable"
+                                    : "PostgreSQL is not running on this node; run `tamada why` to see"
+                                            + " what the agent is doing");
         }
         try (FileChannel taken = mark.take()) {
             if (taken == null) {
@@ -85,6 +87,10 @@ final class AgentSwap {
             LongerLease lease = new LongerLease(store, settings.scope());
             return api.get(self, "/leader").isSuccess() ? swapLeader(lease) : swap();
         }
+    }
+
+    private String healthPath() {
+        return settings.tamada().witness() ? "/readiness" : "/health";
     }
 
     private Duration swapLeader(LongerLease lease) throws CommandException, IOException {
@@ -133,7 +139,7 @@ final class AgentSwap {
         await(
                 "the agent has exited, but the new agent is not responding; see its"
                         + " log for the reason",
-                () -> api.get(self, "/health").isSuccess());
+                () -> api.get(self, healthPath()).isSuccess());
         if (PostmasterPid.holder(data) != postmaster) {
             throw new CommandException(
                     1, "the new agent started too late, and has restarted PostgreSQL");

@@ -215,7 +215,11 @@ final class MemberRemoval {
             out.accept(
                     "The former node %s has been removed. Its replacement stays.".formatted(name));
         } else {
-            out.accept(name + " has been removed from the cluster. " + slotResult(name));
+            boolean isWitness = removal.nodes().stream().anyMatch(NodeRecord::witness);
+            out.accept(
+                    name
+                            + " has been removed from the cluster."
+                            + (isWitness ? "" : " " + slotResult(name)));
         }
         boolean _ = new VoteSettling(settings, out).afterNodeChange();
     }

@@ -66,8 +66,11 @@ public final class RestartAgentCommand extends DcsCommand {
         }
         Duration away = new AgentSwap(settings, cluster, agent).run();
         print(
-                "The agent of %s was restarted in %d ms; PostgreSQL kept running%n"
-                        .formatted(settings.name(), away.toMillis()));
+                "The agent of %s was restarted in %d ms; %s kept running%n"
+                        .formatted(
+                                settings.name(),
+                                away.toMillis(),
+                                settings.tamada().witness() ? "etcd" : "PostgreSQL"));
     }
 
     private static boolean comesBack(ProcessHandle agent) throws IOException {

@@ -37,6 +37,26 @@ record ClosingText(
                 "  " + service.command("expand"));
     }
 
+    /// @param servers the number of members.
+    static List<String> ofWitness(NodeService service, ClusterConfig config, int servers) {
+        List<String> lines =
+                new ArrayList<>(
+                        List.of(
+                                "",
+                                "This node is a witness. It votes in etcd, and has no copy of the data."));
+        if (servers < 2) {
+            lines.add(
+                    "A failover needs a standby. To add one, see: "
+                            + service.command("node join-command"));
+        } else if (!config.automaticFailover()) {
+            lines.add(
+                    "Automatic failover is off. To turn it on, run: "
+                            + service.command("expand ha"));
+        }
+        lines.add("To check the cluster, run: " + service.command("doctor"));
+        return lines;
+    }
+
     /// The join line is the last line, where scripts expect it.
     List<String> lines() {
         List<String> lines = new ArrayList<>();
@@ -75,7 +95,8 @@ record ClosingText(
         }
         JoinLine join = new JoinLine(settings, service, /* showsPasswords= */ false);
         lines.add("");
-        lines.add("A cluster of three nodes tolerates the failure of one node.");
+        lines.add(
+                "A cluster of three nodes tolerates the failure of one node. One of them can be a witness (--witness).");
         if (shared == null) {
             lines.add(
                     "To add pooling, replicas and HAProxy in steps, see `%s`."

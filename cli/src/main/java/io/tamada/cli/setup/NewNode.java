@@ -24,6 +24,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -35,8 +36,12 @@ record NewNode(NodeService service, ProgressList progress, Obstacles obstacles) 
 
     /// @param servers the PostgreSQL servers of the other members.
     /// @param config the dynamic configuration of the cluster.
+    /// @param steps null for a witness.
     record PreparedNode(
-            NodeDraft draft, List<HostPort> servers, ClusterConfig config, SetupSteps steps) {}
+            NodeDraft draft,
+            List<HostPort> servers,
+            ClusterConfig config,
+            @Nullable SetupSteps steps) {}
 
     /// A server that was running on the port before.
     private record ExistingServer(LocalServer server, RunningServer.ServerFacts facts) {}
@@ -44,6 +49,9 @@ record NewNode(NodeService service, ProgressList progress, Obstacles obstacles) 
     PreparedNode prepare(SetupPrompts questions)
             throws CommandException, IOException, InterruptedException {
         SetupOptions options = questions.options();
+        if (options.witness) {
+            return prepareWitness(questions);
+        }
         Path found = PathCheck.binaries(options.binDirectory);
         SetupSteps steps =
                 options.extension.begin(
@@ -76,7 +84,12 @@ record NewNode(NodeService service, ProgressList progress, Obstacles obstacles) 
         if (existing != null) {
             MachineCheck.server(plan, existing.server(), existing.facts());
         }
-        UnixUser owner = checkPaths(plan, found, steps);
+        if (options.restores()) {
+            steps.checkDirectories(plan.data());
+        } else if (!plan.takesOver()) {
+            MachineCheck.emptyDirectory(plan.data());
+        }
+        UnixUser owner = checkPaths(plan, found);
         new NetworkCheck(plan, obstacles).address();
 
         try (CaCertificate ca = CaCertificate.derive(plan.secret(), plan.cluster())) {
@@ -134,6 +147,49 @@ record NewNode(NodeService service, ProgressList progress, Obstacles obstacles) 
         }
     }
 
+    /// A witness needs neither PostgreSQL nor access to the backups.
+    private PreparedNode prepareWitness(SetupPrompts questions)
+            throws CommandException, IOException, InterruptedException {
+        NodePlan plan = questions.plan(null, false).withPooling(false);
+        if (!plan.etcd().isEmpty()) {
+            throw CommandException.invalid(
+                    "--witness",
+                    "an external etcd",
+                    "managed etcd; with an external etcd, two database nodes fail over without a witness");
+        }
+        progress.begin("Checking this machine and the cluster");
+        MachineCheck.tools(plan);
+        MachineCheck.emptyDirectory(plan.data());
+        UnixUser owner = checkPaths(plan, null);
+        new NetworkCheck(plan, obstacles).address();
+        try (CaCertificate ca = CaCertificate.derive(plan.secret(), plan.cluster())) {
+            RunningCluster cluster = RunningCluster.find(plan, ca);
+            plan = cluster.adopt(plan, service, obstacles).withPooling(false);
+            NetworkCheck network = new NetworkCheck(plan, obstacles);
+            network.addressAmong(cluster.hosts());
+            network.distinctPorts();
+            network.usablePorts(/* hasServer= */ true, owner);
+            Drafting drafting =
+                    (one, _) -> {
+                        Map<String, Object> config = NodeConfig.ofWitness(one);
+                        NodeConfig.addLogDirectory(config, one, service);
+                        return NodeDraft.of(one, config, questions.environment(), ca.directory());
+                    };
+            NodeDraft draft =
+                    withAcceptedPasswords(
+                            drafting.draft(plan),
+                            drafting,
+                            new LoginTrial(cluster, ca, 0, obstacles),
+                            questions);
+            install(draft, ca.pem(), owner, null);
+            return new PreparedNode(
+                    draft,
+                    cluster.servers(),
+                    Objects.requireNonNullElse(cluster.config(), ClusterConfig.DEFAULTS),
+                    null);
+        }
+    }
+
     /// A dynamic configuration that cannot be used must not waste a restore that has taken hours.
     private NodeDraft withRestoredConfig(NodePlan plan, Drafting drafting, ProvidedData data)
             throws CommandException, IOException {
@@ -164,13 +220,8 @@ record NewNode(NodeService service, ProgressList progress, Obstacles obstacles) 
     }
 
     /// @return the user that the agent will run as; null if that is the caller.
-    private @Nullable UnixUser checkPaths(NodePlan plan, Path binDirectory, SetupSteps steps)
+    private @Nullable UnixUser checkPaths(NodePlan plan, @Nullable Path binDirectory)
             throws CommandException, IOException {
-        if (plan.options().restores()) {
-            steps.checkDirectories(plan.data());
-        } else if (!plan.takesOver()) {
-            MachineCheck.emptyDirectory(plan.data());
-        }
         PathCheck.output(service.file(), plan.data(), plan.takesOver(), obstacles);
         PathCheck.writable("--data-dir", plan.data());
         PathCheck.writable("--data-dir", NodeDirectory.of(plan.data()).path());
@@ -183,7 +234,9 @@ record NewNode(NodeService service, ProgressList progress, Obstacles obstacles) 
         }
         MachineCheck.reachableFor(owner);
         PathCheck.reachable("--data-dir", plan.data(), owner, obstacles);
-        PathCheck.reachable("--bin-dir", binDirectory.resolve("postgres"), owner, obstacles);
+        if (binDirectory != null) {
+            PathCheck.reachable("--bin-dir", binDirectory.resolve("postgres"), owner, obstacles);
+        }
         PathCheck.reachable("--output", service.file(), owner, obstacles);
         return owner;
     }

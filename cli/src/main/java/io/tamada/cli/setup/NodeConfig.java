@@ -54,6 +54,9 @@ final class NodeConfig {
         Map<String, Object> file = new LinkedHashMap<>();
         file.put("scope", plan.cluster());
         file.put("name", plan.name());
+        if (options.site != null) {
+            file.put("site", options.site);
+        }
         file.put(
                 "restapi",
                 Map.of(
@@ -135,6 +138,17 @@ final class NodeConfig {
             file = overlaid(file, "bootstrap", Map.of("dcs", names));
         }
         return file;
+    }
+
+    /// A witness keeps the section `postgresql`, because commands on it need the passwords, and
+    /// because the data directory determines where the node keeps its own files.
+    static Map<String, Object> ofWitness(NodePlan plan) {
+        Map<String, Object> file = of(plan, plan.data(), plan.data());
+        Map<String, Object> postgresql = new TreeMap<>(postgresql(plan, plan.data(), plan.data()));
+        postgresql.keySet().removeAll(Set.of("bin_dir", "parameters"));
+        file.put("postgresql", postgresql);
+        file.remove("bootstrap");
+        return overlaid(file, "tamada", Map.of("witness", true));
     }
 
     /// A node that runs without systemd has no journal, so it writes its log to a file.

@@ -182,7 +182,12 @@ record RunningCluster(HostPort api, JsonNode document, @Nullable ClusterConfig c
     /// Refuses a plan that does not fit this cluster, and completes it with what the cluster knows.
     NodePlan adopt(NodePlan plan, NodeService service, Obstacles obstacles)
             throws CommandException {
-        if (members().anyMatch(member -> member.path("name").asText().equals(plan.name()))) {
+        if (Stream.concat(
+                        members(),
+                        document.path("witnesses")
+                                .valueStream()
+                                .filter(it -> it.path("state").asText().equals("running")))
+                .anyMatch(member -> member.path("name").asText().equals(plan.name()))) {
             throw CommandException.invalid(
                     "--name",
                     plan.name() + ", which an existing member already uses",
@@ -199,6 +204,20 @@ record RunningCluster(HostPort api, JsonNode document, @Nullable ClusterConfig c
                     "--etcd",
                     "a managed etcd, but the cluster uses an external one",
                     "the line that `tamada node join-command` prints on a node");
+        }
+        List<String> sites =
+                members()
+                        .map(it -> it.path("site").asText())
+                        .filter(it -> !it.isEmpty())
+                        .distinct()
+                        .sorted()
+                        .toList();
+        if (!sites.isEmpty()
+                && plan.options().site == null
+                && System.getenv().getOrDefault("PATRONI_SITE", "").isBlank()) {
+            obstacles.warn(
+                    "this node has no site, although the members are in %s. To correct that, add `site: NAME` to %s, and restart the node"
+                            .formatted(String.join(", ", sites), service.file()));
         }
         // The node that was named may have no vote in etcd yet, and cannot add a node then.
         NodePlan joined =

@@ -38,6 +38,7 @@ import picocli.CommandLine.Option;
         footer = {
             "  tamada setup",
             "  tamada setup --yes --cluster shop --synchronous on",
+            "  tamada setup --join 192.0.2.11 --witness --site c",
             "  tamada setup --backup-to /mnt/backup",
             "  tamada setup --restore-from /mnt/backup --at 2027-01-31T14:30",
             "  tamada setup --from-patroni /etc/patroni/config.yml"
@@ -110,6 +111,12 @@ public final class SetupCommand extends OperatorCommand {
                                 : PathCheck.checked("--output", output));
         boolean joins = options.join != null && !options.join.strip().equalsIgnoreCase("none");
         options.extension.refuseConflicts(joins, patroni != null);
+        if (options.witness && (!joins || patroni != null)) {
+            throw CommandException.invalid(
+                    "--witness",
+                    "no --join",
+                    "the line that `tamada node join-command` prints on a node, with --witness added");
+        }
         if (patroni != null) {
             new FromPatroni(this::printLine, this::warn).run(patroni, service, overwrites || force);
             return;
@@ -137,12 +144,19 @@ public final class SetupCommand extends OperatorCommand {
                 printLine("Start it by: " + service.start());
             } else {
                 new FirstStart(service, plan, progress).run();
-                if (!plan.isFirst()) {
+                if (!plan.isFirst() && !options.witness) {
                     ProxySurvey.warnAboutNewMember(service.file(), warnings);
                 }
-                failedAddress = VirtualIpSetup.verify(plan, service, progress);
+                failedAddress =
+                        options.witness ? null : VirtualIpSetup.verify(plan, service, progress);
             }
-            var outcome = node.steps().finish(!noStart, plan.isFirst(), node.config());
+            var steps = node.steps();
+            if (steps == null) {
+                ClosingText.ofWitness(service, node.config(), node.servers().size())
+                        .forEach(this::printLine);
+                return;
+            }
+            var outcome = steps.finish(!noStart, plan.isFirst(), node.config());
             outcome.notes().forEach(this::printLine);
             var closing =
                     new ClosingText(

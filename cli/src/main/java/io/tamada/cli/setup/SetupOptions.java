@@ -51,6 +51,19 @@ final class SetupOptions {
     @Nullable String address;
 
     @Option(
+            names = "--site",
+            paramLabel = "SITE",
+            description =
+                    "Data center, availability zone or region of this machine. With several sites, a synchronous commit is stored in two of them. Default: none.")
+    @Nullable String site;
+
+    @Option(
+            names = "--witness",
+            description =
+                    "With --join, add a node that votes in etcd and runs no PostgreSQL. With it, two database nodes fail over automatically. Default: add a standby.")
+    boolean witness;
+
+    @Option(
             names = "--etcd",
             paramLabel = "here|HOSTS",
             description =

@@ -41,6 +41,9 @@ record SetupPrompts(
     /// @param isUsed whether that server contains user data.
     NodePlan plan(@Nullable Path running, boolean isUsed) throws CommandException {
         checkNumbers();
+        if (options.site != null) {
+            options.site = name("--site", options.site.strip());
+        }
         List<String> tlsNames = tlsNames();
         String cluster = name("--cluster", answer(options.cluster, "Name of the cluster", "main"));
         String join =

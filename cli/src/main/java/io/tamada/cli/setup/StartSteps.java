@@ -106,6 +106,9 @@ final class StartSteps {
     /// Returns null for a step that this node does not perform. A server that is taken over has its
     /// data already, and keeps running. A restored one also has its data.
     private @Nullable String label(StartStage next) {
+        if (plan.options().witness && next != StartStage.ETCD) {
+            return null;
+        }
         return switch (next) {
             case AGENT -> null;
             case ETCD ->
@@ -147,14 +150,16 @@ final class StartSteps {
     }
 
     /// Returns the leader. Returns null if there is none, or if the agent may choose a standby with
-    /// the tag `clonefrom` instead.
+    /// the tag `clonefrom` or in its own site instead.
     private @Nullable String cloneSource(JsonNode cluster) {
         String leader = null;
         for (JsonNode one : cluster.path("members")) {
             String name = one.path("name").asText();
             if (one.path("role").asText().endsWith("leader")) {
                 leader = name;
-            } else if (!name.equals(member) && one.at("/tags/clonefrom").asBoolean()) {
+            } else if (!name.equals(member)
+                    && (one.at("/tags/clonefrom").asBoolean()
+                            || one.path("site").asText().equals(plan.options().site))) {
                 return null;
             }
         }

@@ -63,6 +63,12 @@ public final class ListCommand extends DcsCommand {
             description = "Print the time above the table.")
     private boolean timestamp;
 
+    @Option(
+            names = "--site",
+            paramLabel = "SITE",
+            description = "Show only the members of this site. Default: all members.")
+    private @Nullable String site;
+
     @Mixin private FormatOption output = new FormatOption();
 
     @Mixin private WatchOptions watch = new WatchOptions();
@@ -82,7 +88,7 @@ public final class ListCommand extends DcsCommand {
                 if (isFirstRound && cluster.view().members().isEmpty()) {
                     warnAboutMemberName(settings, cluster.scope());
                 }
-                text.append(new MemberRows(cluster).write(output.format(), extended));
+                text.append(new MemberRows(cluster).write(output.format(), extended, site));
                 if (output.format().isForPeople()) {
                     LeaderChange change =
                             LeaderChangeReader.read(settings, cluster.scope(), cluster.view());

@@ -67,7 +67,7 @@ public final class MembershipCommand extends DcsCommand {
         List<Member> members;
         String etcdFailure = null;
         try {
-            members = DcsOptions.read(settings, null).view().members();
+            members = DcsOptions.read(settings, null).view().agents();
         } catch (DcsOptions.CommandException failure) {
             members = MembersWithoutDcs.after(failure, store);
             etcdFailure = MajorityAdvice.appendedTo(failure, store);
@@ -128,18 +128,34 @@ public final class MembershipCommand extends DcsCommand {
     }
 
     private static String nodes(JsonNode membership, Set<String> unreachable) {
+        boolean hasSites = membership.path("nodes").valueStream().anyMatch(it -> it.has("site"));
+        List<String> columns = new ArrayList<>(List.of("Node", "Host", "etcd", "Notes"));
+        if (hasSites) {
+            columns.add(2, "Site");
+        }
         List<List<String>> rows = new ArrayList<>();
         for (JsonNode node : membership.path("nodes")) {
-            rows.add(
-                    List.of(
-                            node.path("name").asText(),
-                            node.path("host").asText(),
-                            node.path("etcd").asText(),
-                            notes(node, unreachable)));
+            List<String> notes =
+                    new ArrayList<>(
+                            List.of(
+                                    node.has("witness") ? "witness" : "",
+                                    notes(node, unreachable)));
+            notes.removeIf(String::isEmpty);
+            List<String> row =
+                    new ArrayList<>(
+                            List.of(
+                                    node.path("name").asText(),
+                                    node.path("host").asText(),
+                                    node.path("etcd").asText(),
+                                    String.join(", ", notes)));
+            if (hasSites) {
+                row.add(2, node.path("site").asText());
+            }
+            rows.add(row);
         }
         return new TextTable(
                         " etcd cluster " + membership.path("etcd_cluster").asText("none") + " ",
-                        List.of("Node", "Host", "etcd", "Notes"),
+                        columns,
                         Set.of(),
                         rows)
                 .text();

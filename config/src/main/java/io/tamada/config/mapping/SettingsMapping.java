@@ -61,7 +61,9 @@ public final class SettingsMapping {
                                         settings.postgresql().connectAddress().host(),
                                         settings.tamada().pooler().port()),
                                 settings.postgresql().database()),
-                settings.bootstrap().isThere() && !settings.tamada().joins());
+                settings.bootstrap().isThere() && !settings.tamada().joins(),
+                settings.site(),
+                settings.tamada().witness());
     }
 
     /// Returns the TLS settings for requests to other members. As in Patroni, the REST API's own
@@ -145,6 +147,7 @@ public final class SettingsMapping {
                 rest.allowlistIncludesMembers(),
                 settings.scope(),
                 settings.name(),
+                settings.site(),
                 settings.tags(),
                 productVersion,
                 PATRONI_VERSION);

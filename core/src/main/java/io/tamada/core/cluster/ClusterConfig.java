@@ -2,6 +2,7 @@ package io.tamada.core.cluster;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
 import io.tamada.core.lease.LeaseTiming;
+import io.tamada.core.site.SiteSettings;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -52,6 +53,7 @@ public record ClusterConfig(
         boolean restartsInPlace,
         boolean automaticFailover,
         boolean fastFailover,
+        SiteSettings sites,
         List<String> tlsNames,
         PostgresSection postgres,
         String json)
@@ -180,6 +182,7 @@ public record ClusterConfig(
                     false,
                     true,
                     false,
+                    SiteSettings.DEFAULTS,
                     List.of(),
                     PostgresSection.DEFAULTS,
                     "{}");

@@ -2,6 +2,7 @@ package io.tamada.core.cluster;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
 import io.tamada.core.member.CollationVersions;
+import io.tamada.core.site.RecordedSites;
 import io.tamada.core.wal.Lsn;
 import java.util.Collections;
 import java.util.List;
@@ -19,7 +20,8 @@ public record ClusterStatus(
         Lsn optime,
         SortedMap<String, Lsn> slots,
         List<String> retainSlots,
-        CollationVersions collations)
+        CollationVersions collations,
+        RecordedSites sites)
         implements ClusterStatusBuilder.With {
 
     public static final ClusterStatus EMPTY =
@@ -31,6 +33,6 @@ public record ClusterStatus(
     }
 
     public ClusterStatus(Lsn optime, SortedMap<String, Lsn> slots, List<String> retainSlots) {
-        this(optime, slots, retainSlots, CollationVersions.UNKNOWN);
+        this(optime, slots, retainSlots, CollationVersions.UNKNOWN, RecordedSites.NONE);
     }
 }

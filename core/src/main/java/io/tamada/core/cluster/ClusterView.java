@@ -14,11 +14,13 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Everything below the cluster's prefix at one revision of the store, read linearizably.
 ///
 /// @param revision the store's revision of this reading.
+/// @param witnesses the running agents that have no server. They are not members.
 /// @param config the dynamic configuration, or null when the key is absent.
 /// @param historyRevision modification revision of the `history` key, zero when absent: a lock
 ///     taken with it cannot be taken past a promotion that happened in between.
@@ -37,6 +39,7 @@ public record ClusterView(
         Initialization initialization,
         @Nullable LeaderKey leader,
         List<Member> members,
+        List<Member> witnesses,
         @Nullable ClusterConfig config,
         TimelineHistory history,
         long historyRevision,
@@ -59,6 +62,7 @@ public record ClusterView(
                     new Initialization.Absent(),
                     null,
                     List.of(),
+                    List.of(),
                     null,
                     TimelineHistory.EMPTY,
                     0,
@@ -76,6 +80,16 @@ public record ClusterView(
 
     public ClusterView {
         members = List.copyOf(members);
+        witnesses = List.copyOf(witnesses);
+    }
+
+    /// Returns the members and the witnesses.
+    public List<Member> agents() {
+        return Stream.concat(members.stream(), witnesses.stream()).toList();
+    }
+
+    public boolean hasAgent(MemberName name) {
+        return agents().stream().anyMatch(agent -> agent.name().equals(name));
     }
 
     public @Nullable Member member(MemberName name) {
@@ -118,6 +132,18 @@ public record ClusterView(
         return member != null && member.collations().isKnown()
                 ? member.collations()
                 : status.collations();
+    }
+
+    /// Returns the site of the leader or, without one, of the last leader; null if it has none.
+    public @Nullable String leaderSite() {
+        Member member = leaderMember();
+        return member == null ? status.sites().current() : member.site();
+    }
+
+    /// Returns null if the member is absent or has no site.
+    public @Nullable String siteOf(MemberName name) {
+        Member member = member(name);
+        return member == null ? null : member.site();
     }
 
     /// The leader's own record, or null when there is no leader or it has not published itself.

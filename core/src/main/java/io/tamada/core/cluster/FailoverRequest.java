@@ -22,16 +22,25 @@ public record FailoverRequest(
         long revision,
         FailoverOptions options) {
 
-    /// What a request can say beyond Patroni's fields.
+    /// What a request can say beyond the members and the time.
     ///
     /// @param allowSlotLoss whether a switchover proceeds without copies of logical slots.
     /// @param formerPrimaryOff the cluster's newest timeline at the moment when the operator
     ///     confirmed that the former primary is off; null without such a confirmation.
+    /// @param site the site of the new leader, if no candidate is named; null for any site.
     public record FailoverOptions(
-            StopOptions stop, boolean allowSlotLoss, @Nullable Timeline formerPrimaryOff) {
+            StopOptions stop,
+            boolean allowSlotLoss,
+            @Nullable Timeline formerPrimaryOff,
+            @Nullable String site) {
 
         public static final FailoverOptions NONE =
                 new FailoverOptions(StopOptions.DEFAULT, false, null);
+
+        public FailoverOptions(
+                StopOptions stop, boolean allowSlotLoss, @Nullable Timeline formerPrimaryOff) {
+            this(stop, allowSlotLoss, formerPrimaryOff, null);
+        }
     }
 
     /// A request as Patroni writes it.
@@ -53,6 +62,14 @@ public record FailoverRequest(
         return member.value().equals(candidate);
     }
 
+    /// Whether the request names this member, its site, or neither a candidate nor a site.
+    public boolean allows(MemberName member, ClusterView view) {
+        if (candidate != null) {
+            return isCandidate(member);
+        }
+        return options.site() == null || options.site().equals(view.siteOf(member));
+    }
+
     public boolean isLeader(MemberName member) {
         return member.value().equals(leader);
     }
@@ -63,6 +80,9 @@ public record FailoverRequest(
                 + (leader == null ? "the current leader" : leader)
                 + " to "
                 + (candidate == null ? "the best candidate" : candidate)
+                + (candidate == null && options.site() != null
+                        ? " in the site " + options.site()
+                        : "")
                 + (scheduledAt == null ? "" : " at " + scheduledAt);
     }
 }

@@ -23,14 +23,16 @@ final class ClonePlan {
 
     private ClonePlan() {}
 
-    /// Returns the member to clone from. A standby with the `clonefrom` tag takes the load off the
-    /// leader. After a failure, the attempts alternate between the leader and that standby.
+    /// Returns the member to clone from. If that is a standby, the attempts after a failure
+    /// alternate between it and the leader.
     static Member source(Observation seen, ClusterView view, Member leader) {
         boolean leadersTurn =
                 seen.postgres().task() instanceof ServerTask.Failed failed
                         && failed.kind() == ServerTask.TaskKind.CLONE
                         && failed.attempt() % 2 == 1;
-        return leadersTurn ? leader : SourceChoice.ofBaseBackup(seen.self().name(), view, leader);
+        return leadersTurn
+                ? leader
+                : SourceChoice.ofBaseBackup(seen.self().name(), seen.self().site(), view, leader);
     }
 
     /// Returns the server from which the new copy will stream, so that a slot can be reserved

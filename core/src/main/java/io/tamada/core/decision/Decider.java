@@ -8,6 +8,9 @@ public final class Decider {
     private Decider() {}
 
     public static Decision decide(Observation seen) {
+        if (seen.self().witness()) {
+            return WitnessRules.decide(seen);
+        }
         Decision decision = TakeoverRules.addTo(seen, byRule(seen));
         // Three additions apply whichever rule matched. Slots are maintained if the server keeps
         // running unchanged, failing storage is checked sooner, and the rebuild lock is released if

@@ -9,6 +9,7 @@ import io.tamada.core.failover.LeaderRace;
 import io.tamada.core.failover.ManualFailoverOnly;
 import io.tamada.core.failover.PeerReport;
 import io.tamada.core.failover.StaleDcsCheck;
+import io.tamada.core.failover.TieBreak;
 import io.tamada.core.failsafe.FailsafeState.Acknowledgement;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
@@ -20,7 +21,7 @@ import io.tamada.core.postgres.ServerProcess;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.postgres.StopMode;
-import io.tamada.core.switchover.CollationPreference;
+import io.tamada.core.site.SitePreference;
 import io.tamada.core.time.Monotonic;
 import io.tamada.core.wal.Timeline;
 import java.time.Duration;
@@ -185,12 +186,18 @@ final class LeaderlessRules {
     private static Decision compete(Observation seen, ClusterView view, ServerStatus status) {
         Monotonic since = seen.memory().leaderlessSince();
         MemberName preferred =
-                since == null || Plans.passed(seen, since, CollationPreference.TIMEOUT)
+                since == null || Plans.passed(seen, since, TieBreak.TIMEOUT)
                         ? null
-                        : CollationPreference.preferredPeer(
+                        : TieBreak.preferredPeer(
                                 seen.self().name(), seen.config(), view, status, seen.peers());
-        return preferred == null
-                ? acquire(seen, RuleId.RACE_WON_BY_RIGHT)
+        if (preferred == null) {
+            return acquire(seen, RuleId.RACE_WON_BY_RIGHT);
+        }
+        return SitePreference.compare(preferred, seen.self().name(), seen.config(), view) < 0
+                ? waiting(
+                        seen,
+                        RuleId.RACE_PREFERS_SITE,
+                        "%s is in the site %s".formatted(preferred, view.siteOf(preferred)))
                 : waiting(
                         seen,
                         RuleId.RACE_PREFERS_COLLATION,

@@ -175,6 +175,7 @@ final class Plans {
                 .version(profile.version())
                 .identity(profile.identity())
                 .tags(profile.tags())
+                .site(profile.site())
                 .scheduledRestart(profile.scheduledRestart())
                 .proxyUrl(
                         seen.config().pooling().enabled()

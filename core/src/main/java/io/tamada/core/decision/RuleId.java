@@ -53,7 +53,9 @@ public enum RuleId {
     COPY_WITHOUT_LEADER(
             "B492",
             "no local data and no leader; creating the standby with a method that needs no leader"),
-    CLONE_FROM_STANDBY("B491", "no local data; cloning from a standby that is tagged clonefrom"),
+    CLONE_FROM_STANDBY(
+            "B491",
+            "no local data; cloning from a standby that is tagged clonefrom or is in this site"),
 
     // R5: The member has data, but its server is not running.
     FOREIGN_SYSTEM("R510", "the data directory belongs to another cluster"),
@@ -137,6 +139,7 @@ public enum RuleId {
     RACE_PREFERS_COLLATION(
             "E731",
             "no leader; letting a standby with the collation versions of the last leader go first"),
+    RACE_PREFERS_SITE("E732", "no leader; letting a standby in a preferred site go first"),
     RACE_OUTDATED_PRIMARY("E740", "no leader, and this primary may be outdated; stopping it"),
     RACE_SERVER_NOT_READY("E750", "no leader; the local server is not ready"),
     RACE_UNFENCED(
@@ -250,7 +253,11 @@ public enum RuleId {
     TAKEOVER_WITHDRAWS("H1560", "withdrawing the takeover proposal"),
     TAKEOVER_SUSPECTED(
             "H1570",
-            "neither etcd nor a standby can be heard, so this primary may have been replaced; stopping it");
+            "neither etcd nor a standby can be heard, so this primary may have been replaced; stopping it"),
+
+    // W16: This node is a witness.
+    WITNESS("W1610", "this node is a witness, and runs no PostgreSQL"),
+    WITNESS_WITHOUT_ETCD("W1620", "this node is a witness, and etcd is unreachable");
 
     private final String code;
     private final String message;

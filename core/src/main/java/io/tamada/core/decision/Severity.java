@@ -66,6 +66,7 @@ public enum Severity {
             case STORE_SILENT_LEASE_GOOD,
                     STORE_SILENT_STANDBY_GOES_ON,
                     STORE_SILENT_START_READ_ONLY,
+                    WITNESS_WITHOUT_ETCD,
                     LEADER_SERVER_SILENT,
                     SYNC_AWAITS_STANDBY,
                     GATE_SHUT,

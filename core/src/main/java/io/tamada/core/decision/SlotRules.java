@@ -153,10 +153,11 @@ final class SlotRules {
         return plan;
     }
 
-    /// Returns the WAL position and the slots that the leader publishes in the `status` key.
+    /// Returns what the leader publishes in the `status` key.
     static ClusterStatus status(
             Observation seen, ClusterView view, ServerStatus status, Lsn written) {
-        return SlotPlan.status(facts(seen, view, status), written);
+        return SlotPlan.status(facts(seen, view, status), written)
+                .withSites(SynchronousRules.sites(seen, view).recorded());
     }
 
     private static Decision with(SlotPlan slots, Decision usual) {

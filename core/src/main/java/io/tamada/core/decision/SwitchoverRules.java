@@ -208,6 +208,7 @@ final class SwitchoverRules {
             boolean meant =
                     request.candidate() == null
                             ? !member.name().equals(seen.self().name())
+                                    && request.allows(member.name(), view)
                                     && !member.tags().neverLeads()
                             : request.isCandidate(member.name());
             boolean cascaded = member.tags().replicateFrom() != null && member.isStreaming();

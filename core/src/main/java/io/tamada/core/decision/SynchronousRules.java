@@ -18,6 +18,7 @@ import io.tamada.core.quorum.SyncCandidates;
 import io.tamada.core.quorum.SyncStep;
 import io.tamada.core.quorum.SyncTarget;
 import io.tamada.core.quorum.SyncTransition;
+import io.tamada.core.site.SyncSites;
 import io.tamada.core.wal.Timeline;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -93,13 +94,29 @@ final class SynchronousRules {
                 server.add(set(unheard, admission));
             }
         }
-        return explained(nextStep(seen, status, step, target, server, shut), status);
+        SyncSites sites = sites(seen, view);
+        boolean lacksSite =
+                sites.hasOtherSite()
+                        && target.standbys().stream()
+                                .noneMatch(name -> isElsewhere(name, view, sites));
+        return explained(nextStep(seen, status, step, target, server, shut), status, lacksSite);
+    }
+
+    static SyncSites sites(Observation seen, ClusterView view) {
+        return SyncSites.of(seen.self().name(), seen.self().site(), view, seen.config().sites());
+    }
+
+    private static boolean isElsewhere(String name, ClusterView view, SyncSites sites) {
+        Member member = view.member(name);
+        return member == null ? sites.isElsewhere(name) : sites.isElsewhere(member);
     }
 
     /// Gives up a standby that fails after a short time if another one can take its place, and
-    /// otherwise after a longer time.
+    /// otherwise after a longer time. A standby in the leader's site cannot take the place of one
+    /// in another site.
     private static SyncTarget target(
             Observation seen, ClusterView view, ServerStatus status, SyncSettings settings) {
+        SyncSites sites = sites(seen, view);
         Function<Duration, SyncTarget> after =
                 timeout ->
                         SyncCandidates.choose(
@@ -120,11 +137,13 @@ final class SynchronousRules {
                                                 .parameters()
                                                 .get("synchronous_commit")),
                                 view.rebuilding(),
-                                view::hasLeft);
+                                view::hasLeft,
+                                sites);
         SyncTarget prompt = after.apply(StandbySilence.TIMEOUT);
         Set<String> silent = StandbySilence.names(status, StandbySilence.TIMEOUT);
         boolean hasWorkingStandby =
                 prompt.standbys().stream()
+                        .filter(name -> !sites.hasOtherSite() || isElsewhere(name, view, sites))
                         .map(name -> name.toLowerCase(Locale.ROOT))
                         .anyMatch(
                                 name ->
@@ -133,17 +152,27 @@ final class SynchronousRules {
         return hasWorkingStandby ? prompt : after.apply(StandbySilence.LAST_STANDBY_TIMEOUT);
     }
 
-    private static @Nullable SyncPlan explained(@Nullable SyncPlan plan, ServerStatus status) {
+    private static @Nullable SyncPlan explained(
+            @Nullable SyncPlan plan, ServerStatus status, boolean lacksSite) {
+        if (plan == null
+                || (plan.rule() != RuleId.SYNC_PUBLISHES && plan.rule() != RuleId.SYNC_BLOCKED)) {
+            return plan;
+        }
+        List<String> reasons = new ArrayList<>(List.of(plan.because()));
         Set<String> silent = StandbySilence.listedNames(status, StandbySilence.TIMEOUT);
-        return plan == null || silent.isEmpty() || plan.rule() != RuleId.SYNC_PUBLISHES
-                ? plan
-                : new SyncPlan(
-                        plan.rule(),
-                        "%s; no confirmations arrive from %s"
-                                .formatted(plan.because(), String.join(", ", silent)),
-                        plan.server(),
-                        plan.store(),
-                        plan.nextTick());
+        if (plan.rule() == RuleId.SYNC_PUBLISHES && !silent.isEmpty()) {
+            reasons.add("no confirmations arrive from " + String.join(", ", silent));
+        }
+        if (lacksSite) {
+            reasons.add("no standby in another site is available");
+        }
+        reasons.remove("");
+        return new SyncPlan(
+                plan.rule(),
+                String.join("; ", reasons),
+                plan.server(),
+                plan.store(),
+                plan.nextTick());
     }
 
     private static @Nullable SyncPlan off(Observation seen, ClusterView view, ServerStatus status) {

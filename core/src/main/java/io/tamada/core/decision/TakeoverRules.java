@@ -7,6 +7,7 @@ import io.tamada.core.cluster.TakeoverState;
 import io.tamada.core.cluster.TakeoverState.TakeoverPhase;
 import io.tamada.core.cluster.TakeoverState.TakeoverPledge;
 import io.tamada.core.failover.FailsafeRaceRule;
+import io.tamada.core.failover.TieBreak;
 import io.tamada.core.fencing.FencingStatus;
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.member.Member;
@@ -14,7 +15,7 @@ import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.quorum.Overlap;
 import io.tamada.core.quorum.SyncTransition;
-import io.tamada.core.switchover.CollationPreference;
+import io.tamada.core.site.SitePreference;
 import io.tamada.core.takeover.HeartbeatState;
 import io.tamada.core.takeover.TakeoverCheck;
 import io.tamada.core.takeover.TakeoverFacts;
@@ -37,9 +38,9 @@ final class TakeoverRules {
 
     private static final Duration PROPOSAL_TIMEOUT = Duration.ofSeconds(2);
 
-    /// A standby defers for this long to one with the leader's collation versions, and can then
-    /// still take over before the proposal expires.
-    private static final Duration COLLATION_TIMEOUT = PROPOSAL_TIMEOUT.dividedBy(2);
+    /// A standby defers for this long to one that wins the [TieBreak], and can then still take over
+    /// before the proposal expires.
+    private static final Duration TIE_BREAK_TIMEOUT = PROPOSAL_TIMEOUT.dividedBy(2);
 
     /// A new leader allows no takeover for this long, so that overload cannot cause a series of
     /// them.
@@ -161,17 +162,26 @@ final class TakeoverRules {
 
     private static boolean isOtherPreferred(
             Observation seen, ClusterView view, TakeoverPledge own, Duration age) {
-        boolean defers = age.compareTo(COLLATION_TIMEOUT) < 0;
+        boolean defers = age.compareTo(TIE_BREAK_TIMEOUT) < 0;
         return view.takeover().pledges().stream()
                 .filter(it -> !it.position().isBefore(own.position()))
                 .flatMap(it -> Stream.ofNullable(view.member(it.member())))
                 .anyMatch(
                         other ->
-                                other.tags().failoverPriority()
-                                                > seen.self().tags().failoverPriority()
+                                hasPriority(other, seen, view)
                                         || (defers
-                                                && CollationPreference.isPreferred(
-                                                        other.name(), own.member(), view)));
+                                                && !other.tags().neverLeads()
+                                                && TieBreak.isPreferred(
+                                                        other.name(),
+                                                        own.member(),
+                                                        seen.config(),
+                                                        view)));
+    }
+
+    private static boolean hasPriority(Member other, Observation seen, ClusterView view) {
+        return other.tags().failoverPriority() > seen.self().tags().failoverPriority()
+                && SitePreference.compare(other.name(), seen.self().name(), seen.config(), view)
+                        <= 0;
     }
 
     /// Adds the steps that apply whichever rule has matched: the end of a pledge, and the leader's

@@ -63,6 +63,7 @@ public final class TermCauses {
             EnumSet.of(
                     RuleId.RACE_NOT_OURS,
                     RuleId.RACE_PREFERS_COLLATION,
+                    RuleId.RACE_PREFERS_SITE,
                     RuleId.RACE_SERVER_NOT_READY,
                     RuleId.RACE_UNFENCED,
                     RuleId.RACE_CONSENTED,

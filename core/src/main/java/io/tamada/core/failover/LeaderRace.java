@@ -5,6 +5,7 @@ import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberTags;
 import io.tamada.core.postgres.ServerStatus;
+import io.tamada.core.site.SitePreference;
 import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
 import java.util.ArrayList;
@@ -65,7 +66,9 @@ public final class LeaderRace {
         for (PeerReport peer : peers) {
             if (peer instanceof PeerReport.Answered answered) {
                 boolean counts = SyncRace.counts(self, answered.name(), config, view);
-                String behind = whyBehind(tags, own, answered, counts);
+                boolean hasBetterSite =
+                        SitePreference.compare(self, answered.name(), config, view) < 0;
+                String behind = whyBehind(tags, own, answered, counts, hasBetterSite);
                 if (behind != null) {
                     return behind;
                 }
@@ -142,8 +145,13 @@ public final class LeaderRace {
     ///
     /// @param counts whether the peer's WAL position matters. A peer that runs as a primary always
     ///     takes precedence.
+    /// @param hasBetterSite whether this member's site is preferred, which overrides the priority.
     private static @Nullable String whyBehind(
-            MemberTags tags, ServerStatus own, PeerReport.Answered peer, boolean counts) {
+            MemberTags tags,
+            ServerStatus own,
+            PeerReport.Answered peer,
+            boolean counts,
+            boolean hasBetterSite) {
         if (peer.runsAsPrimary()) {
             return peer.name() + " is reachable and running as a primary";
         }
@@ -160,7 +168,9 @@ public final class LeaderRace {
                             own.timeline(),
                             own.position());
         }
-        if (order == 0 && peer.tags().failoverPriority() > tags.failoverPriority()) {
+        if (order == 0
+                && !hasBetterSite
+                && peer.tags().failoverPriority() > tags.failoverPriority()) {
             return "%s has equally tolerable WAL position and priority %d, while this node has priority %d"
                     .formatted(
                             peer.name(), peer.tags().failoverPriority(), tags.failoverPriority());

@@ -7,13 +7,19 @@ import io.tamada.core.member.MemberRole;
 import io.tamada.core.member.MemberState;
 import io.tamada.core.postgres.Upstream;
 import io.tamada.core.wal.Lsn;
+import java.util.Comparator;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Where a member takes its data from: the leader, unless the tags `replicatefrom` or `clonefrom`
 /// name somebody better. pg_rewind is not asked for here: its source is always the leader.
 public final class SourceChoice {
+
+    private static final long MAX_SOURCE_LAG_BYTES = 64L << 20;
 
     private SourceChoice() {}
 
@@ -32,18 +38,33 @@ public final class SourceChoice {
                 : leader;
     }
 
-    /// Whom a base backup is taken from: the most advanced of the streaming members that are
-    /// tagged `clonefrom`, else the leader.
-    public static Member ofBaseBackup(MemberName self, ClusterView view, Member leader) {
-        Member best = null;
-        for (Member member : view.members()) {
-            if (member.tags().cloneFrom()
-                    && isFit(member, self, leader)
-                    && (best == null || position(member).isAfter(position(best)))) {
-                best = member;
-            }
-        }
-        return best == null ? leader : best;
+    /// Returns the source of a base backup. A member of the same site comes first: a standby that
+    /// is tagged `clonefrom`, then the leader, then another standby that is up to date. Without
+    /// one, the source is a tagged standby of any site, or else the leader.
+    ///
+    /// @param site the site of the member that is cloned; null if it has none.
+    public static Member ofBaseBackup(
+            MemberName self, @Nullable String site, ClusterView view, Member leader) {
+        Predicate<Member> isLocal = it -> site != null && site.equals(it.site());
+        Predicate<Member> isTagged = it -> it.tags().cloneFrom();
+        Function<Predicate<Member>, Optional<Member>> mostAdvanced =
+                condition ->
+                        view.members().stream()
+                                .filter(it -> isFit(it, self, leader) && condition.test(it))
+                                .max(Comparator.comparing(SourceChoice::position));
+        return mostAdvanced
+                .apply(isLocal.and(isTagged))
+                .or(() -> Optional.of(leader).filter(isLocal))
+                .or(() -> mostAdvanced.apply(isLocal.and(it -> isUpToDate(it, view))))
+                .or(() -> mostAdvanced.apply(isTagged))
+                .orElse(leader);
+    }
+
+    /// The copy of a delayed standby would need WAL that the leader no longer has.
+    private static boolean isUpToDate(Member standby, ClusterView view) {
+        Lsn replayed = standby.replayedLocation();
+        return replayed != null
+                && view.leaderPosition().bytesSince(replayed) <= MAX_SOURCE_LAG_BYTES;
     }
 
     private static boolean isFit(Member member, MemberName self, Member leader) {

@@ -32,6 +32,9 @@ final class Ineligibility {
         if (seen.lease() instanceof LeaderLease.Held) {
             return null;
         }
+        if (seen.self().witness()) {
+            return "it is a witness";
+        }
         String barred = whyBarred(seen, decision, view);
         if (barred != null) {
             return barred;

@@ -22,6 +22,7 @@ import io.tamada.core.membership.NodeAddress;
 import io.tamada.core.membership.NodeId;
 import io.tamada.core.membership.NodeRecord;
 import io.tamada.core.membership.ThisNode;
+import io.tamada.core.membership.VoterSpread;
 import io.tamada.core.port.EtcdCluster;
 import io.tamada.core.port.EtcdCluster.EtcdResult;
 import io.tamada.core.port.EtcdCluster.Members;
@@ -171,6 +172,15 @@ public final class MembershipLoop {
                             new MembershipStep(MembershipRule.AWAITS_LEARNER, "", List.of()),
                             new BootstrapAction.Wait());
         }
+        if (own.step().rule() == MembershipRule.AWAITS_PLACE && isExcluded(me, facts)) {
+            own =
+                    new EtcdBootstrapPlan(
+                            new MembershipStep(
+                                    MembershipRule.CLIENT,
+                                    "other nodes have the votes of the site " + me.site(),
+                                    List.of()),
+                            new BootstrapAction.None());
+        }
         follow(own, me);
 
         MembershipStep told = own.step();
@@ -198,6 +208,12 @@ public final class MembershipLoop {
         publish(me, told);
         ports.journal().decided(told);
         return hurried ? SHORT_INTERVAL : INTERVAL;
+    }
+
+    private boolean isExcluded(ThisNode me, EtcdBootstrapFacts facts) {
+        return members != null
+                && EtcdBootstrapPlanner.lostMember(facts) == null
+                && VoterSpread.excludes(me.site(), records, members.members());
     }
 
     /// Releases the membership lock so that another node can take it at once. This is called when
@@ -495,7 +511,9 @@ public final class MembershipLoop {
                         me.wantsVote(),
                         me.leaves(),
                         unreachable,
-                        wall);
+                        wall,
+                        me.site(),
+                        me.witness());
         if (written != null
                 && writtenAt != null
                 && writtenAt.until(now).toSeconds() < NodeRecord.FRESH_SECONDS / 2

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// @param rejoin where it stands on its way back; null when it is not on one. Set by Tamada only.
 /// @param takeover how its agent takes part in fast failover.
 /// @param collations the versions that its running server uses. Set by Tamada only.
+/// @param site the data center, zone or region of its machine; null if it has none.
 @RecordBuilder
 public record Member(
         MemberName name,
@@ -51,7 +52,8 @@ public record Member(
         @Nullable List<String> usableSlots,
         @Nullable String proxyUrl,
         TakeoverSupport takeover,
-        CollationVersions collations)
+        CollationVersions collations,
+        @Nullable String site)
         implements MemberBuilder.With {
 
     /// Patroni's words for how a standby replicates.
@@ -84,7 +86,8 @@ public record Member(
                 null,
                 null,
                 TakeoverSupport.NONE,
-                CollationVersions.UNKNOWN);
+                CollationVersions.UNKNOWN,
+                null);
     }
 
     public boolean pendingRestart() {

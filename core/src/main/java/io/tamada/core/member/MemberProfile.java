@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 /// @param proxyUrl of a connection pool in front of its server; null for none.
 /// @param poolerUrl the URL that replaces `proxyUrl` while the cluster has pooling enabled.
 /// @param createsCluster whether it may make the first instance of a cluster.
+/// @param site null if it has none.
+/// @param witness whether it only votes in etcd, and runs no PostgreSQL.
 @RecordBuilder
 public record MemberProfile(
         MemberName name,
@@ -23,7 +25,9 @@ public record MemberProfile(
         @Nullable String scheduledRestart,
         @Nullable String proxyUrl,
         @Nullable String poolerUrl,
-        boolean createsCluster)
+        boolean createsCluster,
+        @Nullable String site,
+        boolean witness)
         implements MemberProfileBuilder.With {
 
     /// Without a restart to come, or a pool.
@@ -34,6 +38,6 @@ public record MemberProfile(
             String identity,
             String version,
             MemberTags tags) {
-        this(name, connUrl, apiUrl, identity, version, tags, null, null, null, true);
+        this(name, connUrl, apiUrl, identity, version, tags, null, null, null, true, null, false);
     }
 }

@@ -55,6 +55,10 @@ public record EtcdMembership(
         if (!members.stream().allMatch(this::answers)) {
             return false;
         }
+        VoterSpread spread = VoterSpread.of(nodes);
+        if (spread != null) {
+            return spread.isReached(nodes, members);
+        }
         int wanted = Math.min(candidates(), MembershipSettings.MAX_VOTERS);
         boolean primaryMayNotVote =
                 nodes.stream().anyMatch(node -> node.name().equals(primary) && !node.wantsVote());

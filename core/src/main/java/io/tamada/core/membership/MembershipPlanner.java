@@ -9,6 +9,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Plans at most one change of the etcd membership, on the node that holds the membership lock
@@ -41,6 +42,11 @@ public final class MembershipPlanner {
     private final @Nullable ObservedMember learner;
     private final List<ObservedNode> waiting;
 
+    /// The nodes that are neither lost nor replaced.
+    private final List<NodeRecord> staying;
+
+    private final @Nullable VoterSpread spread;
+
     /// The step that is reported if no change is made.
     private @Nullable MembershipStep heldBack;
 
@@ -58,6 +64,12 @@ public final class MembershipPlanner {
             }
         }
         this.learner = found;
+        this.staying =
+                facts.nodes().stream()
+                        .filter(node -> !isGone(node) && successorOf(node) == null)
+                        .map(ObservedNode::record)
+                        .toList();
+        this.spread = VoterSpread.of(staying);
         this.waiting = facts.nodes().stream().filter(this::awaitsVacancy).toList();
     }
 
@@ -95,6 +107,7 @@ public final class MembershipPlanner {
                         this::learnerOn,
                         this::unreachable,
                         this::adding,
+                        this::spreading,
                         this::forgetting,
                         this::moveEtcdLeader);
         for (PlanningRule rule : rules) {
@@ -192,24 +205,21 @@ public final class MembershipPlanner {
                                 && node.staleFor().compareTo(VACANCY_TIMEOUT) < 0));
     }
 
+    /// If etcd's leader failed together with the primary, its election would delay the failover.
     private @Nullable MembershipPlan moveEtcdLeader() {
-        ObservedMember leader = null;
-        ObservedMember other = null;
-        for (ObservedMember voter : voters) {
-            ObservedNode node = nodeOf(voter);
-            boolean besidePrimary = node != null && node.record().name().equals(facts.primary());
-            if (voter.leads() && besidePrimary) {
-                leader = voter;
-            } else if (!besidePrimary
-                    && voter.answers()
-                    && node != null
-                    && !node.record().leaves()) {
-                // A machine that has just frozen may have answered, but falls behind.
-                other = other == null || voter.raftIndex() > other.raftIndex() ? voter : other;
-            }
-        }
+        ObservedMember leader =
+                voters.stream().filter(ObservedMember::leads).findFirst().orElse(null);
+        // A machine that has just frozen may have answered, but falls behind.
+        ObservedMember other =
+                voters.stream()
+                        .filter(it -> it.answers() && nodeOf(it) != null && !isLeaving(it))
+                        .max(
+                                Comparator.comparingInt(this::distanceFromPrimary)
+                                        .thenComparingLong(ObservedMember::raftIndex))
+                        .orElse(null);
         if (leader == null
                 || other == null
+                || distanceFromPrimary(other) <= distanceFromPrimary(leader)
                 || leader.member().clientUrls().isEmpty()
                 || facts.sinceLeaderMoved().compareTo(leaderMoveInterval) < 0) {
             return null;
@@ -495,6 +505,12 @@ public final class MembershipPlanner {
                             + (neverStarted ? "" : ifLost(learner)));
             return null;
         }
+        if (freeVotes(node) <= 0) {
+            // etcd allows one learner at a time.
+            return othersWait
+                    ? surplus(learner, new MembershipChange.Remove(learner.member().id()))
+                    : null;
+        }
         if (!isVoteUseful(othersWait)) {
             return null;
         }
@@ -520,7 +536,9 @@ public final class MembershipPlanner {
     private boolean isVoteUseful(boolean othersWait) {
         int then = voters.size() + 1;
         return then <= MAX_VOTERS
-                && (then % 2 == 1 || othersWait || voters.stream().anyMatch(this::isLeaving));
+                && (then % 2 == 1
+                        || othersWait
+                        || voters.stream().anyMatch(it -> isLeaving(it) || isSurplus(it)));
     }
 
     private boolean isLeaving(ObservedMember voter) {
@@ -560,8 +578,102 @@ public final class MembershipPlanner {
         return node.record().wantsVote()
                 && !node.record().leaves()
                 && node.isHeard()
+                && freeVotes(node) > 0
                 && memberOf(node) == null
                 && memberAt(peerUrl(node)) == null;
+    }
+
+    // --- Sites ---
+
+    /// Returns how many more votes the node's site may have; a negative number if it has too many.
+    private long freeVotes(@Nullable ObservedNode node) {
+        return spread == null || node == null
+                ? MAX_VOTERS
+                : spread.perSite()
+                        - VoterSpread.votesIn(
+                                node.record().site(),
+                                staying,
+                                voters.stream().map(ObservedMember::member).toList());
+    }
+
+    private boolean isSurplus(ObservedMember voter) {
+        return freeVotes(nodeOf(voter)) < 0;
+    }
+
+    /// Takes a vote from a site that has too many. The votes of the other sites are added first,
+    /// unless etcd has no room for them.
+    private @Nullable MembershipPlan spreading() {
+        boolean isPending =
+                !waiting.isEmpty() || (learner != null && freeVotes(nodeOf(learner)) > 0);
+        if (spread == null
+                || (isPending ? voters.size() < MAX_VOTERS : voters.size() <= spread.voters())
+                || answering(null) < voters.size()
+                || facts.nodes().stream()
+                        .anyMatch(it -> staying.contains(it.record()) && !it.isFresh())) {
+            return null;
+        }
+        ObservedMember goes =
+                voters.stream()
+                        .filter(
+                                it ->
+                                        isSurplus(it)
+                                                && !it.member().name().equals(facts.self().value()))
+                        .min(
+                                Comparator.comparing(this::isBesidePrimary)
+                                        .thenComparing(ObservedMember::leads))
+                        .orElse(null);
+        if (goes == null) {
+            return null;
+        }
+        // Removing etcd's leader would cost an election, during which no lease is renewed.
+        ObservedMember heir =
+                voters.stream()
+                        .filter(it -> !it.equals(goes))
+                        .min(Comparator.comparing(this::isSurplus))
+                        .orElseThrow();
+        return surplus(
+                goes,
+                goes.leads()
+                        ? new MembershipChange.MoveLeader(
+                                goes.member().clientUrls().getFirst(), heir.member().id())
+                        : new MembershipChange.Remove(goes.member().id()));
+    }
+
+    private MembershipPlan surplus(ObservedMember member, MembershipChange change) {
+        VoterSpread wanted = Objects.requireNonNull(spread);
+        return change(
+                MembershipRule.SPREADS_VOTES,
+                "%s in the site %s".formatted(named(member), siteOf(member)),
+                List.of(
+                        "a site may have %d of %d votes"
+                                .formatted(wanted.perSite(), wanted.voters())),
+                change);
+    }
+
+    private @Nullable String siteOf(ObservedMember member) {
+        ObservedNode node = nodeOf(member);
+        return node == null ? null : node.record().site();
+    }
+
+    private boolean isBesidePrimary(ObservedMember member) {
+        ObservedNode node = nodeOf(member);
+        return node != null && node.record().name().equals(facts.primary());
+    }
+
+    /// Returns 0 on the primary's node, 1 elsewhere in its site, and 2 for all other members.
+    private int distanceFromPrimary(ObservedMember member) {
+        String site = siteOf(member);
+        if (isBesidePrimary(member)) {
+            return 0;
+        }
+        return site != null
+                        && staying.stream()
+                                .anyMatch(
+                                        it ->
+                                                it.name().equals(facts.primary())
+                                                        && site.equals(it.site()))
+                ? 1
+                : 2;
     }
 
     // --- Majorities ---

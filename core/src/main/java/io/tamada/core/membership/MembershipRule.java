@@ -73,6 +73,7 @@ public enum MembershipRule {
     LEADER_MOVES("D720", "moving the etcd leader away from the PostgreSQL primary's node"),
     VOTE_FOLLOWS_PRIMARY(
             "D730", "moving the only etcd vote of a two-node cluster to the primary's node"),
+    SPREADS_VOTES("D740", "removing an etcd member, so that no site has a majority of the votes"),
     ;
 
     private final String code;

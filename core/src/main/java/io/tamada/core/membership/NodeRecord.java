@@ -2,6 +2,7 @@ package io.tamada.core.membership;
 
 import io.tamada.core.member.MemberName;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// What a node has written of itself into etcd, below the cluster's prefix. It is not on a lease:
 /// a node that is silent is still a node.
@@ -13,6 +14,8 @@ import java.util.List;
 ///     names itself has lost its etcd member's data, and asks for a new member.
 /// @param writtenAtEpochMillis when it was last written, by its own wall clock; a node writes it
 ///     again at least every {@link #FRESH_SECONDS}.
+/// @param site null if the node has none.
+/// @param witness whether the node runs no PostgreSQL.
 public record NodeRecord(
         NodeId id,
         MemberName name,
@@ -20,13 +23,31 @@ public record NodeRecord(
         boolean wantsVote,
         boolean leaves,
         List<Unreachable> unreachable,
-        long writtenAtEpochMillis) {
+        long writtenAtEpochMillis,
+        @Nullable String site,
+        boolean witness) {
 
     /// How often a node that lives writes its record at least.
     public static final int FRESH_SECONDS = 20;
 
     public NodeRecord {
         unreachable = List.copyOf(unreachable);
+    }
+
+    /// Creates the record of a database node without a site.
+    public NodeRecord(
+            NodeId id,
+            MemberName name,
+            NodeAddress address,
+            boolean wantsVote,
+            boolean leaves,
+            List<Unreachable> unreachable,
+            long writtenAtEpochMillis) {
+        this(id, name, address, wantsVote, leaves, unreachable, writtenAtEpochMillis, null, false);
+    }
+
+    public boolean isVoterIn(List<EtcdMember> members) {
+        return members.stream().anyMatch(it -> !it.learner() && it.name().equals(id.value()));
     }
 
     /// Whether its etcd member's data are lost: the member has to be removed and added again.
@@ -43,7 +64,9 @@ public record NodeRecord(
                 wantsVote,
                 /* leaves= */ true,
                 unreachable,
-                writtenAtEpochMillis);
+                writtenAtEpochMillis,
+                site,
+                witness);
     }
 
     /// Whether another node has the same name and has written its record more recently.
@@ -68,7 +91,9 @@ public record NodeRecord(
                         wantsVote,
                         leaves,
                         unreachable,
-                        other.writtenAtEpochMillis)
+                        other.writtenAtEpochMillis,
+                        site,
+                        witness)
                 .equals(other);
     }
 

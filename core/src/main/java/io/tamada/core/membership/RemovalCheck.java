@@ -57,7 +57,7 @@ public final class RemovalCheck {
                 facts.etcd().nodes().stream().filter(node -> node.name().equals(name)).toList();
         Member member = view.member(name);
         List<NodeRecord> replaced = named.stream().filter(n -> n.isReplacedIn(named)).toList();
-        if (member != null && !replaced.isEmpty()) {
+        if (view.hasAgent(name) && !replaced.isEmpty()) {
             return checkNodes(name, replaced, /* replaced= */ true, facts);
         }
         if (view.leader() != null && view.leader().name().equals(name)) {
@@ -135,6 +135,7 @@ public final class RemovalCheck {
         TreeMap<String, String> names = new TreeMap<>();
         view.status().retainSlots().forEach(slot -> names.put(slot, slot));
         facts.remembered().forEach(name -> add(names, name));
+        view.status().sites().holders().keySet().forEach(name -> add(names, name));
         view.failsafe().urls().keySet().forEach(name -> add(names, name));
         if (view.sync() != null) {
             view.sync().standbys().forEach(name -> add(names, name));

@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// @param systemIdentifier of its PostgreSQL data; null when it has none.
 /// @param primary who leads the PostgreSQL cluster, as far as is known.
 /// @param synchronous the standbys that commits wait for.
+/// @param site null if the node has none.
+/// @param witness whether the node runs no PostgreSQL.
 public record ThisNode(
         NodeId id,
         MemberName name,
@@ -25,7 +27,9 @@ public record ThisNode(
         boolean leaves,
         @Nullable String systemIdentifier,
         @Nullable MemberName primary,
-        List<MemberName> synchronous) {
+        List<MemberName> synchronous,
+        @Nullable String site,
+        boolean witness) {
 
     public ThisNode {
         synchronous = List.copyOf(synchronous);

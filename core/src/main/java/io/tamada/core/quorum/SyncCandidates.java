@@ -12,6 +12,8 @@ import io.tamada.core.postgres.ServerStatus.ReplicationConnection;
 import io.tamada.core.postgres.ServerStatus.SlotState;
 import io.tamada.core.postgres.StandbyNames;
 import io.tamada.core.quorum.SyncTarget.WhenEmpty;
+import io.tamada.core.site.SiteSettings;
+import io.tamada.core.site.SyncSites;
 import io.tamada.core.slot.SlotName;
 import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
@@ -46,12 +48,14 @@ public final class SyncCandidates {
 
     private record Candidate(Member member, Lsn reached, boolean present) {}
 
-    private static final Comparator<Candidate> BEST_FIRST =
-            Comparator.comparing((Candidate c) -> c.member().tags().neverLeads())
-                    .thenComparingInt(c -> -c.member().tags().syncPriority())
-                    .thenComparing(c -> !c.present())
-                    .thenComparing(Candidate::reached, Comparator.reverseOrder())
-                    .thenComparing(c -> c.member().name());
+    private static Comparator<Candidate> bestFirst(SiteSettings sites) {
+        return Comparator.comparing((Candidate c) -> c.member().tags().neverLeads())
+                .thenComparingInt(c -> sites.rank(c.member().site()))
+                .thenComparingInt(c -> -c.member().tags().syncPriority())
+                .thenComparing(c -> !c.present())
+                .thenComparing(Candidate::reached, Comparator.reverseOrder())
+                .thenComparing(c -> c.member().name());
+    }
 
     /// @param published what the store says now.
     /// @param awaited names in lower case of published standbys that do not stream, but not for
@@ -70,7 +74,8 @@ public final class SyncCandidates {
             Set<String> silent,
             Measure measure,
             @Nullable MemberName rebuilding,
-            Predicate<String> hasLeft) {
+            Predicate<String> hasLeft,
+            SyncSites sites) {
         SyncState ours = published != null && published.isLeader(leader) ? published : null;
         WhenEmpty whenEmpty = settings.strict() ? WhenEmpty.WAIT : WhenEmpty.COMMIT_ALONE;
         List<Candidate> candidates = new ArrayList<>();
@@ -93,19 +98,38 @@ public final class SyncCandidates {
         }
         Lsn reference = reference(candidates, status);
         candidates.removeIf(c -> isTooFarBehind(c, reference, settings));
-        candidates.sort(BEST_FIRST);
+        candidates.sort(bestFirst(sites.settings()));
+
         int count = Math.min(settings.nodeCount(), candidates.size());
+        List<Member> usable = candidates.stream().map(Candidate::member).toList();
+        boolean reachesOtherSite = usable.stream().anyMatch(sites::isElsewhere);
+        if (settings.strict() && sites.hasOtherSite() && !reachesOtherSite) {
+            return ours == null
+                    ? SyncTarget.nobody(WhenEmpty.BLOCK)
+                    : onlyIfInTwoSites(kept(ours, members, status, rebuilding, hasLeft), sites);
+        }
         if (count == 0) {
             return settings.strict() && ours != null
                     ? kept(ours, members, status, rebuilding, hasLeft)
                     : SyncTarget.nobody(whenEmpty);
         }
-        List<Candidate> chosen =
-                settings.mode() == SynchronousMode.QUORUM
-                        ? candidates
-                        : candidates.subList(0, count);
+        List<Member> allowed = reachesOtherSite ? withFewLocal(usable, count - 1, sites) : usable;
+        List<Member> chosen =
+                settings.mode() == SynchronousMode.QUORUM ? allowed : allowed.subList(0, count);
         return new SyncTarget(
-                count, chosen.stream().map(c -> c.member().name().value()).toList(), whenEmpty);
+                count, chosen.stream().map(it -> it.name().value()).toList(), whenEmpty);
+    }
+
+    /// Keeps so few standbys of the leader's site that they cannot confirm a commit on their own.
+    private static List<Member> withFewLocal(List<Member> standbys, int limit, SyncSites sites) {
+        List<Member> allowed = new ArrayList<>(standbys);
+        standbys.stream().filter(it -> !sites.isElsewhere(it)).skip(limit).forEach(allowed::remove);
+        return allowed;
+    }
+
+    private static SyncTarget onlyIfInTwoSites(SyncTarget target, SyncSites sites) {
+        long local = target.standbys().stream().filter(name -> !sites.isElsewhere(name)).count();
+        return local < target.count() ? target : SyncTarget.nobody(WhenEmpty.BLOCK);
     }
 
     /// What the standby has flushed, by the worst of its connections; null when it does not

@@ -14,7 +14,10 @@ public record SyncTarget(int count, List<String> standbys, WhenEmpty whenEmpty) 
     /// With nobody to wait for.
     public enum WhenEmpty {
         COMMIT_ALONE,
-        WAIT
+        WAIT,
+
+        /// Commits wait, and a standby that is not named must not confirm them.
+        BLOCK
     }
 
     public SyncTarget {
@@ -34,12 +37,16 @@ public record SyncTarget(int count, List<String> standbys, WhenEmpty whenEmpty) 
         if (count > 0) {
             return new StandbyNames(count, standbys);
         }
-        return whenEmpty == WhenEmpty.WAIT ? StandbyNames.ANYONE : StandbyNames.NONE;
+        return switch (whenEmpty) {
+            case COMMIT_ALONE -> StandbyNames.NONE;
+            case WAIT -> StandbyNames.ANYONE;
+            case BLOCK -> StandbyNames.BLOCKED;
+        };
     }
 
     /// Whether commits wait, and for nobody that could be named.
     public boolean waitsForAnyone() {
-        return count == 0 && whenEmpty == WhenEmpty.WAIT;
+        return count == 0 && whenEmpty != WhenEmpty.COMMIT_ALONE;
     }
 
     /// Each set of `count` acknowledging ones meets each set of `size - count + 1` electing ones.

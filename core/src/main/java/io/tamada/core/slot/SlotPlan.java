@@ -10,6 +10,7 @@ import io.tamada.core.postgres.LeaderSlots;
 import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.postgres.ServerStatus.SlotState;
+import io.tamada.core.site.RecordedSites;
 import io.tamada.core.slot.WantedSlots.SlotPurpose;
 import io.tamada.core.slot.WantedSlots.WantedSlot;
 import io.tamada.core.time.Monotonic;
@@ -331,7 +332,8 @@ public record SlotPlan(List<PostgresCommand> commands, List<Notice> notices) {
                 written,
                 positions,
                 List.copyOf(facts.memory().claimedAt().keySet()),
-                facts.status().collations());
+                facts.status().collations(),
+                RecordedSites.NONE);
     }
 
     /// A logical slot that was left behind keeps its last position, as a sign that there was one.

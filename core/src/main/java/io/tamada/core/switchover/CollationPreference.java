@@ -1,17 +1,9 @@
 package io.tamada.core.switchover;
 
-import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
-import io.tamada.core.failover.FailsafeRaceRule;
-import io.tamada.core.failover.LeaderRace;
-import io.tamada.core.failover.PeerReport;
-import io.tamada.core.failover.SyncRace;
 import io.tamada.core.member.CollationVersions;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
-import io.tamada.core.postgres.ServerStatus;
-import java.time.Duration;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Breaks a tie between candidates in favor of one that sorts text as the last leader did.
@@ -20,33 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// members read these facts from etcd, so two of them cannot defer to each other.
 public final class CollationPreference {
 
-    /// A member defers for this long after the leader lock has become free. The preferred member
-    /// may be ineligible for a reason that only it knows.
-    public static final Duration TIMEOUT = Duration.ofSeconds(5);
-
     private CollationPreference() {}
-
-    /// Returns the peer to which an eligible standby leaves the leader lock at first, or null.
-    public static @Nullable MemberName preferredPeer(
-            MemberName self,
-            ClusterConfig config,
-            ClusterView view,
-            ServerStatus own,
-            List<PeerReport> peers) {
-        for (PeerReport report : peers) {
-            if (report instanceof PeerReport.Answered peer
-                    && isPreferred(peer.name(), self, view)
-                    && LeaderRace.compare(peer, own) == 0
-                    && SwitchoverCheck.isReady(peer)
-                    && !peer.replaysOwn()
-                    && (view.failover() == null || !view.failover().isLeader(peer.name()))
-                    && SyncRace.whyForbidden(peer.name(), config, view) == null
-                    && FailsafeRaceRule.whyNotAsked(peer.name(), config, view) == null) {
-                return peer.name();
-            }
-        }
-        return null;
-    }
 
     /// Whether the peer wins against this member if both have the same WAL position.
     public static boolean isPreferred(MemberName peer, MemberName self, ClusterView view) {

@@ -36,7 +36,7 @@ public final class SwitchoverCheck {
             List<PeerReport> peers) {
         StringJoiner reasons = new StringJoiner("; ");
         for (PeerReport peer : peers) {
-            if (request.candidate() == null || request.isCandidate(peer.name())) {
+            if (request.allows(peer.name(), view)) {
                 String whyNot = whyNot(request, config, view, leader, peer);
                 if (whyNot == null) {
                     return null;
@@ -47,9 +47,11 @@ public final class SwitchoverCheck {
         if (reasons.length() > 0) {
             return reasons.toString();
         }
-        return request.candidate() == null
-                ? "there is no other member"
-                : "there is no member " + request.candidate();
+        if (request.candidate() != null) {
+            return "there is no member " + request.candidate();
+        }
+        String site = request.options().site();
+        return "there is no other member" + (site == null ? "" : " in the site " + site);
     }
 
     /// Returns whether a possible candidate has not responded.
@@ -93,6 +95,7 @@ public final class SwitchoverCheck {
                         member ->
                                 request.candidate() == null
                                         ? !request.isLeader(member.name())
+                                                && request.allows(member.name(), view)
                                                 && !member.tags().neverLeads()
                                                 && SyncRace.whyForbidden(
                                                                 member.name(), config, view)

@@ -319,6 +319,9 @@ class EveryRuleTest {
             case RACE_NOT_OURS -> Scene.leaderless().tags(tags("nofailover", true));
             case RACE_OUTDATED_PRIMARY -> Scene.primaryWithoutLease().history(historyTo(2));
             case RACE_SERVER_NOT_READY -> Scene.leaderless().process(notAnswering());
+            case RACE_PREFERS_SITE -> SiteRulesTest.tied();
+            case WITNESS -> Scene.empty().witness();
+            case WITNESS_WITHOUT_ETCD -> Scene.dcsUnreachable().witness();
             case RACE_PREFERS_COLLATION -> CollationRulesTest.tied();
             case RACE_CONSENTED -> FailsafeRulesTest.consented(in(5));
             case RACE_CONSENT_ENDS -> FailsafeRulesTest.keptWithoutKey(in(5));

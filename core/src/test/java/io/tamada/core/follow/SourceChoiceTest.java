@@ -11,6 +11,7 @@ import static io.tamada.core.Facts.streaming;
 import static io.tamada.core.Facts.tags;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.core.Facts;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.LeaderKey;
 import io.tamada.core.member.Member;
@@ -19,6 +20,8 @@ import io.tamada.core.member.MemberRole;
 import io.tamada.core.member.MemberState;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SourceChoiceTest {
 
@@ -42,7 +45,7 @@ class SourceChoiceTest {
     }
 
     private static MemberName copiesFrom(Member... others) {
-        return SourceChoice.ofBaseBackup(A, view(others), LEADER).name();
+        return SourceChoice.ofBaseBackup(A, null, view(others), LEADER).name();
     }
 
     @Test
@@ -97,5 +100,19 @@ class SourceChoiceTest {
         assertThat(copiesFrom(LEADER, streaming(replica(C), tags("clonefrom", true)))).isEqualTo(C);
         assertThat(copiesFrom(LEADER, streaming(replica(C), tags()))).isEqualTo(B);
         assertThat(copiesFrom(LEADER, streaming(replica(A), tags("clonefrom", true)))).isEqualTo(B);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"east, b", "west, c", "north, d", "south, d"})
+    void aBaseBackupComesFromTheOwnSiteIfItHasAMember(String site, String expected) {
+        Member leader = LEADER.withSite("east");
+        Member near =
+                streaming(replica(C), tags())
+                        .withSite("west")
+                        .withReplayedLocation(Facts.lsn(5000));
+        Member tagged = streaming(replica(D), tags("clonefrom", true)).withSite("north");
+
+        assertThat(SourceChoice.ofBaseBackup(A, site, view(leader, near, tagged), leader).name())
+                .hasToString(expected);
     }
 }

@@ -45,7 +45,9 @@ class KnownNodesTest {
                 false,
                 null,
                 null,
-                List.of());
+                List.of(),
+                null,
+                false);
     }
 
     @Test

@@ -12,6 +12,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.core.Facts;
 import io.tamada.core.SyncFacts;
 import io.tamada.core.cluster.ClusterConfig.SyncSettings;
+import io.tamada.core.cluster.ClusterStatus;
+import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.cluster.SynchronousMode;
 import io.tamada.core.member.Member;
@@ -25,14 +27,20 @@ import io.tamada.core.postgres.ServerStatus.ReplicationConnection;
 import io.tamada.core.postgres.ServerStatus.SlotState;
 import io.tamada.core.quorum.SyncCandidates.Measure;
 import io.tamada.core.quorum.SyncTarget.WhenEmpty;
+import io.tamada.core.site.RecordedSites;
+import io.tamada.core.site.SiteSettings;
+import io.tamada.core.site.SyncSites;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /// Whom the leader a, which has written up to 5000, is to wait for.
 class SyncCandidatesTest {
@@ -48,6 +56,9 @@ class SyncCandidatesTest {
     private Measure measure = Measure.FLUSHED;
     private @Nullable MemberName rebuilding;
     private List<SlotState> slots = List.of();
+    private @Nullable String site;
+    private RecordedSites recorded = RecordedSites.NONE;
+    private SiteSettings siteSettings = SiteSettings.DEFAULTS;
 
     private SyncTarget choose(ReplicationConnection... connections) {
         return SyncCandidates.choose(
@@ -64,7 +75,15 @@ class SyncCandidatesTest {
                 Set.of(),
                 measure,
                 rebuilding,
-                departed::contains);
+                departed::contains,
+                SyncSites.of(
+                        A,
+                        site,
+                        ClusterView.EMPTY
+                                .withMembers(members)
+                                .withSync(published)
+                                .withStatus(ClusterStatus.EMPTY.withSites(recorded)),
+                        siteSettings));
     }
 
     /// PostgreSQL counts connections, not names.
@@ -291,5 +310,46 @@ class SyncCandidatesTest {
     void theNamesOfAnotherLeadersKeyAreNotPreferred() {
         published = new SyncState("c", List.of("b"), 0);
         assertThat(choose(streams("b", 4000), streams("c", 4500))).isEqualTo(all("c"));
+    }
+
+    /// The leader and b are in one site, and c is in another.
+    private void inTwoSites() {
+        site = "east";
+        members.replaceAll(it -> it.withSite(it.name().equals(B) ? "east" : "west"));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"ON", "QUORUM"})
+    void aLocalStandbyCannotConfirmACommitAlone(SynchronousMode wanted) {
+        mode = wanted;
+        tag(B, "sync_priority", 9L);
+        inTwoSites();
+
+        assertThat(choose(streams("b", 5000), streams("c", 4000))).isEqualTo(all("c"));
+        assertThat(choose(streams("b", 5000))).as("without the other site").isEqualTo(all("b"));
+        nodeCount = 2;
+        assertThat(choose(streams("b", 5000), streams("c", 4000))).isEqualTo(all("b", "c"));
+    }
+
+    @Test
+    void strictModeWaitsForAFailedSiteButNotForANewOne() {
+        strict = true;
+        inTwoSites();
+        assertThat(choose(streams("b", 5000)).standbys()).containsExactly("b");
+
+        recorded = new RecordedSites("east", new TreeMap<>(Map.of("c", "west")));
+        members.removeIf(it -> it.name().equals(C));
+        assertThat(choose(streams("b", 5000))).isEqualTo(SyncTarget.nobody(WhenEmpty.BLOCK));
+
+        siteSettings = new SiteSettings(false, List.of());
+        assertThat(choose(streams("b", 5000)).standbys()).containsExactly("b");
+    }
+
+    @Test
+    void aStandbyThatIsNeverPromotedIsNoSecondSite() {
+        tag(C, "nofailover", true);
+        inTwoSites();
+
+        assertThat(choose(streams("b", 5000), streams("c", 5000))).isEqualTo(all("b"));
     }
 }

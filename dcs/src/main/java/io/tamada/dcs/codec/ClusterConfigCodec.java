@@ -7,6 +7,7 @@ import io.tamada.core.cluster.ClusterPoolingSettings;
 import io.tamada.core.cluster.PauseNote;
 import io.tamada.core.cluster.RemoteSource;
 import io.tamada.core.cluster.SynchronousMode;
+import io.tamada.core.site.SiteSettings;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.platform.os.VirtualIp;
 import io.tamada.platform.settings.ClusterSettings;
@@ -102,6 +103,10 @@ public final class ClusterConfigCodec {
                 .restartsInPlace(values.get(ClusterSettings.RESTART_IN_PLACE))
                 .automaticFailover(values.get(ClusterSettings.AUTOMATIC_FAILOVER))
                 .fastFailover(values.get(ClusterSettings.FAST_FAILOVER))
+                .sites(
+                        new SiteSettings(
+                                values.get(ClusterSettings.SITES_SYNCHRONOUS),
+                                values.get(ClusterSettings.SITES_PREFERRED)))
                 .tlsNames(tlsNames())
                 .postgres(postgres())
                 .json(json)

@@ -35,6 +35,8 @@ import org.jspecify.annotations.Nullable;
 /// about it is made once.
 public final class ClusterViewCodec {
 
+    public static final String WITNESSES = "tamada/witnesses/";
+
     private static final String MEMBERS = "members/";
 
     private final Warnings warnings;
@@ -71,13 +73,17 @@ public final class ClusterViewCodec {
         RequestCodec.DecodedRequest<SyncState> syncSaid = sync.of(syncKey);
         RequestCodec.DecodedRequest<FailoverRequest> failoverSaid =
                 failover.of(keys.get("failover"));
-        List<Member> registered = members(keys);
+        Map<String, Decoded> seen = new HashMap<>();
+        List<Member> registered = agents(MEMBERS, keys, seen);
+        List<Member> witnesses = agents(WITNESSES, keys, seen);
+        members = seen;
         return ClusterView.EMPTY
                 .with()
                 .revision(revision)
                 .initialization(initialization(keys.get("initialize")))
                 .leader(leader(keys.get("leader")))
                 .members(registered)
+                .witnesses(witnesses)
                 .takeover(TakeoverCodec.decode(keys, registered))
                 .config(config.of(keys.get("config")))
                 .history(orElse(history.of(historyKey), TimelineHistory.EMPTY))
@@ -223,28 +229,28 @@ public final class ClusterViewCodec {
         return optime == null ? ClusterStatus.EMPTY : optime;
     }
 
-    private List<Member> members(Map<String, KeyValue> keys) {
-        Map<String, Decoded> seen = new HashMap<>();
+    /// @param seen receives the decoded values by key, for the next reading.
+    private List<Member> agents(
+            String prefix, Map<String, KeyValue> keys, Map<String, Decoded> seen) {
         List<Member> found = new ArrayList<>();
         for (Map.Entry<String, KeyValue> entry : new TreeMap<>(keys).entrySet()) {
             String key = entry.getKey();
-            if (!key.startsWith(MEMBERS) || !isMemberName(key.substring(MEMBERS.length()))) {
+            if (!key.startsWith(prefix) || !isMemberName(key.substring(prefix.length()))) {
                 continue;
             }
-            String name = key.substring(MEMBERS.length());
+            String name = key.substring(prefix.length());
             Bytes value = entry.getValue().value();
-            Decoded decoded = members.get(name);
+            Decoded decoded = members.get(key);
             if (decoded == null || !decoded.value().equals(value)) {
                 decoded =
                         new Decoded(
                                 value, MemberCodec.decode(new MemberName(name), value, warnings));
             }
-            seen.put(name, decoded);
+            seen.put(key, decoded);
             if (decoded.member() != null) {
                 found.add(decoded.member());
             }
         }
-        members = seen;
         return found;
     }
 }

@@ -41,6 +41,9 @@ public final class MemberCodec {
         json.put("state", member.state().text());
         json.put("role", member.role().text());
         json.put("version", member.version());
+        if (member.site() != null) {
+            json.put("site", member.site());
+        }
         if (!member.checkpointAfterPromote()) {
             json.put("checkpoint_after_promote", false);
         }
@@ -161,6 +164,7 @@ public final class MemberCodec {
                                 ? DcsJson.text(planned)
                                 : null)
                 .proxyUrl(text(json, "proxy_url"))
+                .site(text(json, "site"))
                 .build();
     }
 

@@ -29,6 +29,12 @@ public final class NodeRecordCodec {
         json.put("etcd_peer_port", address.etcdPeerPort());
         json.put("wants_vote", record.wantsVote());
         json.put("leaves", record.leaves());
+        if (record.site() != null) {
+            json.put("site", record.site());
+        }
+        if (record.witness()) {
+            json.put("witness", true);
+        }
         ArrayNode unreachable = json.putArray("unreachable");
         for (Unreachable node : record.unreachable()) {
             ObjectNode one = unreachable.addObject();
@@ -64,7 +70,9 @@ public final class NodeRecordCodec {
                     DcsJson.isTrue(json, "wants_vote"),
                     DcsJson.isTrue(json, "leaves"),
                     unreachable(json.path("unreachable")),
-                    written);
+                    written,
+                    RequestCodec.nonEmpty(DcsJson.scalar(json, "site")),
+                    DcsJson.isTrue(json, "witness"));
         } catch (IllegalArgumentException nonsense) {
             return null;
         }

@@ -38,16 +38,12 @@ public final class RequestCodec {
                 ? new DecodedRequest<>(null)
                 : new DecodedRequest<>(
                         new FailoverRequest(
-                                leader,
-                                candidate,
-                                at,
-                                epochMillis(at),
-                                0,
-                                options(json.path("tamada"))));
+                                leader, candidate, at, epochMillis(at), 0, options(json)));
     }
 
     /// A field that cannot be read overrides nothing.
-    private static FailoverRequest.FailoverOptions options(JsonNode own) {
+    private static FailoverRequest.FailoverOptions options(ObjectNode json) {
+        JsonNode own = json.path("tamada");
         long waitMillis =
                 Math.clamp(own.path("wait_ms").asLong(), 0, StopOptions.MAX_WAIT.toMillis());
         int timeline = own.path("former_primary_off_on_timeline").intValue();
@@ -56,7 +52,8 @@ public final class RequestCodec {
                         Duration.ofMillis(waitMillis),
                         own.path("abort_transactions").booleanValue()),
                 own.path("allow_slot_loss").booleanValue(),
-                timeline > 0 ? new Timeline(timeline) : null);
+                timeline > 0 ? new Timeline(timeline) : null,
+                nonEmpty(DcsJson.scalar(json, "site")));
     }
 
     /// A request for another leader, as Patroni writes it. The options are in an object of their
@@ -70,7 +67,10 @@ public final class RequestCodec {
         putIfAny(json, "leader", leader);
         putIfAny(json, "member", candidate);
         putIfAny(json, "scheduled_at", scheduledAt);
-        if (!options.equals(FailoverRequest.FailoverOptions.NONE)) {
+        putIfAny(json, "site", options.site());
+        if (!options.equals(
+                new FailoverRequest.FailoverOptions(
+                        StopOptions.DEFAULT, false, null, options.site()))) {
             ObjectNode own = json.putObject("tamada");
             own.put("wait_ms", options.stop().waitTime().toMillis());
             own.put("abort_transactions", options.stop().abortTransactions());

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.ClusterStatus;
+import io.tamada.core.site.RecordedSites;
 import io.tamada.core.wal.Lsn;
 import io.tamada.dcs.kv.Bytes;
 import java.util.ArrayList;
@@ -15,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The value of the `status` key.
 public final class StatusCodec {
+
+    private static final String CURRENT_SITE = "current_site";
+    private static final String HOLDERS = "synchronous_sites";
 
     private StatusCodec() {}
 
@@ -33,7 +37,15 @@ public final class StatusCodec {
                 retain.add(slot);
             }
         }
+        if (status.sites().current() != null) {
+            json.put(CURRENT_SITE, status.sites().current());
+        }
         CollationCodec.put(json, status.collations());
+        if (!status.sites().holders().isEmpty()) {
+            status.sites()
+                    .holders()
+                    .forEach(json.withObjectProperty("tamada").putObject(HOLDERS)::put);
+        }
         return DcsJson.write(json);
     }
 
@@ -66,7 +78,19 @@ public final class StatusCodec {
                 optime == null ? Lsn.ZERO : new Lsn(optime),
                 slots,
                 retain,
-                CollationCodec.read(json));
+                CollationCodec.read(json),
+                sites(json));
+    }
+
+    private static RecordedSites sites(ObjectNode json) {
+        SortedMap<String, String> holders = new TreeMap<>();
+        for (Map.Entry<String, JsonNode> holder : json.path("tamada").path(HOLDERS).properties()) {
+            if (holder.getValue().isTextual()) {
+                holders.put(holder.getKey(), holder.getValue().textValue());
+            }
+        }
+        return new RecordedSites(
+                RequestCodec.nonEmpty(DcsJson.scalar(json, CURRENT_SITE)), holders);
     }
 
     /// The value of the `optime/leader` key, which leaders before Patroni 2.1 write.

@@ -660,6 +660,21 @@ public final class ClusterSettings {
                             still answer reads, and accept commits that do not wait for a standby.
                             """);
 
+    public static final SettingDefinition<Boolean> SITES_SYNCHRONOUS =
+            CATALOG.declare("tamada.sites.synchronous", SettingType.BOOLEAN)
+                    .withDefault(DEFAULTS.sites().synchronous())
+                    .describedAs(
+                            "Makes a synchronous commit wait for a standby in [another site](../concepts/sites.md#commits-in-two-sites). It has no effect unless the members have different sites.");
+
+    public static final SettingDefinition<List<String>> SITES_PREFERRED =
+            CATALOG.declare(
+                            "tamada.sites.preferred",
+                            SettingType.checkedNames(
+                                    "list of sites", "names of sites", name -> !name.isBlank()))
+                    .withDefault(List.of())
+                    .describedAs(
+                            "Lists the sites that [a failover prefers](../concepts/sites.md#where-the-new-primary-runs), the best one first. The order decides only between standbys with the same WAL position.");
+
     public static final SettingDefinition<String> PAUSE_REASON =
             CATALOG.declare("tamada.pause_reason", SettingType.TEXT)
                     .describedAs(

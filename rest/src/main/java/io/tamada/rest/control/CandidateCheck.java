@@ -65,7 +65,9 @@ record CandidateCheck(PeerProbe peers, FailoverRequest request, ClusterView view
         for (Member member : view.members()) {
             boolean leads = leader != null && member.name().equals(leader.name());
             if (request.candidate() == null
-                    ? !leads && (!listedOnly || isListed(member))
+                    ? !leads
+                            && request.allows(member.name(), view)
+                            && (!listedOnly || isListed(member))
                     : request.isCandidate(member.name())) {
                 asked.add(member);
             }
@@ -80,6 +82,13 @@ record CandidateCheck(PeerProbe peers, FailoverRequest request, ClusterView view
                         synchronousHint(asked.getFirst().name()),
                         false);
             }
+        } else if (request.options().site() != null
+                && view.members().stream().noneMatch(it -> request.allows(it.name(), view))) {
+            return new CandidateRefusal(
+                    CommandResponse.plain(
+                            action
+                                    + " is not possible: can not find members in site "
+                                    + request.options().site()));
         } else if (asked.isEmpty()) {
             return new CandidateRefusal(
                     action
@@ -102,6 +111,18 @@ record CandidateCheck(PeerProbe peers, FailoverRequest request, ClusterView view
 
     private String synchronousHint(MemberName candidate) {
         List<String> eligible = view.sync() == null ? List.of() : view.sync().standbys();
+        String site = view.siteOf(candidate);
+        if (site != null
+                && site.equals(view.leaderSite())
+                && config().sites().synchronous()
+                && view.status().sites().holders().values().stream()
+                        .anyMatch(it -> !it.equals(site))) {
+            return CommandResponse.plain(
+                    "In synchronous mode the candidate must be a synchronous standby (currently: %s), and %s is in the leader's site. Switch over to another site first, or use synchronous_mode=quorum, in which every standby can be the candidate."
+                            .formatted(
+                                    eligible.isEmpty() ? "none" : String.join(", ", eligible),
+                                    candidate));
+        }
         return CommandResponse.plain(
                 "In synchronous mode the candidate must be a synchronous standby (currently: %s). To make %s one, give it the highest sync_priority tag in its configuration file and run tamada config reload."
                         .formatted(

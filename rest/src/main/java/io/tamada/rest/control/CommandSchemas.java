@@ -16,6 +16,7 @@ final class CommandSchemas {
     /// @param leader the current leader. A switchover requires it.
     /// @param candidate the member that is to become the leader. A failover requires it.
     /// @param member an older name of `candidate`.
+    /// @param site the site from which a switchover without a candidate chooses one.
     /// @param scheduledAt the time of a scheduled switchover, with a time zone.
     /// @param waitTime how long to wait for open transactions, such as `60` or `5min`.
     /// @param abortTransactions proceed although open transactions will be aborted.
@@ -25,6 +26,7 @@ final class CommandSchemas {
             @Nullable String leader,
             @Nullable String candidate,
             @Nullable String member,
+            @Nullable String site,
             @Nullable String scheduledAt,
             @JsonProperty(RequestOptions.WAIT) @Nullable String waitTime,
             @Nullable Boolean abortTransactions,

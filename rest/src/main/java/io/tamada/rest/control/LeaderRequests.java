@@ -91,6 +91,7 @@ final class LeaderRequests {
                     "leader",
                     "candidate",
                     "member",
+                    "site",
                     SCHEDULED_AT,
                     RequestOptions.WAIT,
                     RequestOptions.ABORT_TRANSACTIONS,
@@ -165,7 +166,8 @@ final class LeaderRequests {
                                         && JsonBody.booleanValue(
                                                 body, RequestOptions.FORMER_PRIMARY_IS_OFF)
                                 ? FailsafeRaceRule.newestTimeline(view)
-                                : null);
+                                : null,
+                        candidate == null ? JsonBody.text(body, "site") : null);
         RequestedChange wanted =
                 new RequestedChange(action, leader, candidate, scheduled, options, explain);
         // Without a leader, a scheduled switchover promotes its candidate whatever its lag is. A
@@ -280,7 +282,10 @@ final class LeaderRequests {
                     && (before.leader() == null || !leader.name().equals(before.leader().name()))) {
                 String name = leader.name().value();
                 return CommandResponse.ofMessage(
-                        200, success(wanted, name) + collationWarning(name, before));
+                        200,
+                        success(wanted, name)
+                                + siteWarning(wanted, leader, view)
+                                + collationWarning(name, before));
             }
             if (view.failover() == null && leader != null) {
                 return CommandResponse.ofMessage(
@@ -289,6 +294,15 @@ final class LeaderRequests {
         }
         return CommandResponse.ofMessage(
                 503, wanted.action().title() + " status unknown" + whyPending(wanted));
+    }
+
+    private static String siteWarning(RequestedChange wanted, LeaderKey leader, ClusterView view) {
+        return wanted.candidate() != null || wanted.request().allows(leader.name(), view)
+                ? ""
+                : "\nWarning: "
+                        + CommandResponse.plain(
+                                "%s is not in the site %s."
+                                        .formatted(leader.name(), wanted.options().site()));
     }
 
     private static String collationWarning(@Nullable String candidate, ClusterView before) {

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// @param apiUrl absent only in the overview, for a member that has disappeared.
 /// @param host the host at which clients reach PostgreSQL.
 /// @param port the port of PostgreSQL.
+/// @param site the site of the member.
 /// @param poolerPort the port of the read-write pooler, if pooling is enabled.
 /// @param timeline the timeline of the server.
 /// @param scheduledRestart the time (`schedule`) and the conditions of a scheduled restart.
@@ -42,6 +43,7 @@ public record ClusterMember(
         @Schema(requiredMode = Schema.RequiredMode.NOT_REQUIRED) String apiUrl,
         @Nullable String host,
         @Nullable Integer port,
+        @Nullable String site,
         @Nullable Integer poolerPort,
         @Nullable Long timeline,
         @Nullable JsonNode scheduledRestart,
@@ -72,6 +74,7 @@ public record ClusterMember(
                 member.apiUrl(),
                 address == null ? null : address.host(),
                 address == null || address.port() == 0 ? null : address.port(),
+                member.site(),
                 pooler != null && snapshot.config().pooling().enabled() ? pooler.port() : null,
                 member.timeline() == null ? null : (long) member.timeline().id(),
                 member.scheduledRestart() == null ? null : ApiJson.parse(member.scheduledRestart()),

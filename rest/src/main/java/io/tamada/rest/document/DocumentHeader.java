@@ -2,6 +2,7 @@ package io.tamada.rest.document;
 
 import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberTags;
+import org.jspecify.annotations.Nullable;
 
 /// What every document says of the member it comes from, whatever its state.
 ///
@@ -10,11 +11,12 @@ import io.tamada.core.member.MemberTags;
 public record DocumentHeader(
         String scope,
         MemberName member,
+        @Nullable String site,
         MemberTags tags,
         String productVersion,
         String patroniVersion) {
 
     public DocumentHeader withTags(MemberTags others) {
-        return new DocumentHeader(scope, member, others, productVersion, patroniVersion);
+        return new DocumentHeader(scope, member, site, others, productVersion, patroniVersion);
     }
 }

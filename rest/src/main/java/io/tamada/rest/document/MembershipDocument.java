@@ -29,10 +29,18 @@ public record MembershipDocument(
     /// A node with managed etcd.
     ///
     /// @param etcd the node's role in etcd: `voter`, `learner` or `client`.
+    /// @param witness true if the node runs no PostgreSQL.
     /// @param leaves whether the node is leaving the cluster.
     /// @param cannotReach the number of other nodes that this node cannot reach.
     public record MembershipNode(
-            String id, String name, String host, String etcd, boolean leaves, long cannotReach) {}
+            String id,
+            String name,
+            String host,
+            @Nullable String site,
+            String etcd,
+            @Nullable Boolean witness,
+            boolean leaves,
+            long cannotReach) {}
 
     public static MembershipDocument of(MembershipStatus status) {
         MembershipStep last = status.last();
@@ -57,7 +65,9 @@ public record MembershipDocument(
                 node.id().value(),
                 node.name().value(),
                 node.address().host(),
+                node.site(),
                 etcdRole(status, node),
+                Fields.trueOrAbsent(node.witness()),
                 node.leaves(),
                 unreachable(status, node));
     }

@@ -45,6 +45,7 @@ import org.jspecify.annotations.Nullable;
 /// @param pendingRestart true if a changed parameter requires a restart.
 /// @param pendingRestartReason the changed parameters that require a restart, by name.
 /// @param patroni the names of the cluster and the member.
+/// @param site the site of this member.
 /// @param loggerQueueSize the number of log records that wait to be written, if it is unusual.
 /// @param loggerRecordsLost the number of log records that were dropped.
 /// @param tamada the fields that Patroni does not have.
@@ -70,6 +71,7 @@ public record StatusDocument(
         @Nullable Boolean pendingRestart,
         @Nullable Map<String, PendingParameter> pendingRestartReason,
         PatroniIdentity patroni,
+        @Nullable String site,
         @Nullable Long loggerQueueSize,
         @Nullable Long loggerRecordsLost,
         AgentStatus tamada) {
@@ -160,6 +162,7 @@ public record StatusDocument(
                 restart == null ? null : PendingParameter.of(restart),
                 new PatroniIdentity(
                         header.patroniVersion(), header.scope(), header.member().value()),
+                header.site(),
                 logIsBehind ? facts.logQueueSize() : null,
                 logIsBehind ? positiveOrAbsent(facts.logRecordsLost()) : null,
                 AgentStatus.of(header, facts.snapshot(), status, verdict));

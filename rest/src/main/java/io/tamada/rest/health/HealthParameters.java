@@ -13,11 +13,13 @@ import org.jspecify.annotations.Nullable;
 ///     load balancers are configured for that).
 /// @param replicationState `replication_state`, such as `streaming`; null when absent.
 /// @param tags wanted tag values by tag name, from `tag_NAME=VALUE`.
+/// @param site the wanted site of the member; null when absent.
 /// @param lagOf which position `lag` is measured at, from `mode` of `/readiness`.
 public record HealthParameters(
         OptionalLong maximumLagBytes,
         @Nullable String replicationState,
         SortedMap<String, String> tags,
+        @Nullable String site,
         LagPosition lagOf) {
 
     /// Where a standby's lag is measured.
@@ -27,12 +29,18 @@ public record HealthParameters(
     }
 
     public static final HealthParameters NONE =
-            new HealthParameters(OptionalLong.empty(), null, new TreeMap<>(), LagPosition.REPLAYED);
+            new HealthParameters(
+                    OptionalLong.empty(), null, new TreeMap<>(), null, LagPosition.REPLAYED);
 
     private static final String TAG_PREFIX = "tag_";
 
     public HealthParameters {
         tags = Collections.unmodifiableSortedMap(new TreeMap<>(tags));
+    }
+
+    /// Whether a member in this site can pass the check. One without a site ignores the parameter.
+    public boolean allowsSite(@Nullable String own) {
+        return site == null || own == null || site.equals(own);
     }
 
     /// Reads them from the decoded query parameters; unknown ones are ignored.
@@ -52,6 +60,7 @@ public record HealthParameters(
                 lag == null ? OptionalLong.empty() : ByteCount.parse(lag),
                 query.get("replication_state"),
                 tags,
+                query.get("site"),
                 "write".equals(query.get("mode")) ? LagPosition.RECEIVED : LagPosition.REPLAYED);
     }
 }

@@ -2,6 +2,7 @@ package io.tamada.rest.health;
 
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.decision.RuleId;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.MemberTags;
 import io.tamada.core.postgres.ClientAdmission;
@@ -262,6 +263,10 @@ public final class HealthRules {
     }
 
     private static HealthVerdict readiness(HealthParameters parameters, HealthFacts facts) {
+        Snapshot last = facts.snapshot();
+        if (last != null && last.self() != null && last.decision().rule() == RuleId.WITNESS) {
+            return HealthVerdict.HEALTHY;
+        }
         if (facts.leads()) {
             return facts.access().failure() == null
                     ? HealthVerdict.HEALTHY

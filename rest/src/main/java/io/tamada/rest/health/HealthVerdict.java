@@ -22,6 +22,7 @@ public enum HealthVerdict {
     REPLICATION_STATE_DIFFERS("the replication state differs from the requested state"),
     NOT_STREAMING("the standby is not streaming"),
     TAG_DIFFERS("a requested tag is absent or has a different value"),
+    SITE_DIFFERS("the member is not in the requested site"),
     NO_CLUSTER_VIEW("etcd has not responded yet"),
     STORAGE_FAILS("the storage has refused or delayed writes for storage_timeout"),
     NOT_SYNC("this member is not a synchronous standby"),

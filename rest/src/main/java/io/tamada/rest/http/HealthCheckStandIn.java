@@ -108,6 +108,9 @@ public final class HealthCheckStandIn implements AutoCloseable {
     private boolean isHealthy(String uri) {
         RequestTarget target = RequestTarget.parse(uri);
         HealthPath path = target == null ? null : HealthPath.of(target);
+        if (target != null && !HealthParameters.of(target.query()).allowsSite(settings.site())) {
+            return false;
+        }
         if (path instanceof HealthPath.OfFeature(var featurePath)) {
             return featurePaths.contains(featurePath);
         }

@@ -63,6 +63,7 @@ public final class ReadApi {
                 new DocumentHeader(
                         settings.scope(),
                         settings.member(),
+                        settings.site(),
                         settings.tags(),
                         settings.productVersion(),
                         settings.patroniVersion());
@@ -105,15 +106,22 @@ public final class ReadApi {
             case HealthPath.OfFeature(var featurePath) -> {
                 PublishedHealth health = agent.featureHealth().get(featurePath);
                 yield ReadResponse.json(
-                        health.healthy() ? 200 : 503,
+                        health.healthy()
+                                        && HealthParameters.of(target.query())
+                                                .allowsSite(header.site())
+                                ? 200
+                                : 503,
                         health.json().getBytes(StandardCharsets.UTF_8));
             }
         };
     }
 
     private ReadResponse health(HealthCheck check, RequestTarget target, HealthFacts health) {
+        HealthParameters parameters = HealthParameters.of(target.query());
         HealthVerdict verdict =
-                HealthRules.judge(check, HealthParameters.of(target.query()), health);
+                parameters.allowsSite(header.site())
+                        ? HealthRules.judge(check, parameters, health)
+                        : HealthVerdict.SITE_DIFFERS;
         return ReadResponse.json(verdict.httpStatus(), bodies.of(status(health), verdict));
     }
 

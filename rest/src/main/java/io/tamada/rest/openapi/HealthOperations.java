@@ -87,6 +87,7 @@ final class HealthOperations {
                         "description",
                         "With a parameter `tag_NAME=VALUE`, the member must also have this tag value.");
                 addParameter(operation, "lag", lag);
+                addParameter(operation, "site", "The site in which the member must be.");
                 addParameter(
                         operation,
                         "replication_state",

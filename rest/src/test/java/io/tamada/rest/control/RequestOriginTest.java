@@ -85,6 +85,7 @@ class RequestOriginTest {
                 false,
                 "demo",
                 new MemberName("db1"),
+                null,
                 MemberTags.NONE,
                 "1",
                 "4");

@@ -28,7 +28,8 @@ class ClusterDocumentTest {
     private JsonNode document() throws IOException {
         world.publish();
         DocumentHeader header =
-                new DocumentHeader("demo", new MemberName("node-a"), world.tags, "0.1.0", "4.1.3");
+                new DocumentHeader(
+                        "demo", new MemberName("node-a"), null, world.tags, "0.1.0", "4.1.3");
         return JSON.readTree(
                 ApiJson.bytes(
                         ClusterDocument.of(

@@ -35,7 +35,8 @@ class StatusDocumentTest {
 
     static StatusFacts facts(ApiFixture world, long logQueueSize) {
         return new StatusFacts(
-                new DocumentHeader("demo", new MemberName("node-a"), world.tags, "0.1.0", "4.1.3"),
+                new DocumentHeader(
+                        "demo", new MemberName("node-a"), null, world.tags, "0.1.0", "4.1.3"),
                 world.snapshots.latest(),
                 world.probe.latest(),
                 HealthFacts.recentStatus(world.probe.latest(), world.now),

@@ -42,6 +42,11 @@ public final class AccessProvider implements FeatureProvider {
     }
 
     @Override
+    public boolean runsOnWitness() {
+        return true;
+    }
+
+    @Override
     public Feature create(FeatureContext context) {
         return new AccessFeature(context);
     }

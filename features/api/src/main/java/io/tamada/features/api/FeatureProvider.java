@@ -21,6 +21,11 @@ public interface FeatureProvider {
     /// own the state directory, so files and processes must not be touched before [Feature#start].
     Feature create(FeatureContext context);
 
+    /// Whether the agent of a witness, which has no PostgreSQL server, runs the feature too.
+    default boolean runsOnWitness() {
+        return false;
+    }
+
     /// The feature's node settings and cluster settings. Every key begins with `tamada.`. Read a
     /// value with `AgentSettings.values()` or `ClusterConfigCodec.values(config)`.
     default List<SettingDefinition<?>> settings() {

@@ -25,7 +25,7 @@ public interface RunningFeatures {
         T feature = find(type);
         if (feature == null) {
             throw ProblemException.unavailable(
-                    "The feature is not running on this member. Run tamada doctor to see the reason.");
+                    "The feature is not running on this member. If this is a witness, use a database node; otherwise, run tamada doctor to see the reason.");
         }
         return feature;
     }

@@ -36,6 +36,11 @@ public final class HealthProvider implements FeatureProvider {
     }
 
     @Override
+    public boolean runsOnWitness() {
+        return true;
+    }
+
+    @Override
     public Feature create(FeatureContext context) {
         return new HealthFeature(context);
     }

@@ -10,6 +10,7 @@ import io.tamada.postgres.pooler.ReplacementWatch;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -54,7 +55,7 @@ record PoolTarget(MemberName member, Upstream server, boolean primary) {
     }
 
     /// Chooses the target. Writers go to the leader. Readers go to this node's own standby, or else
-    /// to another standby, or else to the leader.
+    /// to one in its site, or else to any standby, or else to the leader.
     ///
     /// @param shunned members that must not get readers now, whatever state they have published.
     /// @return null if no member qualifies.
@@ -78,6 +79,11 @@ record PoolTarget(MemberName member, Upstream server, boolean primary) {
                                         Comparator.comparing(
                                                         (Member member) ->
                                                                 !member.name().equals(self))
+                                                .thenComparing(
+                                                        member ->
+                                                                !Objects.equals(
+                                                                        member.site(),
+                                                                        view.siteOf(self)))
                                                 .thenComparing(Member::name))
                                 .orElse(leader);
         Upstream server = chosen == null ? null : Upstream.ofConnUrl(chosen.connUrl());

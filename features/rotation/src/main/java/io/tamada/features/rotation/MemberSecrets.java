@@ -33,7 +33,7 @@ record MemberSecrets(
         var found = new MemberSecrets(new TreeMap<>(), new TreeSet<>(nodes), new TreeSet<>());
         for (MemberResponse response :
                 client.get(
-                        view.members(),
+                        view.agents(),
                         ClusterSecretStatus.PATH + "?refresh=true",
                         MemberClient.QUERY_TIMEOUT)) {
             String name = response.member().name().value();

@@ -152,7 +152,7 @@ record RotationOperation(FeatureContext context, PasswordKeeper keeper, BooleanS
     /// @return null if all members have this generation.
     private @Nullable StepCheck checkMembers(RotatedAccount account, long generation) {
         ClusterAccess cluster = context.cluster();
-        List<Member> members = cluster.lastView().members();
+        List<Member> members = cluster.lastView().agents();
         if (members.isEmpty()) {
             return StepCheck.waiting("etcd is not responding.");
         }

@@ -36,6 +36,11 @@ public final class RotationProvider implements FeatureProvider {
     }
 
     @Override
+    public boolean runsOnWitness() {
+        return true;
+    }
+
+    @Override
     public Feature create(FeatureContext context) {
         return new RotationFeature(context);
     }

@@ -47,7 +47,12 @@ class MetricsPageTest {
         var facts =
                 new StatusFacts(
                         new DocumentHeader(
-                                "demo", new MemberName("node-a"), member.tags, "0.1.0", "4.1.3"),
+                                "demo",
+                                new MemberName("node-a"),
+                                null,
+                                member.tags,
+                                "0.1.0",
+                                "4.1.3"),
                         member.snapshots.latest(),
                         member.probe.latest(),
                         member.primaryStatus().withSlots(List.of(slot)),

@@ -75,6 +75,7 @@ public record TopologyDocument(
     /// @param patroniNodes the number of nodes, including those that are down.
     /// @param patroniVersion the version of Patroni's protocol that the leader reports.
     /// @param preferredNode the target of an automatic failback.
+    /// @param witnesses the names of the witnesses, if there are any.
     public record ConsensusLayer(
             boolean enabled,
             int etcdNodes,
@@ -83,7 +84,8 @@ public record TopologyDocument(
             @Nullable String patroniVersion,
             @Nullable String etcdVersion,
             boolean automaticFailover,
-            @Nullable String preferredNode) {}
+            @Nullable String preferredNode,
+            @Nullable List<String> witnesses) {}
 
     /// @param stage the stage to which a rollback returns.
     /// @param snapshotId the label of the backup that was taken first.
@@ -130,13 +132,14 @@ public record TopologyDocument(
                         leader == null ? null : leader.version(),
                         etcdVersion,
                         shape.config().automaticFailover(),
-                        shape.values().find(TopologySettings.PREFERRED_NODE)),
+                        shape.values().find(TopologySettings.PREFERRED_NODE),
+                        shape.witnesses().isEmpty() ? null : shape.witnesses()),
                 !shape.provisioners().isEmpty(),
                 history.latest() == null
                         ? null
                         : OperationDocument.of(history.latest(), null, List.of()),
                 history.awaitedNode(),
-                checkpoint == null ? null : checkpoint(checkpoint));
+                checkpoint == null ? null : checkpoint(checkpoint, shape));
     }
 
     private static RoutingLayer routing(ClusterShape shape) {
@@ -172,13 +175,19 @@ public record TopologyDocument(
         return endpoints;
     }
 
-    private static CheckpointDocument checkpoint(Checkpoint checkpoint) {
+    private static CheckpointDocument checkpoint(Checkpoint checkpoint, ClusterShape shape) {
         return new CheckpointDocument(
                 checkpoint.stage(),
                 checkpoint.takenAt(),
                 checkpoint.backup(),
                 checkpoint.addedNodes().stream()
-                        .map(node -> new CreatedService(node, "postgres_replica"))
+                        .map(
+                                node ->
+                                        new CreatedService(
+                                                node,
+                                                shape.witnesses().contains(node)
+                                                        ? "witness"
+                                                        : "postgres_replica"))
                         .toList(),
                 Stream.of(checkpoint.last(), checkpoint.first())
                         .filter(edit -> !edit.values().isEmpty())

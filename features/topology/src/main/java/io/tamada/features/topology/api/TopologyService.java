@@ -85,6 +85,12 @@ public record TopologyService(TopologySite site) {
         List<TopologyRequest> requests = new ArrayList<>();
         if (shape.footprint().stage() < 3 || !shape.values().get(ClusterSettings.ROUTING_ENABLED)) {
             requests.add(TopologyRequest.of(TopologyRequest.HA));
+            if (shape.witnesses().isEmpty()) {
+                requests.add(
+                        TopologyRequestBuilder.builder(TopologyRequest.of(TopologyRequest.HA))
+                                .witness(true)
+                                .build());
+            }
         }
         requests.addFirst(
                 TopologyRequestBuilder.builder(TopologyRequest.of(TopologyRequest.REPLICAS))
@@ -152,13 +158,15 @@ public record TopologyService(TopologySite site) {
     }
 
     JoinTokens.JoinInvitation invitation() throws UnavailableException {
-        String node = ChangeHistory.read(site).awaitedNode();
+        ChangeHistory history = ChangeHistory.read(site);
+        String node = history.awaitedNode();
         if (node == null) {
             throw PlanRefusal.impossible(
                             "No expansion is waiting for a node. Run tamada expand first.")
                     .problem();
         }
-        JoinTokens.JoinInvitation invitation = new JoinTokens(site).invite(node);
+        JoinTokens.JoinInvitation invitation =
+                new JoinTokens(site).invite(node, history.addsWitness(node));
         if (invitation == null) {
             throw new ProblemException(
                     409,

@@ -1,6 +1,7 @@
 package io.tamada.features.topology.change;
 
 import io.tamada.core.member.Member;
+import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberState;
 import io.tamada.core.wal.Lsn;
 import io.tamada.features.operations.model.DurableOperation;
@@ -46,13 +47,26 @@ final class AddNodeStep implements StepAction {
         String node = NodeTarget.of(step).node();
         ClusterShape shape = site.shape(/* probesEtcd= */ false);
         Provisioner.CallState call = provisioner.state(StallWatch.keyOf(operation));
-        boolean hasJoined = shape.nodes().contains(node);
-        boolean isReady = isCaughtUp(shape, node);
+        boolean isWitness = NodeTarget.of(step).isWitness();
+        boolean hasJoined = shape.has(node);
+        if (hasJoined && isWitness != shape.witnesses().contains(node)) {
+            return StepCheck.fail(
+                    "%s has joined %s --witness. Run the join command as it is printed."
+                            .formatted(node, isWitness ? "without" : "with"));
+        }
+        boolean isReady =
+                isWitness
+                        ? hasJoined && shape.view().hasAgent(new MemberName(node))
+                        : isCaughtUp(shape, node);
         if (!step.executed()) {
             return StepCheck.execute("Preparing to add %s.".formatted(node));
         } else if (isReady && call != Provisioner.CallState.RUNNING) {
             new JoinTokens(site).revoke(node);
-            return StepCheck.done(node + " is streaming from the primary.");
+            return StepCheck.done(
+                    node
+                            + (isWitness
+                                    ? " is running as a witness."
+                                    : " is streaming from the primary."));
         } else if (Provisioner.isConfigured(site.context())
                 && (call == Provisioner.CallState.FAILED
                         || (call == Provisioner.CallState.NONE && !hasJoined))) {
@@ -67,6 +81,12 @@ final class AddNodeStep implements StepAction {
                     call == Provisioner.CallState.NONE
                             ? "Start the node %s on a new machine; %s.".formatted(node, JOIN_HINT)
                             : "Waiting for %s to join the cluster.".formatted(node);
+        } else if (isWitness) {
+            progress = PHASE;
+            message =
+                    isReady
+                            ? "Waiting for the provisioner to exit."
+                            : "Waiting for the agent of %s to register.".formatted(node);
         } else if (member != null
                 && member.state() == MemberState.RUNNING
                 && member.replayedLocation() != null) {
@@ -112,7 +132,8 @@ final class AddNodeStep implements StepAction {
         if (Provisioner.isConfigured(site.context())) {
             String node = NodeTarget.of(step).node();
             provisioner.reportFailure(StallWatch.keyOf(operation));
-            JoinTokens.JoinInvitation invitation = new JoinTokens(site).invite(node);
+            JoinTokens.JoinInvitation invitation =
+                    new JoinTokens(site).invite(node, NodeTarget.of(step).isWitness());
             provisioner.start(
                     StallWatch.keyOf(operation),
                     Provisioner.ADD,

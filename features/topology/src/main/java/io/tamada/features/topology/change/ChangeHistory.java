@@ -54,4 +54,13 @@ public record ChangeHistory(@Nullable DurableOperation latest) {
                 SettingsStep.previous(operation, TopologyOperation.LAST_SETTINGS),
                 until);
     }
+
+    /// Whether the latest operation adds this node as a witness.
+    public boolean addsWitness(String node) {
+        return latest != null
+                && latest.steps().stream()
+                        .filter(step -> step.action().equals(TopologyOperation.ADD_NODE))
+                        .map(NodeTarget::of)
+                        .anyMatch(it -> it.node().equals(node) && it.isWitness());
+    }
 }

@@ -44,7 +44,12 @@ public record ChangePlanning(
     }
 
     public TopologyChange change(TopologyRequest request) throws PlanRefusal {
-        return TopologyPlanner.plan(request, shape, conditions);
+        TopologyChange change = TopologyPlanner.plan(request, shape, conditions);
+        if (change.witness() != null && site.joinDetails() == null) {
+            throw PlanRefusal.impossible(
+                    "This cluster was not created by tamada setup. Start a container with TAMADA_WITNESS=true, and then run tamada expand ha.");
+        }
+        return change;
     }
 
     /// Also asks the members whether they can run PgBouncer, which starts a process on each.

@@ -39,7 +39,8 @@ public record JoinTokens(TopologySite site) {
 
     /// Returns the unused token for this node, or a new one. Returns null if the nodes of this
     /// cluster are not created by `tamada setup`.
-    public @Nullable JoinInvitation invite(String node) throws UnavailableException {
+    public @Nullable JoinInvitation invite(String node, boolean isWitness)
+            throws UnavailableException {
         JoinCommandSource.JoinDetails details = site.joinDetails();
         if (details == null) {
             return null;
@@ -60,12 +61,13 @@ public record JoinTokens(TopologySite site) {
         }
         return new JoinInvitation(
                 node,
-                "%s=%s %s --name %s"
+                "%s=%s %s --name %s%s"
                         .formatted(
                                 JoinToken.VARIABLE,
                                 token(node, seed).reveal(),
                                 details.command(),
-                                node),
+                                node,
+                                isWitness ? " --witness" : ""),
                 seed.expiresAt());
     }
 

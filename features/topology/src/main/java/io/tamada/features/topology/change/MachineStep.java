@@ -37,7 +37,7 @@ final class MachineStep implements StepAction {
         String node = NodeTarget.of(step).node();
         ClusterShape shape = site.shape(/* probesEtcd= */ false);
         String advice = " If the machine of %s exists, %s it yourself.".formatted(node, verb);
-        if (!shape.view().hasLeft(node) || shape.nodes().contains(node)) {
+        if (!shape.view().hasLeft(node) || shape.has(node)) {
             return StepCheck.skip(
                     "%s is still in the cluster, so the provisioner is not called."
                             .formatted(node));

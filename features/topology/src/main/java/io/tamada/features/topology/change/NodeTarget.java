@@ -4,11 +4,17 @@ import io.tamada.features.api.FeatureContext;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.rest.api.ApiJson;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The target of a step that adds or removes a node.
 ///
 /// @param provisioners the nodes whose files name a provisioner.
-record NodeTarget(String node, List<String> provisioners) {
+/// @param witness true if a witness is added; otherwise absent, as in earlier releases.
+record NodeTarget(String node, List<String> provisioners, @Nullable Boolean witness) {
+
+    boolean isWitness() {
+        return Boolean.TRUE.equals(witness);
+    }
 
     static NodeTarget of(OperationStep step) {
         return ApiJson.MAPPER.convertValue(ApiJson.parse(step.target()), NodeTarget.class);

@@ -114,7 +114,13 @@ public final class TopologyOperation implements OperationKind {
         Duration timeout = shape.values().get(TopologySettings.PROGRESS_TIMEOUT);
         List<String> provisioners =
                 shape.provisioners().stream().filter(after.nodes()::contains).toList();
-        Function<String, String> target = node -> ApiJson.text(new NodeTarget(node, provisioners));
+        Function<String, String> target =
+                node ->
+                        ApiJson.text(
+                                new NodeTarget(
+                                        node,
+                                        provisioners,
+                                        node.equals(change.witness()) ? Boolean.TRUE : null));
         var summary =
                 new ChangeSummary(
                         change.title(),
@@ -140,7 +146,11 @@ public final class TopologyOperation implements OperationKind {
         for (String node : change.added()) {
             steps.add(
                     OperationStep.of(
-                            ADD_NODE, target.apply(node), "Add the node " + node, NO_TIMEOUT));
+                            ADD_NODE,
+                            target.apply(node),
+                            (node.equals(change.witness()) ? "Add the witness " : "Add the node ")
+                                    + node,
+                            NO_TIMEOUT));
         }
         for (String node : change.removed()) {
             steps.add(

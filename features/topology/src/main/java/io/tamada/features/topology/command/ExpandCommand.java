@@ -181,6 +181,7 @@ public final class ExpandCommand extends DcsCommand {
             footerHeading = "%nExamples:%n",
             footer = {
                 "  tamada expand ha --synchronous quorum",
+                "  tamada expand ha --witness",
                 "  tamada expand ha --failover-time 10s --failback db1"
             })
     static final class ExpandHighAvailability extends NodeExpansion {
@@ -206,6 +207,12 @@ public final class ExpandCommand extends DcsCommand {
                         "Node to which the leader switches over automatically when that node is healthy. Default: unchanged (initially off).")
         private @Nullable String failback;
 
+        @Option(
+                names = "--witness",
+                description =
+                        "Make the third node a witness, which runs no PostgreSQL and needs only a small machine. Default: make it a standby.")
+        private boolean witness;
+
         @Override
         TopologyRequest request() throws CommandException {
             Long seconds = seconds("--failover-time", failoverTime);
@@ -216,6 +223,7 @@ public final class ExpandCommand extends DcsCommand {
                     .maximumLagOnFailover(maximumLag == null ? null : bytes(maximumLag))
                     .autoFailback(failback == null ? null : !isOff)
                     .preferredNode(isOff ? null : failback)
+                    .witness(witness ? Boolean.TRUE : null)
                     .build();
         }
 

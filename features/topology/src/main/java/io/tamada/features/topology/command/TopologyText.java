@@ -71,9 +71,10 @@ final class TopologyText {
                 String command =
                         "tamada expand "
                                 + request.change()
-                                + (request.count() == null ? "" : " " + request.count());
+                                + (request.count() == null ? "" : " " + request.count())
+                                + (Boolean.TRUE.equals(request.witness()) ? " --witness" : "");
                 text.append(
-                        "%-26s%s%s%s\n"
+                        "%-28s%s%s%s\n"
                                 .formatted(command, plan.title(), stages(plan), difference(plan)));
             }
         }
@@ -117,6 +118,10 @@ final class TopologyText {
             row(text, "HAProxy", "not running; see tamada doctor");
         }
         row(text, "Replicas", Integer.toString(topology.replicas().count()));
+        List<String> witnesses = ha.witnesses();
+        if (witnesses != null) {
+            row(text, "Witness", String.join(", ", witnesses));
+        }
         if (topology.replicas().count() > 0) {
             row(
                     text,

@@ -36,7 +36,7 @@ public record ClusterShape(ClusterView view, EtcdMembership etcd, Map<String, No
         return ClusterConfigCodec.values(config());
     }
 
-    /// Returns the names of all nodes in alphabetical order, including those that are down.
+    /// Returns the names of the database nodes in alphabetical order, even if they are down.
     public List<String> nodes() {
         Map<String, String> namesBySlot = new HashMap<>();
         if (etcd.nodes().isEmpty()) {
@@ -45,10 +45,27 @@ public record ClusterShape(ClusterView view, EtcdMembership etcd, Map<String, No
                     .forEach(slot -> namesBySlot.put(slot, slot));
         }
         Stream.concat(
-                        etcd.nodes().stream().filter(it -> !it.leaves()).map(NodeRecord::name),
+                        etcd.nodes().stream()
+                                .filter(it -> !it.leaves() && !it.witness())
+                                .map(NodeRecord::name),
                         view.members().stream().map(Member::name))
                 .forEach(name -> namesBySlot.put(SlotName.of(name), name.value()));
         return namesBySlot.values().stream().sorted().toList();
+    }
+
+    /// Returns the names of the witnesses in alphabetical order, even if they are down.
+    public List<String> witnesses() {
+        return etcd.nodes().stream()
+                .filter(it -> !it.leaves() && it.witness())
+                .map(it -> it.name().value())
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    /// Whether a database node or a witness has this name.
+    public boolean has(String node) {
+        return nodes().contains(node) || witnesses().contains(node);
     }
 
     /// Returns null if there is no leader.
@@ -98,6 +115,6 @@ public record ClusterShape(ClusterView view, EtcdMembership etcd, Map<String, No
     }
 
     public Footprint footprint() {
-        return new Footprint(nodes(), config(), !etcd.nodes().isEmpty());
+        return new Footprint(nodes(), witnesses(), config(), !etcd.nodes().isEmpty());
     }
 }

@@ -76,13 +76,27 @@ record ExpansionRules(ClusterShape shape, String leader, TopologyRequest request
     }
 
     TopologyChange highAvailability() throws PlanRefusal {
-        int missing = Math.max(0, ClusterShape.HA_NODES - shape.nodes().size());
+        int missing =
+                Math.max(
+                        ClusterShape.HA_NODES - shape.footprint().machines(),
+                        shape.nodes().size() < 2 ? 1 : 0);
         List<String> added = NodeNames.choose(shape, request.names(), missing);
+        String witness = null;
+        if (Boolean.TRUE.equals(request.witness()) && shape.witnesses().isEmpty()) {
+            if (missing == 0 || !shape.footprint().managedEtcd()) {
+                throw PlanRefusal.impossible(
+                        missing == 0
+                                ? "The cluster has three nodes, so a witness would not let it tolerate another failure. To add one in a third site, run tamada setup --witness there."
+                                : "The cluster has an external etcd, in which a witness cannot vote.");
+            }
+            witness = added.getLast();
+        }
+        List<String> standbys = added.subList(0, witness == null ? missing : missing - 1);
         SettingsEdit settings =
                 routing()
-                        .and(replication(shape.nodes().size() + missing - 1))
+                        .and(replication(shape.nodes().size() + standbys.size() - 1))
                         .and(failoverTime())
-                        .and(failback(added));
+                        .and(failback(standbys));
         if (!shape.config().automaticFailover()) {
             settings = settings.remove(AUTOMATIC_FAILOVER);
         }
@@ -102,8 +116,10 @@ record ExpansionRules(ClusterShape shape, String leader, TopologyRequest request
         return TopologyChange.titled(
                         shape.footprint().stage() == 3
                                 ? "Change the settings of high availability"
-                                : "Enable high availability")
+                                : "Enable high availability"
+                                        + (witness == null ? "" : " with a witness"))
                 .withAdded(added)
+                .withWitness(witness)
                 .withLast(settings)
                 .withExpands(true)
                 .withWarnings(

@@ -8,12 +8,14 @@ import java.util.List;
 
 /// What a cluster runs if it has these nodes and this configuration.
 ///
+/// @param nodes the database nodes.
 /// @param managedEtcd whether the nodes run etcd themselves.
-public record Footprint(List<String> nodes, ClusterConfig config, boolean managedEtcd) {
+public record Footprint(
+        List<String> nodes, List<String> witnesses, ClusterConfig config, boolean managedEtcd) {
 
     /// Returns 0 for one server, 1 with pooling, 2 with replicas, and 3 with high availability.
     public int stage() {
-        if (nodes.size() >= ClusterShape.HA_NODES && config.automaticFailover()) {
+        if (nodes.size() > 1 && machines() >= ClusterShape.HA_NODES && config.automaticFailover()) {
             return 3;
         }
         return nodes.size() > 1 ? 2 : Math.min(1, poolers().size());
@@ -38,6 +40,10 @@ public record Footprint(List<String> nodes, ClusterConfig config, boolean manage
         if (!managedEtcd) {
             return 0;
         }
-        return nodes.size() == 2 ? 1 : Math.min(nodes.size(), MembershipSettings.MAX_VOTERS);
+        return machines() == 2 ? 1 : Math.min(machines(), MembershipSettings.MAX_VOTERS);
+    }
+
+    int machines() {
+        return nodes.size() + witnesses.size();
     }
 }

@@ -26,6 +26,11 @@ public record MonthlyCost(String currency, BigDecimal total, List<CostItem> item
         add(items, "PostgreSQL node", nodes, values.find(TopologySettings.NODE_PRICE));
         add(
                 items,
+                "Witness",
+                footprint.witnesses().size(),
+                values.find(TopologySettings.WITNESS_PRICE));
+        add(
+                items,
                 "Voting etcd member",
                 footprint.voters(),
                 values.find(TopologySettings.ETCD_PRICE));

@@ -25,6 +25,7 @@ final class NodeNames {
             throws PlanRefusal {
         Set<String> slots = new HashSet<>();
         shape.nodes().forEach(node -> slots.add(SlotName.of(node)));
+        shape.witnesses().forEach(node -> slots.add(SlotName.of(node)));
         if (given != null && !given.isEmpty()) {
             if (given.size() != count) {
                 throw PlanRefusal.invalid(

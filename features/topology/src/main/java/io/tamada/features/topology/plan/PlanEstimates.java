@@ -49,8 +49,8 @@ public record PlanEstimates(long dataBytes, long walBytes, long bufferBytes) {
                 newNodes > 0 || deletes ? newNodes * (dataBytes + walBytes) : 0,
                 interruption(change, shape),
                 SECONDS_PER_CHANGE
-                        + Math.abs(newNodes) * SECONDS_PER_NODE
-                        + change.added().size() * (dataBytes / CLONE_BYTES_PER_SECOND),
+                        + Math.abs(after.machines() - before.machines()) * SECONDS_PER_NODE
+                        + Math.max(0, newNodes) * (dataBytes / CLONE_BYTES_PER_SECOND),
                 cost,
                 cost == null || present == null ? null : cost.total().subtract(present.total()),
                 warnings(change, shape, after),
@@ -78,6 +78,7 @@ public record PlanEstimates(long dataBytes, long walBytes, long bufferBytes) {
 
     private long memory(Footprint footprint) {
         return footprint.nodes().size() * (NODE_MEMORY + bufferBytes)
+                + footprint.witnesses().size() * NODE_MEMORY
                 + footprint.poolers().size() * POOLER_MEMORY
                 + footprint.proxies().size() * PROXY_MEMORY;
     }
@@ -85,6 +86,7 @@ public record PlanEstimates(long dataBytes, long walBytes, long bufferBytes) {
     private static List<String> additions(Footprint from, Footprint to) {
         List<String> lines = new ArrayList<>();
         addNew(lines, "A PostgreSQL standby on ", from.nodes(), to.nodes());
+        addNew(lines, "A witness on ", from.witnesses(), to.witnesses());
         addNew(lines, "PgBouncer on ", from.poolers(), to.poolers());
         addNew(lines, "HAProxy on ", from.proxies(), to.proxies());
         int voters = to.voters() - from.voters();
@@ -139,6 +141,10 @@ public record PlanEstimates(long dataBytes, long walBytes, long bufferBytes) {
         if (shape.footprint().proxies().isEmpty() && !after.proxies().isEmpty()) {
             warnings.add(
                     "PostgreSQL sees the clients of HAProxy with the address of its node. Make sure that pg_hba does not trust that address.");
+        }
+        if (change.witness() != null) {
+            warnings.add(
+                    "The witness has no copy of the data. While one database node is down, the other one has the only copy.");
         }
         if (!change.added().isEmpty() && !hasProvisioner(shape, after)) {
             warnings.add(

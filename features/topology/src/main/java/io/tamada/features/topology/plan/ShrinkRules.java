@@ -80,11 +80,23 @@ record ShrinkRules(ClusterShape shape, String leader, TopologyRequest request, I
             last = last.and(poolingEnd());
             warnings.add(POOLING_WARNING);
         }
+        List<String> removed =
+                new ArrayList<>(ranked.subList(replicas + 1, ranked.size()).reversed());
+        if (stage < 3) {
+            // A node that is down leaves first, because it counts against etcd's majority.
+            shape.witnesses()
+                    .forEach(
+                            it ->
+                                    removed.add(
+                                            shape.view().hasAgent(new MemberName(it))
+                                                    ? removed.size()
+                                                    : 0,
+                                            it));
+        }
         return TopologyChange.titled(title(before.stage(), stage))
                 .withNewLeader(primary.equals(leader) ? null : primary)
                 .withFirst(first)
-                // A node that is down leaves first, because it counts against etcd's majority.
-                .withRemoved(List.copyOf(ranked.subList(replicas + 1, ranked.size()).reversed()))
+                .withRemoved(List.copyOf(removed))
                 .withLast(last)
                 .withWarnings(warnings);
     }
@@ -101,7 +113,10 @@ record ShrinkRules(ClusterShape shape, String leader, TopologyRequest request, I
         } else if (stage != null) {
             return stage;
         } else if (count != null) {
-            return before.stage() == 3 && count + 1 >= ClusterShape.HA_NODES ? 3 : 2;
+            return before.stage() == 3
+                            && count + 1 + before.witnesses().size() >= ClusterShape.HA_NODES
+                    ? 3
+                    : 2;
         }
         return Math.max(0, before.stage() - 1);
     }
@@ -203,9 +218,7 @@ record ShrinkRules(ClusterShape shape, String leader, TopologyRequest request, I
                             .formatted(Checkpoint.LIFETIME.toMinutes()));
         }
         List<String> removed =
-                checkpoint.addedNodes().reversed().stream()
-                        .filter(shape.nodes()::contains)
-                        .toList();
+                checkpoint.addedNodes().reversed().stream().filter(shape::has).toList();
         List<String> kept =
                 byValue(leader, _ -> false).stream().filter(it -> !removed.contains(it)).toList();
         if (kept.isEmpty()) {

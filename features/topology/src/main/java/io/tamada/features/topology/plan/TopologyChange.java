@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// @param title an imperative, such as "Add connection pooling".
 /// @param newLeader the target of a switchover; null if the leader stays.
 /// @param first the settings that are changed before the nodes.
+/// @param witness the one of the added nodes that is a witness; null if none is.
 /// @param keepsData whether a provisioner only stops the removed nodes.
 /// @param expands whether the change is an expansion, which can be rolled back after it has ended.
 /// @param last the settings that are changed after the nodes.
@@ -19,6 +20,7 @@ public record TopologyChange(
         SettingsEdit first,
         @Nullable String newLeader,
         List<String> added,
+        @Nullable String witness,
         List<String> removed,
         boolean keepsData,
         SettingsEdit last,
@@ -32,6 +34,7 @@ public record TopologyChange(
                 SettingsEdit.NONE,
                 null,
                 List.of(),
+                null,
                 List.of(),
                 /* keepsData= */ false,
                 SettingsEdit.NONE,
@@ -46,6 +49,10 @@ public record TopologyChange(
     public Footprint appliedTo(Footprint before) {
         return new Footprint(
                 Stream.concat(before.nodes().stream(), added.stream())
+                        .filter(node -> !removed.contains(node) && !node.equals(witness))
+                        .sorted()
+                        .toList(),
+                Stream.concat(before.witnesses().stream(), Stream.ofNullable(witness))
                         .filter(node -> !removed.contains(node))
                         .sorted()
                         .toList(),

@@ -115,6 +115,15 @@ public final class TopologyPlanner {
             }
         }
         Footprint after = change.appliedTo(shape.footprint());
+        for (String witness : after.witnesses()) {
+            if (!change.added().isEmpty()
+                    && !witness.equals(change.witness())
+                    && !shape.view().hasAgent(new MemberName(witness))) {
+                throw PlanRefusal.impossible(
+                        "The witness %s is down. Start it or, if it is lost, run tamada node remove %1$s."
+                                .formatted(witness));
+            }
+        }
         for (String node : after.nodes()) {
             if (change.added().contains(node)) {
                 continue;

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param failoverSeconds the `ttl` of the leader lock.
 /// @param maximumLagOnFailover in bytes; -1 for no limit.
 /// @param preferredNode the target of an automatic failback; the present leader by default.
+/// @param witness whether the third node is a witness instead of a standby.
 /// @param toStage the stage to shrink to; the next lower one by default.
 /// @param keep the node that is the primary after shrinking; the present leader by default.
 /// @param graceSeconds how long the poolers keep running; one hour by default.
@@ -37,6 +38,7 @@ public record TopologyRequest(
         @Nullable Long maximumLagOnFailover,
         @Nullable Boolean autoFailback,
         @Nullable String preferredNode,
+        @Nullable Boolean witness,
         @Nullable Integer toStage,
         @Nullable String keep,
         @Nullable Long graceSeconds,

@@ -119,6 +119,7 @@ public final class TopologySettings {
                     .describedAs("Names the currency of the prices in a plan.");
 
     static final SettingDefinition<String> NODE_PRICE = price("node", "one PostgreSQL node");
+    static final SettingDefinition<String> WITNESS_PRICE = price("witness", "one witness");
     static final SettingDefinition<String> ETCD_PRICE = price("etcd", "one voting etcd member");
     static final SettingDefinition<String> POOLER_PRICE = price("pooler", "PgBouncer on one node");
     static final SettingDefinition<String> PROXY_PRICE = price("proxy", "HAProxy on one node");
@@ -141,6 +142,7 @@ public final class TopologySettings {
                     PROVISIONER,
                     CURRENCY,
                     NODE_PRICE,
+                    WITNESS_PRICE,
                     ETCD_PRICE,
                     POOLER_PRICE,
                     PROXY_PRICE,

@@ -102,6 +102,7 @@ final class NodeRouting {
                                 values.get(TopologySettings.READ_PORT),
                                 values.get(TopologySettings.STATISTICS_PORT)),
                         check,
+                        settings.site(),
                         Files.createDirectories(directory),
                         context::snapshot);
         proxy.adopt();

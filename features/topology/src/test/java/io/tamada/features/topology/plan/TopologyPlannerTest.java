@@ -406,4 +406,17 @@ class TopologyPlannerTest {
                                 Set.of()))
                 .contains("pooler of db1");
     }
+
+    @Test
+    void aWitnessIsTheThirdNodeOfHighAvailability() throws PlanRefusal {
+        String request = "{'change':'ha','witness':true}";
+
+        Footprint after = plan(SINGLE, request).appliedTo(SINGLE.footprint());
+
+        assertThat(after.nodes()).containsExactly("db1", "db2");
+        assertThat(after.witnesses()).containsExactly("db3");
+        assertThat(after.stage()).isEqualTo(3);
+        assertThatThrownBy(() -> plan(THREE, request))
+                .hasMessageContaining("The cluster has three nodes");
+    }
 }

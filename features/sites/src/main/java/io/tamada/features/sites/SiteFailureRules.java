@@ -1,0 +1,244 @@
+package io.tamada.features.sites;
+
+import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.cluster.SyncState;
+import io.tamada.core.failover.SyncRace;
+import io.tamada.core.member.Member;
+import io.tamada.core.member.MemberState;
+import io.tamada.core.membership.EtcdMember;
+import io.tamada.core.membership.NodeRecord;
+import io.tamada.core.site.SyncSites;
+import io.tamada.features.sites.SiteReport.LayoutWarning;
+import io.tamada.features.sites.SiteReport.SiteOutlook;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Predicts the consequences of the failure of each site. A node without a site is assumed to fail
+/// with any of them.
+final class SiteFailureRules {
+
+    private record Risk(String reason, String remedy) {}
+
+    private static final String REPAIR =
+            "start the standbys of the other sites, or add one; tamada why shows their state";
+
+    private final ClusterView view;
+    private final ClusterConfig config;
+    private final List<NodeRecord> voters;
+
+    /// The site of every known node by name, or an empty text if it has none.
+    private final SortedMap<String, String> sites = new TreeMap<>();
+
+    /// @param nodes empty if etcd is external.
+    private SiteFailureRules(ClusterView view, List<NodeRecord> nodes, List<EtcdMember> etcd) {
+        this.view = view;
+        this.config = Objects.requireNonNullElse(view.config(), ClusterConfig.DEFAULTS);
+        this.voters = nodes.stream().filter(it -> it.isVoterIn(etcd)).toList();
+        sites.putAll(view.status().sites().holders());
+        nodes.stream()
+                .filter(it -> !it.leaves() && !it.isReplacedIn(nodes))
+                .forEach(
+                        it ->
+                                sites.put(
+                                        it.name().value(),
+                                        Objects.requireNonNullElse(it.site(), "")));
+        view.agents()
+                .forEach(
+                        it ->
+                                sites.put(
+                                        it.name().value(),
+                                        Objects.requireNonNullElse(it.site(), "")));
+    }
+
+    static SiteReport report(ClusterView view, List<NodeRecord> nodes, List<EtcdMember> etcd) {
+        var rules = new SiteFailureRules(view, nodes, etcd);
+        List<String> names =
+                rules.sites.values().stream()
+                        .filter(it -> !it.isEmpty())
+                        .distinct()
+                        .sorted()
+                        .toList();
+        return new SiteReport(
+                names.stream().map(rules::outlook).toList(),
+                names.isEmpty() ? List.of() : rules.warnings(names));
+    }
+
+    private List<String> nodesIn(String site) {
+        return sites.keySet().stream().filter(name -> site.equals(sites.get(name))).toList();
+    }
+
+    private boolean survives(String node, String site) {
+        String own = sites.getOrDefault(node, "");
+        return !own.isEmpty() && !own.equals(site);
+    }
+
+    private boolean survives(Member member, String site) {
+        return survives(member.name().value(), site);
+    }
+
+    private List<LayoutWarning> warnings(List<String> names) {
+        List<LayoutWarning> warnings = new ArrayList<>();
+        if (!nodesIn("").isEmpty()) {
+            warnings.add(
+                    new LayoutWarning(
+                            "these nodes have no site, and count as lost with any site: "
+                                    + String.join(", ", nodesIn("")),
+                            "set site in their configuration files, and restart their agents"));
+        }
+        if (names.size() == 2) {
+            warnings.add(
+                    new LayoutWarning(
+                            "two sites cannot fail over automatically in both directions, because etcd needs a majority, which only one of them can have",
+                            voters.isEmpty()
+                                    ? "make sure that a third site has a member of etcd"
+                                    : "add a witness in a third site with tamada setup --witness"));
+        }
+        List<String> unknown =
+                config.sites().preferred().stream().filter(it -> !names.contains(it)).toList();
+        if (!unknown.isEmpty()) {
+            warnings.add(
+                    new LayoutWarning(
+                            "tamada.sites.preferred names sites that no node has: "
+                                    + String.join(", ", unknown),
+                            "use the exact names: " + String.join(", ", names)));
+        }
+        return warnings;
+    }
+
+    private SiteOutlook outlook(String site) {
+        Member leader = view.leaderMember();
+        Risk stop =
+                leader == null
+                        ? new Risk("the cluster has no leader now", "run tamada why")
+                        : whyWritesStop(site, leader);
+        Risk loss =
+                leader == null
+                        ? new Risk("it is not known which member has them", "run tamada why")
+                        : whyCommitsAreLost(site, leader);
+        String writes = "writes continue";
+        if (stop != null) {
+            writes = "writes stop (%s)".formatted(stop.reason());
+        } else {
+            writes += leader != null && survives(leader, site) ? "" : " after a failover";
+            writes += voters.isEmpty() ? " (if the external etcd keeps its majority)" : "";
+        }
+        String commits =
+                loss == null
+                        ? "no commit is lost"
+                        : "commits can be lost (%s)".formatted(loss.reason());
+        Risk worst = loss == null ? stop : loss;
+        return new SiteOutlook(
+                site,
+                nodesIn(site),
+                stop == null,
+                loss != null,
+                "if it fails, %s, and %s".formatted(writes, commits),
+                worst == null ? null : worst.remedy());
+    }
+
+    private @Nullable Risk whyWritesStop(String site, Member leader) {
+        long left =
+                voters.stream()
+                        .filter(it -> view.hasAgent(it.name()) && survives(it.name().value(), site))
+                        .count();
+        if (!voters.isEmpty() && left <= voters.size() / 2) {
+            return new Risk(
+                    "etcd keeps %d of %d votes, which is no majority"
+                            .formatted(left, voters.size()),
+                    "etcd needs running nodes in three sites; after such a failure, run tamada node recover-etcd");
+        }
+        if (survives(leader, site)) {
+            return whyCommitsWait(site, leader);
+        }
+        if (config.pause() || !config.automaticFailover()) {
+            return new Risk(
+                    config.pause() ? "the cluster is paused" : "automatic failover is off",
+                    config.pause() ? "run tamada cluster resume" : "run tamada expand ha");
+        }
+        List<Member> successors =
+                standbys(site, leader)
+                        .filter(
+                                it ->
+                                        !it.tags().neverLeads()
+                                                && it.whyNot() == null
+                                                && SyncRace.whyForbidden(it.name(), config, view)
+                                                        == null)
+                        .toList();
+        SyncState sync = sync();
+        if (successors.isEmpty()
+                || (sync != null
+                        && standbys(site, leader).filter(it -> sync.lists(it.name())).count()
+                                <= sync.quorum())) {
+            return new Risk(
+                    "no standby in another site could be promoted",
+                    config.sites().synchronous() ? REPAIR : "set tamada.sites.synchronous to true");
+        }
+        return successors.stream()
+                .map(it -> whyCommitsWait(site, it))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /// Returns the standbys of a primary that survive the site and are streaming now.
+    private Stream<Member> standbys(String site, Member primary) {
+        return view.members().stream()
+                .filter(
+                        it ->
+                                !it.equals(primary)
+                                        && survives(it, site)
+                                        && it.reportsStreaming()
+                                        && it.state() == MemberState.RUNNING);
+    }
+
+    private @Nullable Risk whyCommitsWait(String site, Member primary) {
+        if (!config.synchronous().isOn() || !config.synchronous().strict()) {
+            return null;
+        }
+        SyncSites rule = SyncSites.of(primary.name(), primary.site(), view, config.sites());
+        boolean hasStandby =
+                standbys(site, primary)
+                        .anyMatch(
+                                it ->
+                                        rule.hasOtherSite()
+                                                ? rule.isElsewhere(it)
+                                                        && SyncSites.canHold(it, primary.name())
+                                                : !it.tags().neverSynchronous());
+        return hasStandby
+                ? null
+                : new Risk(
+                        "in strict mode, commits wait for a standby"
+                                + (rule.hasOtherSite() ? " in a second site" : ""),
+                        "add a standby in a third site, or turn synchronous_mode_strict off after such a failure");
+    }
+
+    private @Nullable SyncState sync() {
+        return config.synchronous().isOn() ? view.sync() : null;
+    }
+
+    private @Nullable Risk whyCommitsAreLost(String site, Member leader) {
+        if (survives(leader, site)) {
+            return null;
+        }
+        if (!config.synchronous().isOn()) {
+            return new Risk(
+                    "replication is asynchronous",
+                    "run tamada config edit -s synchronous_mode=quorum");
+        }
+        SyncState sync = sync();
+        if (sync != null
+                && sync.standbys().stream().filter(it -> !survives(it, site)).count()
+                        < sync.standbys().size() - sync.quorum()) {
+            return null;
+        }
+        return new Risk(
+                "they do not wait for a standby in another site",
+                config.sites().synchronous() ? REPAIR : "set tamada.sites.synchronous to true");
+    }
+}
