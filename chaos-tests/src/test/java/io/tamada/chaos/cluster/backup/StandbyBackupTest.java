@@ -83,6 +83,16 @@ class StandbyBackupTest {
         assertThat(lastBackup(backups).path("standby").asText()).isEqualTo(standby.name());
         assertRestoresPresent(backups);
 
+        assertThat(
+                        backups.run(
+                                        "config",
+                                        "edit",
+                                        "--force",
+                                        "-s",
+                                        "tamada.backup.standby_port=" + primary.postgresPort())
+                                .output())
+                .contains("which is the port of PostgreSQL");
+
         // The port is free again, and another program takes it.
         Sql.execute(primary.postgresPort(), "UPDATE items SET payload = 'new' WHERE id = 7");
         try (var _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
