@@ -44,6 +44,10 @@ final class HaproxyConfigTest {
         gap.remove(2);
         return Stream.of(
                 new Variant("three members", defaults, ProxySlots.of(THREE, 8)),
+                new Variant(
+                        "a site",
+                        defaults.withSite("zone #1 $x").withPooledPort(5032),
+                        ProxySlots.of(THREE, 8)),
                 new Variant("nobody yet", defaults, ProxySlots.of(List.of(), 8)),
                 new Variant(
                         "names that are looked up again",

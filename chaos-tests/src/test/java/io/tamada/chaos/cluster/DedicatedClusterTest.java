@@ -27,12 +27,13 @@ class DedicatedClusterTest {
     void aClusterInheritsTheRepositoryAndLeavesAFinalBackupThatExpires() throws IOException {
         Path repository = Files.createDirectory(nodes.place.resolve("repository"));
         Launched.giveToPostgres(repository);
-        nodes.first("");
+        nodes.first("--site east");
         nodes.allowClusters(1);
 
         assertThat(nodes.tamada(1, "cluster create shop --dry-run")).contains("Plan:", "dry run");
         assertThat(nodes.tamada(1, "cluster create shop"))
                 .contains("is writable", "limits are not enforced");
+        assertThat(nodes.tamada(1, "list --cluster shop")).contains("| east |");
         nodes.assertRefused(1, "cluster create shop", 2, "already exists");
         assertThat(nodes.attempt("tamada -c db1.yml backup create --cluster shop").output())
                 .contains("tamada backup setup", "add -c shop");

@@ -75,6 +75,11 @@ public final class LoopbackNodes implements AutoCloseable {
         return own;
     }
 
+    /// Sets a variable for the nodes that are started from now on.
+    void set(String variable, String value) {
+        common.put(variable, value);
+    }
+
     Launched launch(int node, String command) {
         return Launched.start(
                 Launched.As.CALLER,

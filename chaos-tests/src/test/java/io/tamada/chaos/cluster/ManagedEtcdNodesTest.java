@@ -82,4 +82,36 @@ class ManagedEtcdNodesTest {
         write("two");
         assertThat(Sql.column(writes, "SELECT a FROM t ORDER BY a")).contains("three", "two");
     }
+
+    @Test
+    void twoContainersAndAWitnessFailOver() throws Exception {
+        for (int node = 1; node <= 3; node++) {
+            nodes.set("PATRONI_SITE", "zone " + node);
+            nodes.set("TAMADA_WITNESS", Boolean.toString(node == 1));
+            nodes.start(node);
+        }
+        Await.until(
+                "three votes and a primary",
+                FROM_NOTHING,
+                () ->
+                        nodes.voters() == 3
+                                && nodes.named(" streaming").size() == 1
+                                && Sql.peek(writes, "SELECT pg_is_in_recovery()").equals("f"),
+                () -> nodes.members() + nodes.tails());
+        assertThat(nodes.cluster().at("/witnesses/0/site").asText()).isEqualTo("zone 1");
+        Sql.execute(writes, "CREATE TABLE t (a text)");
+        Await.until(
+                "the table on both servers",
+                FOLLOWED,
+                () ->
+                        Sql.peek(
+                                        writes,
+                                        "SELECT replay_lsn >= pg_current_wal_flush_lsn() FROM pg_stat_replication")
+                                .equals("t"),
+                nodes::tails);
+
+        nodes.kill(nodes.named(" leader running").getFirst().startsWith("node2 ") ? 2 : 3);
+
+        write("one");
+    }
 }

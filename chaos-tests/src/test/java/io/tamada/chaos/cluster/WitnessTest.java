@@ -57,6 +57,13 @@ class WitnessTest {
                             "site a: if it fails, writes continue after a failover, and no commit is lost");
         }
 
+        String status =
+                "curl -sk --noproxy '*' -o /dev/null -w '%%{http_code}' 'https://127.0.0.2:%d/replica?site=%s'";
+        assertThat(nodes.run(status.formatted(nodes.api, "b")).output()).isEqualTo("200");
+        assertThat(nodes.run(status.formatted(nodes.api, "a")).output()).isEqualTo("503");
+        nodes.tamada(1, "config edit --force -s 'tamada.sites.preferred=[a, x]'");
+        assertThat(nodes.tamada(1, "doctor")).contains("names sites that no node has: x");
+
         long agent = nodes.agentPid(3);
         nodes.tamada(3, "node restart-agent");
         assertThat(nodes.agentPid(3)).isNotEqualTo(agent);

@@ -25,6 +25,7 @@ class HelmChartTest {
             monitoring: {enabled: true, labels: {release: prometheus}}
             networkPolicy: {enabled: true}
             antiAffinity: required
+            zonesAsSites: true
             service: {type: LoadBalancer}
             backup: {s3: {bucket: b, endpoint: "s3.test:9000"}, path: /pg/, existingSecret: keys}
             restore: {existingClaim: old, cluster: shop, at: "2027-01-31 14:30"}
@@ -95,6 +96,13 @@ class HelmChartTest {
                         "\"readOnlyRootFilesystem\":true",
                         "\"runAsNonRoot\":true",
                         "\"LOCATION_DNS\",\"value\":\"db-pods.prod.svc.cluster.local\"");
+    }
+
+    @Test
+    void zonesBecomeSitesOnlyOnRequest() {
+        assertThat(pod(render("")).toString()).doesNotContain("PATRONI_SITE");
+        assertThat(pod(render(ALL_OPTIONS)).toString())
+                .contains("PATRONI_SITE", "metadata.labels['topology.kubernetes.io/zone']");
     }
 
     @Test

@@ -2,11 +2,11 @@ package io.tamada.chaos.simulation;
 
 import io.tamada.core.cluster.ClusterStatus;
 import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.cluster.RecordedSites;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberTags;
 import io.tamada.core.port.ClusterStore;
 import io.tamada.core.port.TimeSource;
-import io.tamada.core.site.RecordedSites;
 import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
 import io.tamada.core.wal.TimelineHistory;

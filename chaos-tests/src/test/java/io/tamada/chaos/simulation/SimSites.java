@@ -1,7 +1,7 @@
 package io.tamada.chaos.simulation;
 
+import io.tamada.core.cluster.SiteSettings;
 import io.tamada.core.cluster.SynchronousMode;
-import io.tamada.core.site.SiteSettings;
 import io.tamada.core.wal.Lsn;
 import io.tamada.dcs.kv.Bytes;
 import java.util.Collections;

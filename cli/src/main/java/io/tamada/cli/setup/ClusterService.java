@@ -142,6 +142,7 @@ public record ClusterService(AgentSettings host, DedicatedFiles files, @Nullable
         options.etcdPort = node.ports().etcd();
         options.poolerPort = node.ports().pooler();
         options.ttl = node.cluster().ttl();
+        options.site = host.site();
         ServiceRequest.SharedIdentity identity = node.identity();
         var plan =
                 new NodePlan(

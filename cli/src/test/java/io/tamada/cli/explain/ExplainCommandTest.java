@@ -86,19 +86,19 @@ class ExplainCommandTest {
         String[] codes =
                 new RuleCatalog().all().stream().map(DocumentedRule::code).toArray(String[]::new);
 
-        String all = explain(codes).out() + explain().out() + explain("E732").err();
+        String all = explain(codes).out() + explain().out() + explain("E733").err();
 
         assertThat(all.lines().filter(line -> line.length() > 80)).isEmpty();
     }
 
     @Test
     void anUnknownCodeIsAnErrorThatSuggestsSimilarCodes() {
-        ExplainOutput output = explain("E732");
+        ExplainOutput output = explain("E733");
 
         assertThat(output.exitCode()).isEqualTo(2);
         assertThat(output.out()).isEmpty();
         assertThat(output.err())
-                .startsWith("CODE: found 'E732', expected a rule code")
+                .startsWith("CODE: found 'E733', expected a rule code")
                 .contains("Similar codes:\n  E730 ");
         assertThat(explain("RACE_NOT_OUR").err()).contains("Similar codes:\n  E730 ");
     }

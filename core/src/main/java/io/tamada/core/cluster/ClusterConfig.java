@@ -2,7 +2,6 @@ package io.tamada.core.cluster;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
 import io.tamada.core.lease.LeaseTiming;
-import io.tamada.core.site.SiteSettings;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

@@ -2,7 +2,6 @@ package io.tamada.core.cluster;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
 import io.tamada.core.member.CollationVersions;
-import io.tamada.core.site.RecordedSites;
 import io.tamada.core.wal.Lsn;
 import java.util.Collections;
 import java.util.List;

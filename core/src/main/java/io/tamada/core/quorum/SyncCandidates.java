@@ -1,6 +1,7 @@
 package io.tamada.core.quorum;
 
 import io.tamada.core.cluster.ClusterConfig.SyncSettings;
+import io.tamada.core.cluster.SiteSettings;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.cluster.SynchronousMode;
 import io.tamada.core.member.Member;
@@ -12,7 +13,6 @@ import io.tamada.core.postgres.ServerStatus.ReplicationConnection;
 import io.tamada.core.postgres.ServerStatus.SlotState;
 import io.tamada.core.postgres.StandbyNames;
 import io.tamada.core.quorum.SyncTarget.WhenEmpty;
-import io.tamada.core.site.SiteSettings;
 import io.tamada.core.site.SyncSites;
 import io.tamada.core.slot.SlotName;
 import io.tamada.core.wal.Lsn;

@@ -1,6 +1,8 @@
 package io.tamada.core.site;
 
 import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.cluster.RecordedSites;
+import io.tamada.core.cluster.SiteSettings;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;

@@ -1,6 +1,7 @@
 package io.tamada.core.slot;
 
 import io.tamada.core.cluster.ClusterStatus;
+import io.tamada.core.cluster.RecordedSites;
 import io.tamada.core.cluster.SlotSettings;
 import io.tamada.core.cluster.SlotSettings.Logical;
 import io.tamada.core.cluster.SlotSettings.Matcher;
@@ -10,7 +11,6 @@ import io.tamada.core.postgres.LeaderSlots;
 import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.postgres.ServerStatus.SlotState;
-import io.tamada.core.site.RecordedSites;
 import io.tamada.core.slot.WantedSlots.SlotPurpose;
 import io.tamada.core.slot.WantedSlots.WantedSlot;
 import io.tamada.core.time.Monotonic;

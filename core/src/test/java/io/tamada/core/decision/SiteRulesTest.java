@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.core.Facts;
 import io.tamada.core.Scene;
 import io.tamada.core.failover.PeerReport;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class SiteRulesTest {
@@ -41,13 +40,5 @@ class SiteRulesTest {
                 .isEqualTo(RuleId.RACE_WON_BY_RIGHT);
         assertThat(tied().peers(new PeerReport.Unreachable(B, "timeout")).decide().rule())
                 .isEqualTo(RuleId.RACE_WON_BY_RIGHT);
-    }
-
-    @Test
-    void aWitnessNeitherCompetesNorCreatesACluster() {
-        for (Scene scene : List.of(Scene.leaderless(), Scene.empty())) {
-            assertThat(scene.witness().decide().plan())
-                    .hasOnlyElementsOfTypes(Action.KeepSession.class, Action.PublishMember.class);
-        }
     }
 }

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.ClusterStatus;
-import io.tamada.core.site.RecordedSites;
+import io.tamada.core.cluster.RecordedSites;
 import io.tamada.core.wal.Lsn;
 import io.tamada.dcs.kv.Bytes;
 import java.util.ArrayList;

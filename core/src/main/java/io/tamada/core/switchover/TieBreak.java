@@ -1,12 +1,14 @@
-package io.tamada.core.failover;
+package io.tamada.core.switchover;
 
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.failover.FailsafeRaceRule;
+import io.tamada.core.failover.LeaderRace;
+import io.tamada.core.failover.PeerReport;
+import io.tamada.core.failover.SyncRace;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.site.SitePreference;
-import io.tamada.core.switchover.CollationPreference;
-import io.tamada.core.switchover.SwitchoverCheck;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,4 +1,4 @@
-package io.tamada.core.site;
+package io.tamada.core.cluster;
 
 import java.util.Collections;
 import java.util.SortedMap;
