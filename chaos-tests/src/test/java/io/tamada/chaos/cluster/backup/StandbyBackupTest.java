@@ -89,7 +89,11 @@ class StandbyBackupTest {
                                         "edit",
                                         "--force",
                                         "-s",
-                                        "tamada.backup.standby_port=" + primary.postgresPort())
+                                        "tamada.backup.standby_port="
+                                                + backups.cluster()
+                                                        .nodes()
+                                                        .getFirst()
+                                                        .postgresPort())
                                 .output())
                 .contains("which is the port of PostgreSQL");
 
