@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class DatabaseSchedule {
 
     /// The processor time that the checks of databases may use in each round.
-    private static final Duration BUDGET = Duration.ofMillis(150);
+    private static final Duration BUDGET = Duration.ofMillis(100);
 
     /// Most of this time goes into filling the catalog caches of the new server process.
     private static final Duration SESSION_COST = Duration.ofMillis(40);

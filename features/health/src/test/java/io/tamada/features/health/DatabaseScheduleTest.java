@@ -46,7 +46,7 @@ class DatabaseScheduleTest {
     void fiveHundredDatabasesAreCheckedInTurnBeforeTheAlertFires() {
         schedule.update(IntStream.rangeClosed(1, 500).mapToObj(oid -> database(oid, oid)).toList());
         assertThat(run(5, DatabaseSurvey.NONE)).startsWith(500L).hasSizeLessThan(5);
-        var _ = run(720, FULL);
+        var _ = run(18 * 60, FULL);
         assertThat(schedule.results())
                 .hasSize(500)
                 .noneMatch(DatabaseSchedule.CheckedDatabase::isUnchecked);
