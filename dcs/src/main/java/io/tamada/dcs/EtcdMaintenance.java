@@ -16,9 +16,10 @@ public interface EtcdMaintenance {
 
     EtcdResult<List<Alarm>> disarm(Alarm alarm, Duration timeout);
 
-    /// Forgets what was before this revision, and returns when that is done on the disk of the
-    /// member asked.
-    EtcdResult<Boolean> compact(long revision, Duration timeout);
+    /// Discards the history before this revision on all members, and returns when the member at
+    /// this client URL has done so on its disk. If the history was already discarded, the member
+    /// refuses, but also only after it has finished.
+    EtcdResult<Boolean> compact(String clientUrl, long revision, Duration timeout);
 
     /// Gives the space that nothing holds back to the disk. The member at this client URL serves
     /// nobody meanwhile.

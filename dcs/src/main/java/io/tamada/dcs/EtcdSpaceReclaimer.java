@@ -78,9 +78,9 @@ public final class EtcdSpaceReclaimer {
                     voters);
         }
         if (relieved.isEmpty()) {
-            // etcd rejects the compaction if there is no older revision.
-            long revision = all.stream().mapToLong(d -> d.status().revision()).min().orElse(0);
-            EtcdResult<Boolean> _ = maintenance.compact(revision, TIMEOUT);
+            if (!compact(voters)) {
+                return null;
+            }
             for (Database learner : all) {
                 if (learner.member().learner() && isAsLargeAs(voters, learner)) {
                     return remove(learner);
@@ -92,6 +92,20 @@ public final class EtcdSpaceReclaimer {
         List<Database> left =
                 voters.stream().filter(d -> !relieved.contains(d.member().id())).toList();
         return left.isEmpty() ? disarm(alarms) : relieve(left, voters);
+    }
+
+    /// Discards the history, and waits for each member. The members compact independently, and one
+    /// that is defragmented before it has finished stays full.
+    private boolean compact(List<Database> voters) {
+        long revision = voters.stream().mapToLong(d -> d.status().revision()).min().orElse(0);
+        for (Database voter : voters) {
+            // A refusal means that there is no older revision.
+            if (maintenance.compact(voter.url(), revision, DEFRAGMENTATION_TIMEOUT)
+                    instanceof EtcdResult.Unknown) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /// One that has come since the others were defragmented is small.

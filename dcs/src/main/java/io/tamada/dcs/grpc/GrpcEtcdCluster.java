@@ -5,7 +5,6 @@ import io.etcd.jetcd.api.AlarmRequest;
 import io.etcd.jetcd.api.AlarmResponse;
 import io.etcd.jetcd.api.ClusterGrpc;
 import io.etcd.jetcd.api.CompactionRequest;
-import io.etcd.jetcd.api.CompactionResponse;
 import io.etcd.jetcd.api.DefragmentRequest;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.MaintenanceGrpc;
@@ -165,13 +164,12 @@ final class GrpcEtcdCluster implements EtcdCluster, EtcdMaintenance {
     }
 
     @Override
-    public EtcdResult<Boolean> compact(long revision, Duration timeout) {
-        return upToDate(
+    public EtcdResult<Boolean> compact(String clientUrl, long revision, Duration timeout) {
+        return oneMember(
+                clientUrl,
                 KVGrpc.getCompactMethod(),
                 CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build(),
-                CompactionResponse::getHeader,
                 _ -> true,
-                Repetition.FORBIDDEN,
                 timeout);
     }
 
