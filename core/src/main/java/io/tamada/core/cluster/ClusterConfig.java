@@ -191,6 +191,15 @@ public record ClusterConfig(
         return remote != null;
     }
 
+    /// Whether any setting limits the WAL that an idle slot retains.
+    public boolean limitsSlotWal() {
+        return slots.budget().bytes() != null
+                || slots.budget().percent() != null
+                || !postgres.parameters()
+                        .getOrDefault("max_slot_wal_keep_size", "-1")
+                        .startsWith("-");
+    }
+
     /// Patroni's minima, in force as soon as one member is not a Tamada: a Patroni would raise
     /// its own values, and the cluster must agree on one ttl.
     private static final Duration PATRONI_MINIMUM_TTL = Duration.ofSeconds(20);

@@ -24,12 +24,21 @@ public record RemoteSource(
         @Nullable String archiveCleanupCommand,
         @Nullable String applyDelay) {
 
+    /// The `restore_command` of a cluster that is read-only without having any source of WAL.
+    public static final String NO_ARCHIVE = "exit 1";
+
+    /// The slot from which a standby region streams.
+    public static final String REGION_SLOT = "tamada_region";
+
     public RemoteSource {
         createReplicaMethods = List.copyOf(createReplicaMethods);
     }
 
     @Override
     public String toString() {
-        return host == null ? "the archive" : host + ":" + port;
+        if (host != null) {
+            return host + ":" + port;
+        }
+        return NO_ARCHIVE.equals(restoreCommand) ? "no source" : "the archive";
     }
 }

@@ -23,6 +23,11 @@ public record SlotSettings(
         WalBudget budget,
         boolean feedback) {
 
+    /// The `tamada.slot_wal_budget` of a cluster that gets a follower and has no limit. An idle
+    /// slot is then dropped when it retains more WAL than the disk has free space. Unlike a fixed
+    /// size, this limit suits every disk, and affects no slot until the disk is in danger.
+    public static final String FOLLOWER_BUDGET = "50%";
+
     public static final SlotSettings DEFAULTS =
             new SlotSettings(
                     Duration.ofMinutes(30), new TreeMap<>(), List.of(), WalBudget.UNLIMITED);

@@ -84,6 +84,13 @@ final class StandbyClusterRules {
                 .asRoutine();
     }
 
+    /// A history file omits the timeline numbers that a promotion has skipped.
+    private static TimelineHistory historyOf(
+            RecoveryProgress.RemotePrimary there, Timeline timeline) {
+        List<TimelineHistory.Entry> complete = HistoryRecord.complete(there.history(), timeline);
+        return complete == null ? there.history() : new TimelineHistory(complete);
+    }
+
     private static boolean hasAnswered(Observation seen) {
         RecoveryProgress.RemotePrimary there = seen.postgres().recoveryProgress().remote();
         return there != null && there.answers();
@@ -117,7 +124,8 @@ final class StandbyClusterRules {
         if (there.timeline() == null) {
             return null;
         }
-        RewindCheck check = RewindCheck.ofStopped(data, there.timeline(), there.history());
+        RewindCheck check =
+                RewindCheck.ofStopped(data, there.timeline(), historyOf(there, there.timeline()));
         if (check == RewindCheck.FORKED) {
             return forked(seen, remote, there.timeline(), List.of());
         }
@@ -179,7 +187,10 @@ final class StandbyClusterRules {
                             : List.of(Plans.instance(new PostgresCommand.Follow(null))));
         }
         return seen.config().postgres().usePgRewind()
-                        && RewindCheck.ofStandby(status, there.timeline(), there.history())
+                        && RewindCheck.ofStandby(
+                                        status,
+                                        there.timeline(),
+                                        historyOf(there, there.timeline()))
                                 == RewindCheck.DIVERGED
                 ? Plans.stop(
                         seen,

@@ -25,7 +25,10 @@ public final class ShutdownRecipients {
         boolean stopping =
                 cycle.postgres().task() instanceof ServerTask.Running running
                         && running.kind() == ServerTask.TaskKind.STOP;
-        if (view == null || (stopping && rule != RuleId.SWITCHOVER_STOPS)) {
+        // After a demotion is cancelled, a slow link to the other cluster must not delay the
+        // restart.
+        boolean isCancelled = previous.unknownSuccessor() && !cycle.config().standbyCluster();
+        if (view == null || (stopping && rule != RuleId.SWITCHOVER_STOPS && !isCancelled)) {
             return previous;
         }
         FailoverRequest request = rule == RuleId.SWITCHOVER_STOPS ? view.failover() : null;

@@ -276,4 +276,21 @@ class StandbyClusterRulesTest {
         assertThat(commands(scene.decide())).isEqualTo(List.of());
         assertThat(scene.decide().rule()).isEqualTo(RuleId.BOOTSTRAP_COMPLETE);
     }
+
+    @Test
+    void divergenceIsFoundAlthoughTheOtherClusterHasSkippedTimelines() {
+        var remote =
+                new RecoveryProgress.RemotePrimary(new Timeline(27), promoted(2, 4000).history());
+        Scene scene =
+                Scene.leading()
+                        .config(config().standbyCluster().usePgRewind())
+                        .process(down())
+                        .recoveryProgress(beside(remote));
+        for (int timeline : List.of(1, 2)) {
+            assertThat(commands(scene.directory(standbyData(timeline, 5000)).decide()))
+                    .containsExactly(new PostgresCommand.Rewind(BootstrapRules.REMOTE, REMOTE));
+        }
+        assertThat(commands(scene.directory(standbyData(1, 3000)).decide()))
+                .containsExactly(new PostgresCommand.StartAsStandby(REMOTE));
+    }
 }

@@ -139,7 +139,8 @@ public final class LiveConfiguration {
             file = before.made() ? before.file() : files.synchronousFile();
         }
         boolean shut = file != null && file.admission() == ClientAdmission.SHUT;
-        boolean counts = synchronous.isOn() || shut;
+        // A primary that is being demoted must keep waiting for its standbys until it has stopped.
+        boolean counts = synchronous.isOn() || shut || (file != null && remote != null);
         boolean _ = choice.compareAndSet(before, new SyncChoice(counts ? file : null, true));
         if (!counts) {
             return null;

@@ -327,6 +327,12 @@ public final class BaseBackup {
 
     private void finish(boolean isRestored) throws IOException {
         tablespaces.markComplete();
+        if (instance.configuration().remote() != null) {
+            // The file may be that of the remote cluster. An agent that started with it, before
+            // etcd has a dynamic configuration, would promote the copy.
+            Files.deleteIfExists(
+                    instance.settings().dataDirectory().resolve("patroni.dynamic.json"));
+        }
         becomesStandby(instance, isRestored);
         if (slotOn == null) {
             // The clone is not going to stream, so there is no later confirmation to wait for.

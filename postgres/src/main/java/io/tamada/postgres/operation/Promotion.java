@@ -27,6 +27,10 @@ public final class Promotion {
 
     private static final long WAIT_ROUND_MILLIS = 5;
 
+    /// A server that gets the request together with a new `primary_conninfo` can go to sleep for
+    /// `wal_retrieve_retry_interval` before it acts. A reload after this time wakes it.
+    private static final Duration WAKE_DELAY = Duration.ofMillis(300);
+
     /// The cluster has no primary while the script runs.
     private static final Duration VETO_LIMIT = Duration.ofMinutes(10);
 
@@ -115,6 +119,8 @@ public final class Promotion {
         try {
             long end = System.nanoTime() + TIMEOUT.toNanos();
             Lsn reached = replayed;
+            long wakeAt = System.nanoTime() + WAKE_DELAY.toNanos();
+            boolean isWoken = false;
             while (System.nanoTime() - end < 0) {
                 ServerStatus status = monitor.status();
                 if (status != null && !status.inRecovery()) {
@@ -133,6 +139,10 @@ public final class Promotion {
                 }
                 if (operation.isCancelled()) {
                     return TaskResult.CANCELLED;
+                }
+                if (!isWoken && System.nanoTime() - wakeAt >= 0) {
+                    isWoken = true;
+                    postmaster.signal(PosixKill.SIGHUP);
                 }
                 TimeUnit.MILLISECONDS.sleep(WAIT_ROUND_MILLIS);
             }

@@ -5,6 +5,7 @@ import io.tamada.core.postgres.ControlState;
 import io.tamada.core.postgres.DataDirectory;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.postgres.Upstream;
+import io.tamada.platform.files.DurableFiles;
 import io.tamada.postgres.files.StateDirectory;
 import io.tamada.postgres.server.InstanceParts;
 import java.io.IOException;
@@ -97,8 +98,15 @@ public final class UnarchivedWal implements AutoCloseable {
             // The site that takes over may have nothing but the archive. Without this
             // segment, which is not full, it would begin its timeline before the end of this one.
             owed.add(last);
+            // Once it is archived, the segment must never be continued, even if the agent dies now.
+            var _ =
+                    DurableFiles.replace(
+                            instance.settings().dataDirectory().resolve("standby.signal"), "");
             Duration timeout =
-                    Upstream.of(remote) == null ? ArchiveBacklog.SEGMENT_TIMEOUT : DEMOTION_TIMEOUT;
+                    Upstream.of(remote) == null
+                                    && !RemoteSource.NO_ARCHIVE.equals(remote.restoreCommand())
+                            ? ArchiveBacklog.SEGMENT_TIMEOUT
+                            : DEMOTION_TIMEOUT;
             while (!owed.isEmpty() && !operation.isCancelled()) {
                 String segment = owed.first();
                 operation.progress("archiving " + segment);

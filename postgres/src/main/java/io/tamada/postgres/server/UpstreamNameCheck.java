@@ -1,5 +1,6 @@
 package io.tamada.postgres.server;
 
+import io.tamada.core.cluster.RemoteSource;
 import io.tamada.core.postgres.StandbyNames;
 import io.tamada.core.postgres.Upstream;
 import io.tamada.core.slot.SlotName;
@@ -53,7 +54,11 @@ final class UpstreamNameCheck {
             return false;
         }
         leftoverSlot = false;
-        boolean isFree = isFree(server);
+        // A new name restarts the WAL receiver. That would happen while the source shuts down for a
+        // switch of regions, and keep the last WAL from arriving.
+        boolean isFree =
+                !RemoteSource.REGION_SLOT.equals(instance.configuration().slotThere())
+                        && isFree(server);
         askedAtNanos = System.nanoTime();
         return instance.configuration().useOwnNameThere(isFree);
     }
