@@ -34,6 +34,7 @@
     <module>features/observability</module>
     <module>features/insights</module>
     <module>features/operations</module>
+    <module>features/regions</module>
     <module>features/backup</module>
     <module>features/databases</module>
     <module>features/imports</module>
@@ -197,6 +198,11 @@
       <dependency>
         <groupId>io.tamada</groupId>
         <artifactId>tamada-sites</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tamada</groupId>
+        <artifactId>tamada-regions</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

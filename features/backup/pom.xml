@@ -14,6 +14,10 @@
   <dependencies>
     <dependency>
       <groupId>io.tamada</groupId>
+      <artifactId>tamada-regions</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tamada</groupId>
       <artifactId>tamada-operations</artifactId>
     </dependency>
     <dependency>

@@ -160,6 +160,20 @@ groups:
         annotations:
           summary: "{{ $labels.scope }} has discarded WAL that was not archived"
           runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/WalDiscarded.md'
+      - alert: SecondRepositoryFailing
+        expr: min by (scope) (last_over_time(tamada_backup_second_healthy[5m])) == 0 or time() - max by (scope) (last_over_time(tamada_backup_second_due_timestamp_seconds[5m])) > 86400
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The second backup repository of {{ $labels.scope }} is not up to date"
+          runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/SecondRepositoryFailing.md'
+      - alert: RegionNotStreaming
+        expr: max by (scope) (last_over_time(tamada_region_streaming[5m])) == 0 or max by (scope) (last_over_time(tamada_region_lag_bytes[5m])) > 1073741824
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The standby region of {{ $labels.scope }} is not keeping up"
+          runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/RegionNotStreaming.md'
       - alert: BackupNotRecoverable
         expr: min by (scope) (last_over_time(tamada_backup_recoverable[5m])) == 0 and max by (scope) (last_over_time(tamada_backup_repository_readable[5m])) == 1
         for: 15m

@@ -99,6 +99,7 @@ class CommandConventionsTest {
                 .containsExactlyInAnyOrder(
                         "node join-command",
                         "backup recovery-sheet",
+                        "cluster region add",
                         "db env",
                         "db url",
                         "db run",

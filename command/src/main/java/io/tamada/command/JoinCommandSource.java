@@ -3,6 +3,7 @@ package io.tamada.command;
 import io.tamada.config.AgentSettings;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.ServiceLoader;
 import org.jspecify.annotations.Nullable;
 
 /// Describes how a machine joins a cluster. The module that contains `tamada setup` implements this
@@ -21,4 +22,11 @@ public interface JoinCommandSource {
 
     /// Returns null if `tamada setup` has not written this node's file.
     @Nullable JoinDetails describe(AgentSettings settings, Path configFile);
+
+    /// Like [#describe], for the first node of a standby region with this name.
+    @Nullable JoinDetails describeRegion(AgentSettings settings, Path configFile, String region);
+
+    static JoinCommandSource installed() {
+        return ServiceLoader.load(JoinCommandSource.class).findFirst().orElseThrow();
+    }
 }

@@ -18,6 +18,11 @@ public final class JoinToken {
     public static final String VARIABLE = "TAMADA_JOIN_TOKEN";
     public static final String PATH = "/v1/topology/join";
 
+    public static final String REGION_PATH = "/v1/region/join";
+
+    /// The entry among the secrets for a standby region that has its first dynamic configuration.
+    public static final String STANDBY_CONFIG = "standby config";
+
     /// @param node the name of the new node.
     /// @param proof shows that the client has the token for this name.
     public record JoinRequest(String node, String proof) {}
@@ -36,6 +41,11 @@ public final class JoinToken {
         return text.matches("\\p{XDigit}{64}")
                 ? new JoinToken(HexFormat.of().parseHex(text))
                 : null;
+    }
+
+    /// Returns what takes the place of the node's name in the token for a standby region.
+    public static String ofRegion(String region) {
+        return "region " + region;
     }
 
     public String reveal() {

@@ -103,7 +103,10 @@ class OpenApiDocumentTest {
         assertThat(document.at(body.substring(1) + "/properties").has("proof")).isTrue();
         operations.forEach(
                 (name, operation) -> {
-                    if (name.contains(" /v1/") && !name.startsWith("get ") && !name.equals(join)) {
+                    if (name.contains(" /v1/")
+                            && !name.startsWith("get ")
+                            && !name.equals(join)
+                            && !name.equals("post " + JoinToken.REGION_PATH)) {
                         assertThat(operation.path("security"))
                                 .as(name)
                                 .hasToString(

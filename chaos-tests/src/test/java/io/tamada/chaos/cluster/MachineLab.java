@@ -1,5 +1,6 @@
 package io.tamada.chaos.cluster;
 
+import io.tamada.chaos.faults.PacketDelay;
 import io.tamada.platform.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -95,16 +96,21 @@ public final class MachineLab implements AutoCloseable {
 
     /// Runs `tamada setup` with these options, and starts the agent.
     public void setUp(int node, String options) {
-        run(
-                node,
-                ("TAMADA_SECRET=0123456789abcdef0123456789abcdef tamada setup --yes --no-start --name n%1$d --address 192.0.2.1%1$d"
-                                + " --bin-dir %2$s --data-dir $PWD/n%1$d/main --output $PWD/n%1$d/main.yml %3$s;"
-                                + " sed -i \"s|\\(unix_socket_directories:\\) .*|\\1 $PWD/n%1$d|\" n%1$d/main.yml")
-                        .formatted(node, TestBinaries.POSTGRES, options));
+        configure(node, "TAMADA_SECRET=0123456789abcdef0123456789abcdef tamada setup " + options);
         startAgent(node);
         await(
                 "n%d to be ready".formatted(node),
                 () -> responds(node, "readiness") && primary() != 0);
+    }
+
+    /// Runs a command line of `tamada setup`, and does not start the agent.
+    public void configure(int node, String line) {
+        run(
+                node,
+                ("%3$s --yes --no-start --name n%1$d --address 192.0.2.1%1$d"
+                                + " --bin-dir %2$s --data-dir $PWD/n%1$d/main --output $PWD/n%1$d/main.yml;"
+                                + " sed -i \"s|\\(unix_socket_directories:\\) .*|\\1 $PWD/n%1$d|\" n%1$d/main.yml")
+                        .formatted(node, TestBinaries.POSTGRES, line));
     }
 
     public void startAgent(int node) {
@@ -196,6 +202,16 @@ public final class MachineLab implements AutoCloseable {
                                         && namespace(pid).equals(wanted)
                                         && Processes.title(pid).contains(text))
                 .toList();
+    }
+
+    /// Adds this time to the round trip between a node and these others. Only arriving packets are
+    /// held, because TCP counts one that is held on its way out as unsent, and stops sending.
+    public void delay(int node, List<Integer> others, Duration time) throws IOException {
+        Path program = PacketDelay.compile(Files.createTempDirectory(place, "delay"));
+        var _ = start(node, "exec %s 1 %d".formatted(program, time.toMillis()));
+        for (int other : others) {
+            run(node, "iptables -A INPUT -s 192.0.2.1%d -j NFQUEUE --queue-num 1".formatted(other));
+        }
     }
 
     /// Returns the value of [System#nanoTime] just before the machine stopped answering.

@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /// A process that holds the packets of one queue of the kernel for a while (`delay.c`): a kernel
 /// without netem has no other way to slow packets on the loopback device.
-final class PacketDelay implements AutoCloseable {
+public final class PacketDelay implements AutoCloseable {
 
     private static final Duration UNTIL_BOUND = Duration.ofSeconds(5);
     private static final Duration COMPILING = Duration.ofSeconds(30);
@@ -59,7 +59,8 @@ final class PacketDelay implements AutoCloseable {
         }
     }
 
-    private static Path compile(Path directory) throws IOException {
+    /// Returns the program, whose arguments are the number of the queue and the milliseconds.
+    public static Path compile(Path directory) throws IOException {
         Path source = directory.resolve("delay.c");
         try (InputStream text = PacketDelay.class.getResourceAsStream("delay.c")) {
             if (text == null) {

@@ -46,7 +46,8 @@ static int64_t now(void) {
     return (int64_t)t.tv_sec * 1000 + t.tv_nsec / 1000000;
 }
 
-static void tell(int type, int attribute, const void *value, size_t length) {
+/* The first `length` of the `total` bytes are the value of the attribute. */
+static void send_message(int type, int attribute, const void *value, size_t length, size_t total) {
     struct {
         struct nlmsghdr header;
         struct nfgenmsg family;
@@ -61,10 +62,14 @@ static void tell(int type, int attribute, const void *value, size_t length) {
     message.family.res_id = htons(queue);
     message.attribute.nla_type = attribute;
     message.attribute.nla_len = NLA_HDRLEN + length;
-    memcpy(message.value, value, length);
+    memcpy(message.value, value, total);
     message.header.nlmsg_len =
-        NLMSG_LENGTH(sizeof message.family) + NLA_ALIGN(NLA_HDRLEN + length);
+        NLMSG_LENGTH(sizeof message.family) + NLA_ALIGN(NLA_HDRLEN + total);
     if (send(netlink, &message, message.header.nlmsg_len, 0) < 0) fail("send");
+}
+
+static void tell(int type, int attribute, const void *value, size_t length) {
+    send_message(type, attribute, value, length, length);
 }
 
 static void configure(void) {
@@ -79,6 +84,13 @@ static void configure(void) {
     tell(NFQNL_MSG_CONFIG, NFQA_CFG_PARAMS, &parameters, sizeof parameters);
     uint32_t most = htonl(MOST_HELD / 2);
     tell(NFQNL_MSG_CONFIG, NFQA_CFG_QUEUE_MAXLEN, &most, sizeof most);
+    /* Large packets are held whole. The mask must be in the same message, as a second attribute. */
+    struct {
+        uint32_t flags;
+        struct nlattr attribute;
+        uint32_t mask;
+    } whole = {htonl(NFQA_CFG_F_GSO), {NLA_HDRLEN + 4, NFQA_CFG_MASK}, htonl(NFQA_CFG_F_GSO)};
+    send_message(NFQNL_MSG_CONFIG, NFQA_CFG_FLAGS, &whole, sizeof whole.flags, sizeof whole);
 }
 
 static void let_go(int64_t until) {
@@ -126,6 +138,10 @@ int main(int count, char **arguments) {
     signal(SIGTERM, end);
     netlink = socket(AF_NETLINK, SOCK_RAW, NETLINK_NETFILTER);
     if (netlink < 0) fail("socket");
+    /* The kernel drops a packet whose notice does not fit, which would throttle a bulk transfer. */
+    int buffer_bytes = 64 << 20;
+    if (setsockopt(netlink, SOL_SOCKET, SO_RCVBUFFORCE, &buffer_bytes, sizeof buffer_bytes) < 0)
+        fail("setsockopt");
     configure();
     printf("bound\n");
     fflush(stdout);

@@ -37,6 +37,16 @@ record ClosingText(
                 "  " + service.command("expand"));
     }
 
+    /// Returns the text for a node of a standby cluster, where no database can be created.
+    List<String> linesOfStandby() {
+        return List.of(
+                "",
+                "This cluster is a read-only standby of another one.",
+                "To add a node to it, see:     " + service.command("node join-command"),
+                "To check both regions, run:   " + service.command("cluster region"),
+                "To get its addresses, run:    " + service.command("db url NAME"));
+    }
+
     /// @param servers the number of members.
     static List<String> ofWitness(NodeService service, ClusterConfig config, int servers) {
         List<String> lines =

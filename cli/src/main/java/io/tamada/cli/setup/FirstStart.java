@@ -5,6 +5,7 @@ import io.tamada.agent.guard.GuardBinary;
 import io.tamada.cli.node.VoteSettling;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
+import io.tamada.command.JoinToken;
 import io.tamada.command.MemberApi;
 import io.tamada.command.NodeFile;
 import io.tamada.command.ProgressList;
@@ -64,8 +65,7 @@ record FirstStart(NodeService service, NodePlan plan, ProgressList progress) {
             if (steps.observe(cluster, since(began))) {
                 progressedAt = System.nanoTime();
             }
-            if (api != null
-                    && api.get(self, plan.isFirst() ? "/primary" : "/readiness").isSuccess()) {
+            if (api != null && isReady(api, self)) {
                 steps.finish();
                 showReady(file, since(began));
                 showHowToStop(background);
@@ -83,6 +83,16 @@ record FirstStart(NodeService service, NodePlan plan, ProgressList progress) {
                                 PROGRESS_TIMEOUT.toSeconds(),
                                 report == null ? "" : "Current state: " + report + "\n",
                                 log.report()));
+    }
+
+    private boolean isReady(MemberApi api, Member self) {
+        if (plan.options().isStandbyRegion()) {
+            JsonNode status = api.get(self, "/standby-leader").json();
+            return status != null
+                    && status.path("role").asText().equals("standby_leader")
+                    && status.path("replication_state").asText().equals(Member.STREAMING);
+        }
+        return api.get(self, plan.isFirst() ? "/primary" : "/readiness").isSuccess();
     }
 
     private static Duration since(long nanos) {
@@ -162,6 +172,7 @@ record FirstStart(NodeService service, NodePlan plan, ProgressList progress) {
         progress.begin("Starting the agent");
         Map<String, String> environment = new HashMap<>(System.getenv());
         environment.remove(SetupOptions.SECRET_VARIABLE);
+        environment.remove(JoinToken.VARIABLE);
         environment
                 .keySet()
                 .removeIf(name -> name.startsWith(plan.options().extension.variablePrefix()));

@@ -38,7 +38,12 @@ record JoinLine(AgentSettings settings, NodeService service, boolean showsPasswo
 
     /// Returns the line without its variables.
     String command() {
-        return NodeService.program() + " setup " + String.join(" ", options());
+        return NodeService.program() + " setup " + String.join(" ", options(null));
+    }
+
+    /// Returns the line for the first node of a standby region, without its variables.
+    String commandForRegion(String region) {
+        return NodeService.program() + " setup " + String.join(" ", options(region));
     }
 
     /// Whether `tamada setup` has written these settings.
@@ -125,12 +130,15 @@ record JoinLine(AgentSettings settings, NodeService service, boolean showsPasswo
         }
     }
 
-    private List<String> options() {
+    /// @param region null for a node of this cluster.
+    private List<String> options(@Nullable String region) {
         List<String> words = new ArrayList<>();
         HostPort api = settings.rest().connectAddress();
         words.add("--cluster " + ShellWord.of(settings.scope()));
-        words.add("--join " + ShellWord.of(api.host()));
-        if (!node().runsEtcd()) {
+        words.add(
+                (region == null ? "--join " : "--region " + region + " --standby-of ")
+                        + ShellWord.of(api.host()));
+        if (region == null && !node().runsEtcd()) {
             List<String> hosts = settings.etcd3().hosts().stream().map(HostPort::toString).toList();
             words.add("--etcd " + ShellWord.of(String.join(",", hosts)));
         }
@@ -144,12 +152,13 @@ record JoinLine(AgentSettings settings, NodeService service, boolean showsPasswo
                 settings.tamada().pooler().port(),
                 NodePoolerSettings.DEFAULT_PORT);
         ClusterConfig config = LastKnownConfig.of(settings);
-        if (!config.json().equals("{}")) {
+        // A standby region gets these settings with the rest of the dynamic configuration.
+        if (region == null && !config.json().equals("{}")) {
             int ttl = Math.clamp(config.ttl().toSeconds(), NewCluster.MIN_TTL, NewCluster.MAX_TTL);
             unusual(words, "--ttl", ttl, NewCluster.DEFAULT_TTL);
         }
         NewCluster.SyncPreset synchronous = NewCluster.SyncPreset.of(config.synchronous());
-        if (synchronous != NewCluster.SyncPreset.OFF) {
+        if (region == null && synchronous != NewCluster.SyncPreset.OFF) {
             words.add("--synchronous " + synchronous.label());
             if (config.fastFailover()) {
                 words.add("--fast-failover");

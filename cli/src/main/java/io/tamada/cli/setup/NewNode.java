@@ -1,9 +1,11 @@
 package io.tamada.cli.setup;
 
+import com.fasterxml.jackson.core.type.TypeReference;
 import io.tamada.command.ClusterAccount;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.DistributionServers;
+import io.tamada.command.JoinToken;
 import io.tamada.command.NodeFile;
 import io.tamada.command.Obstacles;
 import io.tamada.command.PathCheck;
@@ -18,6 +20,7 @@ import io.tamada.features.api.SetupExtension.SetupSteps;
 import io.tamada.node.LastKnownConfig;
 import io.tamada.platform.os.UnixUser;
 import io.tamada.postgres.RunningServer;
+import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,11 +77,14 @@ record NewNode(NodeService service, ProgressList progress, Obstacles obstacles) 
                 server == null ? null : new ExistingServer(server, server.facts());
         NodePlan plan =
                 questions.plan(
-                        server == null || options.restores() ? null : server.data(),
+                        server == null || options.restores() || options.isStandbyRegion()
+                                ? null
+                                : server.data(),
                         existing != null && existing.facts().used());
-        steps.prompt(plan.data(), plan.isFirst(), plan.takesOver());
+        boolean isOriginal = plan.isFirst() && !options.isStandbyRegion();
+        steps.prompt(plan.data(), isOriginal, plan.takesOver());
         progress.begin(
-                plan.isFirst() ? "Checking this machine" : "Checking this machine and the cluster");
+                isOriginal ? "Checking this machine" : "Checking this machine and the cluster");
         MachineCheck.tools(plan);
         steps.checkPrograms(found);
         if (existing != null) {
@@ -93,7 +99,16 @@ record NewNode(NodeService service, ProgressList progress, Obstacles obstacles) 
         new NetworkCheck(plan, obstacles).address();
 
         try (CaCertificate ca = CaCertificate.derive(plan.secret(), plan.cluster())) {
-            RunningCluster cluster = plan.isFirst() ? null : RunningCluster.find(plan, ca);
+            // The first node of a standby region is checked against the cluster that it follows.
+            RunningCluster cluster =
+                    isOriginal
+                            ? null
+                            : RunningCluster.find(
+                                    options.standbyOf == null
+                                            ? plan
+                                            : plan.withOthers(
+                                                    SetupPrompts.items(options.standbyOf)),
+                                    ca);
             Path binDirectory =
                     cluster == null || questions.options().binDirectory != null
                             ? found
@@ -102,7 +117,7 @@ record NewNode(NodeService service, ProgressList progress, Obstacles obstacles) 
                 PathCheck.reachable(
                         "--bin-dir", binDirectory.resolve("postgres"), owner, obstacles);
             }
-            if (cluster != null) {
+            if (cluster != null && !plan.isFirst()) {
                 plan = cluster.adopt(plan, service, obstacles);
                 new NetworkCheck(plan, obstacles).addressAmong(cluster.hosts());
             }
@@ -125,7 +140,9 @@ record NewNode(NodeService service, ProgressList progress, Obstacles obstacles) 
             NodeDraft draft = drafting.draft(plan);
             if (!plan.etcd().isEmpty()) {
                 MachineCheck.externalEtcd(
-                        plan, draft.store(), cluster != null && !cluster.hosts().isEmpty());
+                        plan,
+                        draft.store(),
+                        cluster != null && !plan.isFirst() && !cluster.hosts().isEmpty());
             }
             if (cluster != null) {
                 var trial = new LoginTrial(cluster, ca, PathCheck.major(binDirectory), obstacles);
@@ -136,13 +153,15 @@ record NewNode(NodeService service, ProgressList progress, Obstacles obstacles) 
                     steps.prepare(draft.settings(), binDirectory, owner, ca.pem(), known);
             if (data != null) {
                 draft = withRestoredConfig(plan, drafting, data);
+            } else if (options.isStandbyRegion()) {
+                draft = asStandbyRegion(draft.plan(), drafting, questions.environment());
             }
             install(draft, ca.pem(), owner, existing);
             steps.configured(plan.data());
             return new PreparedNode(
                     draft,
                     cluster == null ? List.of() : cluster.servers(),
-                    known == null ? LastKnownConfig.of(draft.settings()) : known,
+                    known == null || plan.isFirst() ? LastKnownConfig.of(draft.settings()) : known,
                     steps);
         }
     }
@@ -207,6 +226,20 @@ record NewNode(NodeService service, ProgressList progress, Obstacles obstacles) 
         if (!plan.pooling() && LastKnownConfig.of(draft.settings()).pooling().enabled()) {
             MachineCheck.pooler(plan.withPooling(true), obstacles);
         }
+        return draft;
+    }
+
+    private NodeDraft asStandbyRegion(NodePlan plan, Drafting drafting, Map<String, String> fetched)
+            throws CommandException, IOException {
+        Map<String, Object> config =
+                ApiJson.MAPPER.readValue(
+                        fetched.get(JoinToken.STANDBY_CONFIG), new TypeReference<>() {});
+        var source = new ProvidedData(config, service.file(), "", Map.of());
+        NodeDraft draft =
+                drafting.draft(plan, file -> RestoredConfig.appliedTo(file, plan, source));
+        MachineCheck.pooler(
+                plan.withPooling(LastKnownConfig.of(draft.settings()).pooling().enabled()),
+                obstacles);
         return draft;
     }
 

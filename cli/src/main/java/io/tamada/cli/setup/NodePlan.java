@@ -43,7 +43,7 @@ record NodePlan(
 
     /// Whether this node takes over the server that runs on this machine.
     boolean takesOver() {
-        return isFirst() && takenOver;
+        return isFirst() && takenOver && !options.isStandbyRegion();
     }
 
     String superuser() {

@@ -32,7 +32,7 @@ import picocli.CommandLine.Option;
                     + " migration of a Patroni node (--from-patroni). If a PostgreSQL server with"
                     + " data is running on this machine, the first node takes it over. On a"
                     + " terminal, setup prompts for the main settings that are not given as options.",
-            "With --restore-from, the new cluster gets its data and its dynamic configuration from a backup repository."
+            "With --restore-from, the new cluster gets its data and its dynamic configuration from a backup repository. With --standby-of, it gets them from a running cluster, which it then follows."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -110,7 +110,13 @@ public final class SetupCommand extends OperatorCommand {
                                 ? NodeService.usualFile()
                                 : PathCheck.checked("--output", output));
         boolean joins = options.join != null && !options.join.strip().equalsIgnoreCase("none");
-        options.extension.refuseConflicts(joins, patroni != null);
+        if (options.isStandbyRegion() && (joins || patroni != null || options.restores())) {
+            throw CommandException.invalid(
+                    "--standby-of",
+                    "--join, --from-patroni or --restore-from",
+                    "the line that `tamada cluster region add` prints; further nodes of the region use only --join");
+        }
+        options.extension.refuseConflicts(joins || options.isStandbyRegion(), patroni != null);
         if (options.witness && (!joins || patroni != null)) {
             throw CommandException.invalid(
                     "--witness",
@@ -156,7 +162,9 @@ public final class SetupCommand extends OperatorCommand {
                         .forEach(this::printLine);
                 return;
             }
-            var outcome = steps.finish(!noStart, plan.isFirst(), node.config());
+            var outcome =
+                    steps.finish(
+                            !noStart, plan.isFirst() && !options.isStandbyRegion(), node.config());
             outcome.notes().forEach(this::printLine);
             var closing =
                     new ClosingText(
@@ -167,7 +175,10 @@ public final class SetupCommand extends OperatorCommand {
                             node.config(),
                             outcome.summary());
             boolean hasToken = !System.getenv().getOrDefault(JoinToken.VARIABLE, "").isBlank();
-            (hasToken ? closing.linesDuringExpansion() : closing.lines()).forEach(this::printLine);
+            (node.config().standbyCluster()
+                            ? closing.linesOfStandby()
+                            : hasToken ? closing.linesDuringExpansion() : closing.lines())
+                    .forEach(this::printLine);
             if (failedAddress != null) {
                 throw failedAddress;
             }

@@ -38,6 +38,19 @@ final class SetupOptions {
     @Nullable String join;
 
     @Option(
+            names = "--standby-of",
+            paramLabel = "HOST",
+            description =
+                    "Create a standby region of the cluster that has a node at HOST. `tamada cluster region add` prints the whole command, with the token that it needs. Default: create an independent cluster.")
+    @Nullable String standbyOf;
+
+    @Option(
+            names = "--region",
+            paramLabel = "NAME",
+            description = "With --standby-of, the name of the new region. Default: none.")
+    @Nullable String region;
+
+    @Option(
             names = "--name",
             paramLabel = "NAME",
             description = "Name of this node. Default: the host name.")
@@ -185,7 +198,7 @@ final class SetupOptions {
     @Option(
             names = "--taken-over",
             description =
-                    "With --join, states that the cluster was created by taking over an"
+                    "With --join or --standby-of, states that the cluster was created by taking over an"
                             + " existing server. `tamada node join-command` adds this option when it"
                             + " is needed. Default: off.")
     boolean takenOver;
@@ -206,6 +219,11 @@ final class SetupOptions {
 
     int ttlOrDefault() {
         return ttl == null ? NewCluster.DEFAULT_TTL : ttl;
+    }
+
+    /// Whether the cluster is created as the standby region of another one.
+    boolean isStandbyRegion() {
+        return standbyOf != null;
     }
 
     /// Whether the cluster is created from a backup.

@@ -46,8 +46,10 @@ record SetupPrompts(
         }
         List<String> tlsNames = tlsNames();
         String cluster = name("--cluster", answer(options.cluster, "Name of the cluster", "main"));
+        // A restored cluster and a standby region get their data and settings from the original.
+        boolean isCopy = options.restores() || options.isStandbyRegion();
         String join =
-                options.restores()
+                isCopy
                         ? NONE
                         : answer(
                                 options.join,
@@ -74,7 +76,8 @@ record SetupPrompts(
                                 ownAddress(others)));
         // The join command contains every setting that must be the same on all nodes.
         boolean isTold =
-                environment.containsKey(SetupOptions.SECRET_VARIABLE) && options.join != null;
+                environment.containsKey(SetupOptions.SECRET_VARIABLE)
+                        && (options.join != null || options.isStandbyRegion());
         List<HostPort> etcd =
                 etcd(
                         isTold && options.etcd == null
@@ -90,10 +93,12 @@ record SetupPrompts(
                         options.data != null
                                 ? options.data
                                 : Path.of(answer(null, "Data directory", usual.toString())));
-        boolean takenOver = others.isEmpty() ? data.equals(running) : options.takenOver;
+        boolean takenOver =
+                (others.isEmpty() && !options.isStandbyRegion())
+                        ? data.equals(running)
+                        : options.takenOver;
         Map<ClusterAccount, Secret> passwords = passwords(isTold || takenOver);
-        // A restored cluster gets the settings of its original.
-        Prompter aboutCluster = others.isEmpty() && !options.restores() ? dialogue : null;
+        Prompter aboutCluster = others.isEmpty() && !isCopy ? dialogue : null;
         VirtualIpSetup.checkOption(options, !others.isEmpty(), address);
         boolean pooling =
                 options.pooling
@@ -105,7 +110,7 @@ record SetupPrompts(
                                                         options.poolerPort,
                                                         options.poolerPort + 1)));
         NewCluster.SyncPreset synchronous =
-                synchronous(aboutCluster, others.isEmpty() && !options.restores() && !takenOver);
+                synchronous(aboutCluster, others.isEmpty() && !isCopy && !takenOver);
         return new NodePlan(
                 cluster,
                 name,

@@ -116,7 +116,9 @@ final class StartSteps {
                             ? "Starting etcd"
                             : "Connecting to etcd";
             case DATA -> {
-                if (plan.isFirst()) {
+                if (plan.options().isStandbyRegion()) {
+                    yield "Cloning the primary region";
+                } else if (plan.isFirst()) {
                     yield plan.takesOver() || plan.options().restores()
                             ? null
                             : "Initializing PostgreSQL";

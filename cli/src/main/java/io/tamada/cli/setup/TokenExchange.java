@@ -6,6 +6,7 @@ import io.tamada.command.JoinToken;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.net.HostPort;
+import io.tamada.core.text.Quoting;
 import io.tamada.platform.http.PeerTls;
 import io.tamada.platform.http.WebRequests;
 import io.tamada.rest.api.ApiJson;
@@ -13,6 +14,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /// Exchanges a join token for the secrets of the cluster.
@@ -26,7 +28,17 @@ final class TokenExchange {
     static Map<String, String> environment(SetupOptions options, Map<String, String> given)
             throws CommandException {
         String text = given.getOrDefault(JoinToken.VARIABLE, "").strip();
-        if (text.isEmpty()) {
+        boolean isRegion = options.standbyOf != null || options.region != null;
+        if (isRegion
+                && (text.isEmpty()
+                        || options.standbyOf == null
+                        || options.region == null
+                        || options.cluster == null)) {
+            throw CommandException.invalid(
+                    "--standby-of",
+                    "an incomplete command, or no " + JoinToken.VARIABLE,
+                    "the whole line that `tamada cluster region add` prints");
+        } else if (text.isEmpty()) {
             return given;
         }
         JoinToken token = JoinToken.parse(text);
@@ -34,13 +46,20 @@ final class TokenExchange {
             throw CommandException.invalid(
                     JoinToken.VARIABLE, text.length() + " characters", "64 hexadecimal digits");
         }
-        if (options.cluster == null || options.join == null || options.name == null) {
+        String hosts = isRegion ? options.standbyOf : options.join;
+        String subject =
+                options.region == null
+                        ? options.name
+                        : JoinToken.ofRegion(options.region.strip().toLowerCase(Locale.ROOT));
+        if (options.cluster == null || hosts == null || subject == null) {
             throw CommandException.invalid(
                     JoinToken.VARIABLE,
                     "no --cluster, no --join or no --name",
                     "the whole line that tamada expand join-command prints");
         }
-        String host = SetupPrompts.host("--join", SetupPrompts.items(options.join).getFirst());
+        String host =
+                SetupPrompts.host(
+                        isRegion ? "--standby-of" : "--join", SetupPrompts.items(hosts).getFirst());
         SetupPrompts.requireInRange("--api-port", options.apiPort, 1, SetupPrompts.MAX_PORT);
         Map<String, String> environment = new HashMap<>(given);
         environment.remove(JoinToken.VARIABLE);
@@ -48,20 +67,21 @@ final class TokenExchange {
                 fetch(
                         token,
                         options.cluster.strip(),
-                        options.name.strip(),
-                        new HostPort(host, options.apiPort)));
+                        subject.strip(),
+                        new HostPort(host, options.apiPort),
+                        isRegion));
         return environment;
     }
 
     private static Map<String, String> fetch(
-            JoinToken token, String cluster, String node, HostPort address)
+            JoinToken token, String cluster, String node, HostPort address, boolean isRegion)
             throws CommandException {
         Member member = Member.at(new MemberName("member"), "https://" + address + "/patroni");
         WebRequests.WebResult result =
                 new WebRequests(PeerTls.UNVERIFIED)
                         .post(
                                 List.of(member),
-                                JoinToken.PATH,
+                                isRegion ? JoinToken.REGION_PATH : JoinToken.PATH,
                                 null,
                                 ApiJson.text(token.request(cluster, node)),
                                 TIMEOUT)
@@ -79,13 +99,22 @@ final class TokenExchange {
                 throw status == 403
                         ? CommandException.invalid(
                                 JoinToken.VARIABLE,
-                                "a token that has been used, has expired, or is not for the node %s of the cluster %s"
-                                        .formatted(node, cluster),
-                                "the line that `tamada expand join-command` prints on a running node")
+                                "a token that has been used, has expired, or is not for the %s of the cluster %s"
+                                        .formatted(isRegion ? node : "node " + node, cluster),
+                                "the line that `tamada %s` prints on a running node"
+                                        .formatted(
+                                                isRegion
+                                                        ? "cluster region add"
+                                                        : "expand join-command"))
                         : new CommandException(
                                 1,
-                                "%s has not accepted the token (HTTP status %d). Try again."
-                                        .formatted(address, status));
+                                "%s has not accepted the token (HTTP status %d). %s"
+                                        .formatted(
+                                                address,
+                                                status,
+                                                status == 409
+                                                        ? Quoting.printable(field(body, "detail"))
+                                                        : "Try again."));
             }
         };
     }

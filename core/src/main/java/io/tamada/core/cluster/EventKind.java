@@ -49,7 +49,8 @@ public enum EventKind {
     TOPOLOGY_CHANGED,
     TOPOLOGY_ROLLED_BACK,
     IMPORT_AT_RISK,
-    IMPORT_FAILED;
+    IMPORT_FAILED,
+    REGION_CHANGED;
 
     public String label() {
         return name().toLowerCase(Locale.ROOT);
@@ -72,7 +73,8 @@ public enum EventKind {
                     MAINTENANCE_SKIPPED,
                     IMPORT_AT_RISK,
                     IMPORT_FAILED,
-                    TOPOLOGY_ROLLED_BACK ->
+                    TOPOLOGY_ROLLED_BACK,
+                    REGION_CHANGED ->
                     "warning";
             default -> "info";
         };

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the forms of restore that leave the cluster unchanged, and queries the restored data.
@@ -21,11 +22,19 @@ record RestoreForms(BackedUpCluster backups, String query) {
     /// @param rows the result of the query; null if the command has failed.
     record RestoreResult(int code, String output, @Nullable String rows) {}
 
-    RestoreResult toDirectory(Instant time) throws IOException {
+    RestoreResult toDirectory(Instant time, String... options) throws IOException {
         Path directory = backups.cluster().directory().resolve("rescue");
         try {
             BackedUpCluster.CommandOutcome restore =
-                    backups.run("restore", "--to-dir", directory.toString(), "--at=" + time);
+                    backups.run(
+                            Stream.concat(
+                                            Stream.of(
+                                                    "restore",
+                                                    "--to-dir",
+                                                    directory.toString(),
+                                                    "--at=" + time),
+                                            Stream.of(options))
+                                    .toArray(String[]::new));
             String rows = null;
             if (restore.code() == 0) {
                 String url = restore.output().replaceFirst("(?ms).*^URL: ([^\n]+).*", "$1");

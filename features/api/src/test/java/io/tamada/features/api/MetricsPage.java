@@ -98,6 +98,12 @@ public final class MetricsPage {
                             Every member checks its own server for [replaced binaries](../how-to/maintenance.md#after-a-package-update) every ten seconds.
                             """),
                     new PageSection(
+                            "features/regions",
+                            "Second region",
+                            """
+                            Only the leader of a cluster that is linked with [another region](../how-to/second-region.md) exports these metrics.
+                            """),
+                    new PageSection(
                             "features/backup",
                             "Backups",
                             """

@@ -7,6 +7,7 @@ import io.tamada.features.api.RunningFeatures;
 import io.tamada.features.backup.report.ArchiverStatus;
 import io.tamada.features.backup.report.BackupOverview;
 import io.tamada.features.backup.report.MemberReadiness;
+import io.tamada.features.backup.settings.RepositoryRank;
 import io.tamada.rest.api.AccessLevel;
 import io.tamada.rest.api.ProblemException;
 import io.tamada.rest.api.RequiresAccess;
@@ -34,19 +35,45 @@ final class BackupController {
     @Get
     BackupOverview getBackups(@QueryValue("max_age") @Nullable String maxAge)
             throws UnavailableException, InterruptedException {
+        return overview(RepositoryRank.FIRST, maxAge);
+    }
+
+    /// Returns the same as `/v1/backups`, for the second repository.
+    ///
+    /// @param maxAge the greatest acceptable age of the repository's listing, in seconds. The
+    ///     default is 60.
+    @Get("/second")
+    BackupOverview getSecondBackups(@QueryValue("max_age") @Nullable String maxAge)
+            throws UnavailableException, InterruptedException {
+        return overview(RepositoryRank.SECOND, maxAge);
+    }
+
+    private BackupOverview overview(RepositoryRank rank, @Nullable String maxAge)
+            throws UnavailableException, InterruptedException {
         if (maxAge != null && !maxAge.matches("\\d{1,6}(\\.\\d{1,3})?")) {
             throw ProblemException.invalidRequest(
                     "max_age: found other text, expected a number of seconds");
         }
         BackupFeature feature = features.get(BackupFeature.class);
-        return new OverviewReader(feature.services(), feature.archive()::status)
+        return new OverviewReader(feature.services(rank), () -> feature.archiver(rank))
                 .read(maxAge == null ? DEFAULT_MAX_AGE : Duration.parse("PT" + maxAge + "S"));
     }
 
     /// Returns the state of WAL archiving, if this member runs the primary.
     @Get("/archiver")
     ArchiverStatus getArchiver() {
-        ArchiverStatus status = features.get(BackupFeature.class).archive().status();
+        return archiver(RepositoryRank.FIRST);
+    }
+
+    /// Returns the state of WAL archiving to the second repository, if this member runs the
+    /// primary.
+    @Get("/second/archiver")
+    ArchiverStatus getSecondArchiver() {
+        return archiver(RepositoryRank.SECOND);
+    }
+
+    private ArchiverStatus archiver(RepositoryRank rank) {
+        ArchiverStatus status = features.get(BackupFeature.class).archiver(rank);
         if (status == null) {
             throw ProblemException.unavailable("This member is not archiving WAL.");
         }

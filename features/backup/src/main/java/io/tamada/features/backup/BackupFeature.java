@@ -9,6 +9,7 @@ import io.tamada.features.api.Feature;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.api.FeatureThreads;
 import io.tamada.features.backup.archive.ArchiveKeeper;
+import io.tamada.features.backup.archive.SecondArchiveKeeper;
 import io.tamada.features.backup.catalog.RestoreTargets;
 import io.tamada.features.backup.clone.StandbyCloner;
 import io.tamada.features.backup.create.BackupOperation;
@@ -19,13 +20,16 @@ import io.tamada.features.backup.inplace.InPlaceRestoreCleaner;
 import io.tamada.features.backup.inplace.InPlaceRestoreOperation;
 import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.member.ReadinessProbe;
+import io.tamada.features.backup.member.SecondOperation;
 import io.tamada.features.backup.monitoring.BackupMeters;
 import io.tamada.features.backup.proof.ProofOperation;
 import io.tamada.features.backup.proof.ProofScheduler;
 import io.tamada.features.backup.rebuild.CopyRestore;
+import io.tamada.features.backup.report.ArchiverStatus;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.Repository;
 import io.tamada.features.backup.settings.BackupSettings;
+import io.tamada.features.backup.settings.RepositoryRank;
 import io.tamada.features.backup.setup.AutomaticSetup;
 import io.tamada.features.backup.setup.BackupSetupOperation;
 import io.tamada.features.backup.setup.InitialBackupSettings;
@@ -44,6 +48,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,6 +69,9 @@ final class BackupFeature
     private final FeatureContext context;
     private final BackupServices services;
     private final ArchiveKeeper archive;
+    private final BackupServices second;
+    private final SecondArchiveKeeper secondArchive;
+    private final BackupMeters secondMeters;
     private final ReadinessProbe readiness;
     private final AutomaticSetup automaticSetup;
     private final BackupMeters meters;
@@ -71,14 +80,18 @@ final class BackupFeature
 
     private @Nullable ClusterConfig observedConfig;
     private boolean hasThreads;
+    private boolean hasSecondThreads;
 
     /// Why this member has not written its configuration of pgBackRest; null if it has.
     private volatile @Nullable String configurationProblem;
 
     BackupFeature(FeatureContext context) {
         this.context = context;
-        this.services = new BackupServices(context);
-        this.archive = new ArchiveKeeper(services);
+        this.services = new BackupServices(context, RepositoryRank.FIRST);
+        this.second = new BackupServices(context, RepositoryRank.SECOND);
+        this.secondArchive = new SecondArchiveKeeper(second);
+        this.secondMeters = new BackupMeters(second, secondArchive::status);
+        this.archive = new ArchiveKeeper(services, secondArchive);
         this.readiness = new ReadinessProbe(services);
         this.automaticSetup = new AutomaticSetup(services);
         this.standbyServer = new StandbyServer(services);
@@ -86,12 +99,13 @@ final class BackupFeature
         this.cloner = new StandbyCloner(services);
     }
 
-    BackupServices services() {
-        return services;
+    BackupServices services(RepositoryRank rank) {
+        return rank == RepositoryRank.FIRST ? services : second;
     }
 
-    ArchiveKeeper archive() {
-        return archive;
+    /// Returns null unless this member archives WAL to that repository.
+    @Nullable ArchiverStatus archiver(RepositoryRank rank) {
+        return rank == RepositoryRank.FIRST ? archive.status() : secondArchive.status();
     }
 
     StandbyServer standbyServer() {
@@ -104,6 +118,13 @@ final class BackupFeature
 
     @Override
     public List<OperationKind> kinds() {
+        return Stream.concat(
+                        kindsOf(services).stream(),
+                        kindsOf(second).stream().map(SecondOperation::new))
+                .toList();
+    }
+
+    private static List<OperationKind> kindsOf(BackupServices services) {
         return List.of(
                 new BackupSetupOperation(services),
                 new BackupOperation(services),
@@ -121,34 +142,55 @@ final class BackupFeature
     @Override
     public void observe(Snapshot snapshot) {
         automaticSetup.observe(snapshot);
-        if (hasThreads || snapshot.config().equals(observedConfig)) {
+        if (hasSecondThreads || snapshot.config().equals(observedConfig)) {
             return;
         }
         observedConfig = snapshot.config();
-        if (BackupSettings.of(snapshot.config()).repository() != null) {
+        if (!hasThreads && BackupSettings.of(snapshot.config()).repository() != null) {
             hasThreads = true;
             startThreads();
+        }
+        if (hasThreads
+                && BackupSettings.of(RepositoryRank.SECOND.project(snapshot.config())).repository()
+                        != null) {
+            hasSecondThreads = true;
+            startSchedulers(second, secondArchive::isArchiveComplete);
+            secondArchive.start();
         }
     }
 
     private void startThreads() {
         FeatureThreads threads = context.threads();
-        var backups = new BackupScheduler(services, archive::isArchiveComplete);
-        var proofs = new ProofScheduler(services, archive::isArchiveComplete);
+
         threads.repeat("configure", CONFIGURE_INTERVAL, this::configure);
-        threads.repeat("schedule", BackupScheduler.INTERVAL, backups::tick);
-        threads.repeat("proof-schedule", ProofScheduler.INTERVAL, proofs::tick);
+        startSchedulers(services, archive::isArchiveComplete);
         var restores = new InPlaceRestoreCleaner(services);
         threads.repeat("restore-cleanup", InPlaceRestoreCleaner.INTERVAL, restores::tick);
         archive.start();
     }
 
+    private void startSchedulers(BackupServices of, BooleanSupplier isArchiveComplete) {
+        FeatureThreads threads = context.threads();
+        threads.repeat(
+                of.rank().named("schedule"),
+                BackupScheduler.INTERVAL,
+                new BackupScheduler(of, isArchiveComplete)::tick);
+        threads.repeat(
+                of.rank().named("proof-schedule"),
+                ProofScheduler.INTERVAL,
+                new ProofScheduler(of, isArchiveComplete)::tick);
+    }
+
     /// A standby needs the archive script too, because it can be promoted at any time.
-    private void configure() {
+    private void configure() throws IOException {
         String problem = null;
         try {
             if (services.settings().repository() != null) {
                 var _ = services.pgBackRest();
+                services.localRepository().recordFollowedRegion();
+            }
+            if (second.settings().repository() != null) {
+                var _ = second.pgBackRest();
             }
         } catch (BackupException failure) {
             problem = failure.reason();
@@ -162,11 +204,13 @@ final class BackupFeature
     @Override
     public void bindMetrics(MeterRegistry registry) {
         meters.bind(registry);
+        secondMeters.bind(registry);
     }
 
     @Override
     public void refreshMetrics() {
         meters.refresh();
+        secondMeters.refresh();
     }
 
     @Override

@@ -2,17 +2,14 @@ package io.tamada.features.backup;
 
 import io.tamada.features.api.Diagnosis;
 import io.tamada.features.backup.member.BackupServices;
-import io.tamada.features.backup.member.RepositoryOwnership;
 import io.tamada.features.backup.report.ProofResult;
 import io.tamada.features.backup.repository.BackupException;
-import io.tamada.features.backup.repository.PgBackRest;
 import io.tamada.features.backup.repository.PgBackRestProgram;
 import io.tamada.rest.api.UnavailableException;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Carries the repository across a change of PostgreSQL's major version.
@@ -66,25 +63,12 @@ record RepositoryUpgrade(BackupServices services) {
         }
     }
 
-    /// The scheduler then finds no backup of the present version, and takes a full one.
     boolean adoptVersion() throws IOException, InterruptedException {
         if (!hasRepository()) {
             return false;
         }
         try {
-            var _ =
-                    services.runConnected(
-                            services.pgBackRest(),
-                            PgBackRest.SHORT_TIMEOUT,
-                            List.of("stanza-upgrade"));
-            // The archive of the new version needs an owner before any WAL is accepted.
-            PgBackRest pgBackRest = services.pgBackRest();
-            RepositoryOwnership ownership = services.ownership();
-            ownership.write(
-                    pgBackRest,
-                    ownership.tokens().issue(pgBackRest.config().repository().location(), false));
-            // The test restore has proven a backup of the other version.
-            services.record(ProofResult.RECORD, ProofResult.class).remove();
+            services.ownership().adoptVersion();
             var _ = services.catalogs().require(Duration.ZERO);
             return true;
         } catch (BackupException failure) {

@@ -7,6 +7,7 @@ import io.tamada.features.api.RunningFeatures;
 import io.tamada.features.backup.inplace.InPlaceRestoreRequest;
 import io.tamada.features.backup.inplace.RestorePreview;
 import io.tamada.features.backup.repository.BackupException;
+import io.tamada.features.backup.settings.RepositoryRank;
 import io.tamada.rest.api.AccessLevel;
 import io.tamada.rest.api.ProblemException;
 import io.tamada.rest.api.RequiresAccess;
@@ -29,11 +30,13 @@ final class RestorePreviewController {
     /// @param timeline the timeline to recover along. By default, it is derived from the target.
     /// @param baseBackup the backup to start from. By default, it is the newest one before the
     ///     target.
+    /// @param second `true` to restore from the second repository.
     @Get
     RestorePreview getRestorePreview(
             @QueryValue("at") @Nullable String at,
             @QueryValue("timeline") @Nullable String timeline,
-            @QueryValue("base_backup") @Nullable String baseBackup)
+            @QueryValue("base_backup") @Nullable String baseBackup,
+            @QueryValue("second") @Nullable String second)
             throws InterruptedException {
         if (timeline != null && !timeline.matches("\\d{1,9}")) {
             throw ProblemException.invalidRequest(
@@ -47,7 +50,13 @@ final class RestorePreviewController {
             throw ProblemException.invalidRequest(problem);
         }
         try {
-            return RestorePreview.of(features.get(BackupFeature.class).services(), request);
+            return RestorePreview.of(
+                    features.get(BackupFeature.class)
+                            .services(
+                                    "true".equals(second)
+                                            ? RepositoryRank.SECOND
+                                            : RepositoryRank.FIRST),
+                    request);
         } catch (BackupException failure) {
             throw ProblemException.unavailable(failure.reason());
         }

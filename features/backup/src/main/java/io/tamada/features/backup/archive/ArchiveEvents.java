@@ -19,6 +19,8 @@ final class ArchiveEvents {
 
     private static final Logger LOG = LoggerFactory.getLogger(ArchiveEvents.class);
 
+    static final String RECORD = "archive";
+
     record ArchiveRecord(boolean failing, ReportedGaps gaps, @Nullable Instant discardedAt) {}
 
     private final String member;
@@ -29,9 +31,14 @@ final class ArchiveEvents {
     private boolean hasUnstoredChange;
 
     ArchiveEvents(String member, BiConsumer<EventKind, String> events, ClusterAccess cluster) {
+        this(member, events, BackupServices.record(cluster, RECORD, ArchiveRecord.class));
+    }
+
+    ArchiveEvents(
+            String member, BiConsumer<EventKind, String> events, EtcdRecord<ArchiveRecord> stored) {
         this.member = member;
         this.events = events;
-        this.stored = BackupServices.record(cluster, "archive", ArchiveRecord.class);
+        this.stored = stored;
     }
 
     @Nullable Instant discardedAt() {

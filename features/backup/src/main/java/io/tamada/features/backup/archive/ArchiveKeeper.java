@@ -3,7 +3,6 @@ package io.tamada.features.backup.archive;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.features.api.FeatureThreads;
 import io.tamada.features.backup.archive.ArchiveSession.ArchiveObservation;
-import io.tamada.features.backup.catalog.Ancestry;
 import io.tamada.features.backup.member.ArchiveQueue;
 import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.report.ArchiverStatus;
@@ -11,8 +10,6 @@ import io.tamada.features.backup.repository.Repository;
 import io.tamada.postgres.sql.SqlFailure;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +25,7 @@ public final class ArchiveKeeper {
     private final BackupServices services;
     private final ArchiveSession session;
     private final OwnershipKeeper ownership;
+    private final SecondArchiveKeeper second;
 
     /// Null unless the server was a primary when it was last observed.
     private volatile @Nullable PrimaryArchiver primary;
@@ -35,7 +33,8 @@ public final class ArchiveKeeper {
     /// Whether the slot has been dropped since the repository was removed from the configuration.
     private boolean isSlotDropped;
 
-    public ArchiveKeeper(BackupServices services) {
+    public ArchiveKeeper(BackupServices services, SecondArchiveKeeper second) {
+        this.second = second;
         this.services = services;
         this.session = new ArchiveSession(services);
         this.ownership = new OwnershipKeeper(services);
@@ -95,6 +94,7 @@ public final class ArchiveKeeper {
         ArchiveSettings settings = ArchiveSettings.of(services.clusterConfig());
         try {
             ArchiveObservation server = session.observe();
+            session.retainForSecond(second.update(server, settings));
             isSlotDropped = repository == null && server.slot() == null;
             if (repository == null) {
                 primary = null;
@@ -122,11 +122,7 @@ public final class ArchiveKeeper {
             throws IOException {
         PrimaryArchiver archiver = primary;
         if (archiver == null || !archiver.isFor(server.timeline(), repository)) {
-            Ancestry ancestry =
-                    Objects.requireNonNullElse(
-                            server.wal().history(server.timeline()),
-                            new Ancestry(server.timeline(), List.of()));
-            archiver = new PrimaryArchiver(services, session, repository, ancestry);
+            archiver = new PrimaryArchiver(services, session, repository, server.ancestry());
             primary = archiver;
         }
         return archiver;

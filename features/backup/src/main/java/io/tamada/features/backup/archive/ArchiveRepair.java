@@ -17,8 +17,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
@@ -150,11 +148,8 @@ final class ArchiveRepair {
         WalSegment current = observed.currentSegment();
         Set<String> leftToArchiver = Set.copyOf(wal.waiting());
         Catalog catalog = services.catalogs().require(Duration.ZERO);
-        List<Integer> timelines = new ArrayList<>(List.of(ancestry.timeline()));
-        ancestry.forks().forEach(fork -> timelines.add(fork.parent()));
-        for (int timeline : timelines) {
-            if (!catalog.histories().containsKey(timeline)
-                    && !leftToArchiver.contains(Ancestry.fileName(timeline))
+        for (int timeline : ArchiveRules.missingHistories(ancestry, catalog)) {
+            if (!leftToArchiver.contains(Ancestry.fileName(timeline))
                     && wal.history(timeline) != null) {
                 push(runner, wal.historyFile(timeline));
             }

@@ -12,6 +12,7 @@ import io.tamada.postgres.config.ManagedArchiveCommand;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Decides which WAL is kept, archived later, or given up.
@@ -60,6 +61,24 @@ final class ArchiveRules {
         return free < unarchived / UNARCHIVED_PER_FREE_BYTE || (isFailing && free < MIN_FREE_BYTES)
                 ? "only %s of the disk are free".formatted(ReadableUnits.bytes(free))
                 : null;
+    }
+
+    /// Like [#whyGiveUp], for the second repository. Its WAL is given up when it takes half of the
+    /// available space, so that the WAL of the first repository is never lost on its account.
+    static @Nullable String whyGiveUpSecond(long unarchived, long limit, long free) {
+        return unarchived > ArchiveSlot.HARMLESS_BYTES
+                        && free < Math.max(unarchived, 2 * MIN_FREE_BYTES)
+                ? "only %s of the disk are free".formatted(ReadableUnits.bytes(free))
+                : whyGiveUp(unarchived, limit, free, false);
+    }
+
+    /// Returns the timelines of this history whose history files the archive lacks.
+    static List<Integer> missingHistories(Ancestry ancestry, Catalog catalog) {
+        return Stream.concat(
+                        Stream.of(ancestry.timeline()),
+                        ancestry.forks().stream().map(Ancestry.TimelineFork::parent))
+                .filter(timeline -> !catalog.histories().containsKey(timeline))
+                .toList();
     }
 
     /// Returns the part of a backlog that is discarded.

@@ -2,14 +2,18 @@ package io.tamada.features.backup.archive;
 
 import io.tamada.core.slot.ArchiveSlot;
 import io.tamada.core.wal.Lsn;
+import io.tamada.features.backup.catalog.Ancestry;
 import io.tamada.features.backup.catalog.WalSegment;
 import io.tamada.features.backup.member.BackupServices;
 import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlRow;
 import io.tamada.postgres.sql.SqlSession;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,6 +65,12 @@ final class ArchiveSession {
             @Nullable Instant lastArchivedAt,
             @Nullable Lsn slot) {
 
+        /// Returns the history of a primary.
+        Ancestry ancestry() throws IOException {
+            return Objects.requireNonNullElse(
+                    wal.history(timeline), new Ancestry(timeline, List.of()));
+        }
+
         WalSegment currentSegment() {
             return WalSegment.containing(timeline, position, wal.segmentSize());
         }
@@ -70,6 +80,7 @@ final class ArchiveSession {
     private @Nullable SqlSession connection;
     private @Nullable Thread checkpoint;
     private String loggedFailure = "";
+    private @Nullable Lsn retainedForSecond;
 
     ArchiveSession(BackupServices services) {
         this.services = services;
@@ -95,10 +106,23 @@ final class ArchiveSession {
         }
     }
 
+    /// Keeps the slot from passing the WAL that the second repository still needs.
+    ///
+    /// @param position null if it needs none.
+    void retainForSecond(@Nullable Lsn position) {
+        retainedForSecond = position;
+    }
+
     /// Creates the slot if it is missing, or else advances it.
     ///
-    /// @param target null if the slot must stay where it is.
-    void maintainSlot(ArchiveObservation server, @Nullable Lsn target) {
+    /// @param archived null if the slot must stay where it is.
+    void maintainSlot(ArchiveObservation server, @Nullable Lsn archived) {
+        Lsn target =
+                archived != null
+                                && retainedForSecond != null
+                                && retainedForSecond.isBefore(archived)
+                        ? retainedForSecond
+                        : archived;
         Lsn slot = server.slot();
         if (slot == null) {
             if (ArchiveSlot.isWanted(services.clusterConfig())) {

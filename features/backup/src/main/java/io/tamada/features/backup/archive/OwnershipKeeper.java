@@ -6,6 +6,7 @@ import io.tamada.features.backup.member.RepositoryOwnership;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.PgBackRest;
 import io.tamada.features.backup.repository.Repository;
+import io.tamada.features.regions.shared.RegionLink;
 import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +31,8 @@ final class OwnershipKeeper {
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(10);
 
     /// A change of any of these values requires a check at once.
-    private record LeadingState(Repository repository, String clusterId) {}
+    private record LeadingState(
+            Repository repository, String clusterId, @Nullable RegionLink link) {}
 
     private final BackupServices services;
     private final RepositoryOwnership ownership;
@@ -67,7 +69,8 @@ final class OwnershipKeeper {
             String clusterId = ownership.tokens().synchronize().clusterId();
             begin(
                     services.cluster().isPrimaryLeader()
-                            ? new LeadingState(repository, clusterId)
+                            ? new LeadingState(
+                                    repository, clusterId, RegionLink.of(services.clusterConfig()))
                             : null);
             if (term != null) {
                 lead(services.pgBackRest());

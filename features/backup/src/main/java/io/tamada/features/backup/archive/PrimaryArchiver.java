@@ -177,7 +177,9 @@ final class PrimaryArchiver {
         long unarchived = backlog.size() * size;
         // After a restart of the agent, the slot can be far behind although all WAL is archived.
         // What it retains therefore counts only if the repair cannot find that out.
-        Lsn slot = server.slot();
+        // The slot can also be behind for the second repository, which has its own limit.
+        Lsn held = server.slot();
+        Lsn slot = held == null || archivedLsn == null ? held : Lsn.max(held, archivedLsn);
         if (slot != null && isFailing && repair.needsWal()) {
             first = Math.min(first, slot.value() / size);
             unarchived = Math.max(unarchived, server.position().bytesSince(slot));

@@ -21,6 +21,7 @@ import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.Repository;
 import io.tamada.features.backup.repository.RepositoryPlacement;
 import io.tamada.features.backup.settings.BackupSettings;
+import io.tamada.features.backup.settings.RepositoryRank;
 import io.tamada.features.backup.setup.SetupRules;
 import io.tamada.features.operations.command.DryRunOption;
 import io.tamada.features.operations.command.NoWaitOption;
@@ -66,7 +67,8 @@ public final class BackupCommand extends DcsCommand {
 
     @Override
     public void run(DcsOptions store) throws CommandException {
-        ClusterBackups backups = ClusterBackups.connect(store, null, this::print);
+        ClusterBackups backups =
+                ClusterBackups.connect(store, null, RepositoryRank.FIRST, this::print);
         BackupOverview overview = backups.overview();
         print(output.write(overview, status(overview, backups, store)));
     }
@@ -74,13 +76,27 @@ public final class BackupCommand extends DcsCommand {
     private static String status(
             BackupOverview overview, ClusterBackups backups, DcsOptions store) {
         ClusterConfig config = backups.view().config();
-        return BackupText.status(
-                overview,
-                Stream.of(
-                                BackupSettings.retentionProblem(config),
-                                RepositoryPlacement.problem(backups.repository(), store.agent()))
-                        .filter(Objects::nonNull)
-                        .toList());
+        Repository second =
+                backups.rank() == RepositoryRank.FIRST
+                        ? BackupSettings.of(
+                                        RepositoryRank.SECOND.project(backups.stored()).config())
+                                .repository()
+                        : null;
+        return backups.rank()
+                        .advice(
+                                BackupText.status(
+                                        overview,
+                                        Stream.of(
+                                                        BackupSettings.retentionProblem(config),
+                                                        RepositoryPlacement.problem(
+                                                                backups.repository(),
+                                                                store.agent()))
+                                                .filter(Objects::nonNull)
+                                                .toList()))
+                + (second == null
+                        ? ""
+                        : "Second:      %s; see tamada backup status --second\n"
+                                .formatted(second.location()));
     }
 
     @Unaudited
@@ -250,16 +266,30 @@ public final class BackupCommand extends DcsCommand {
         void run(ClusterBackups backups, DcsOptions store) throws CommandException {
             Repository repository = backups.repository();
             if (repository == null) {
-                print("The cluster has no backup repository.\n");
+                print(backups.rank().advice("The cluster has no backup repository.\n"));
                 return;
             }
+            boolean isSecond = backups.rank() == RepositoryRank.SECOND;
+            if (!isSecond
+                    && BackupSettings.of(RepositoryRank.SECOND.project(backups.stored()).config())
+                                    .repository()
+                            != null) {
+                throw new CommandException(
+                        1,
+                        "The second repository needs the first one. Run tamada backup disable --second first.");
+            }
             if (!yes.confirms(
-                    this, "Changes after this moment will not be restorable. Disable backups?")) {
+                    this,
+                    "Changes after this moment will not be restorable%s. Disable backups?"
+                            .formatted(isSecond ? " from the second repository" : ""))) {
                 throw new CommandException(1, "Backups stay enabled.");
             }
             try (EtcdConnection etcd = DcsOptions.open(backups.settings())) {
                 var editor = backups.configEditor(etcd);
-                ObjectNode values = SetupRules.repositorySettings(null);
+                ObjectNode values =
+                        isSecond
+                                ? SetupRules.secondSettings(null)
+                                : SetupRules.repositorySettings(null);
                 String command =
                         editor.values(List.of(SetupRules.ARCHIVE_COMMAND))
                                 .path(SetupRules.ARCHIVE_COMMAND)
@@ -273,8 +303,10 @@ public final class BackupCommand extends DcsCommand {
                 throw new CommandException(1, failure.reason());
             }
             print(
-                    "Backups are disabled. %s keeps its contents.\n"
-                            .formatted(repository.location()));
+                    "%s disabled. %s keeps its contents.\n"
+                            .formatted(
+                                    isSecond ? "The second repository is" : "Backups are",
+                                    repository.location()));
         }
     }
 }

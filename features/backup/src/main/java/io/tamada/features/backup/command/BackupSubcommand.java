@@ -8,10 +8,13 @@ import io.tamada.features.backup.report.BackupDocument;
 import io.tamada.features.backup.report.BackupOverview;
 import java.util.List;
 import java.util.Locale;
+import picocli.CommandLine.Mixin;
 
 /// The base class of the subcommands of `tamada backup`.
 @AnyCluster
 abstract class BackupSubcommand extends DcsSubcommand {
+
+    @Mixin private SecondOption second = new SecondOption();
 
     abstract void run(ClusterBackups backups, DcsOptions store) throws CommandException;
 
@@ -22,10 +25,15 @@ abstract class BackupSubcommand extends DcsSubcommand {
 
     @Override
     public void run(DcsOptions store) throws CommandException {
-        run(
-                ClusterBackups.connect(
-                        store, namedCluster(), printsDocument() ? _ -> {} : this::print),
-                store);
+        second.run(
+                rank ->
+                        run(
+                                ClusterBackups.connect(
+                                        store,
+                                        namedCluster(),
+                                        rank,
+                                        printsDocument() ? _ -> {} : this::print),
+                                store));
     }
 
     /// Finds a backup by its label in either case, or the newest one by the word `latest`.

@@ -11,13 +11,16 @@ import io.tamada.core.member.Member;
 import io.tamada.dcs.PatroniControlStore;
 import io.tamada.dcs.grpc.EtcdConnection;
 import io.tamada.features.backup.create.BackupOperation;
+import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.member.DynamicConfigEditor;
 import io.tamada.features.backup.member.LocalRepository;
+import io.tamada.features.backup.member.SecondOperation;
 import io.tamada.features.backup.proof.ProofOperation;
 import io.tamada.features.backup.report.ArchiverStatus;
 import io.tamada.features.backup.report.BackupOverview;
 import io.tamada.features.backup.repository.Repository;
 import io.tamada.features.backup.settings.BackupSettings;
+import io.tamada.features.backup.settings.RepositoryRank;
 import io.tamada.features.operations.command.NoWaitOption;
 import io.tamada.features.operations.command.OperationClient;
 import io.tamada.features.operations.model.PlanResult;
@@ -29,23 +32,44 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the backups of a cluster from its members, and runs operations on them, for a command.
 ///
+/// @param stored the cluster as etcd has it.
 /// @param out receives the progress of an operation.
-record ClusterBackups(DcsSettings settings, String scope, ClusterView view, Consumer<String> out) {
+record ClusterBackups(
+        DcsSettings settings,
+        String scope,
+        RepositoryRank rank,
+        ClusterView stored,
+        Consumer<String> out) {
 
     private static final Duration READ_TIMEOUT = Duration.ofMinutes(6);
-    private static final Set<String> ROUTINE_WORK =
-            Set.of(BackupOperation.KIND, ProofOperation.KIND);
 
     /// @param cluster null for the cluster in the configuration file.
-    static ClusterBackups connect(DcsOptions store, @Nullable String cluster, Consumer<String> out)
+    static ClusterBackups connect(
+            DcsOptions store, @Nullable String cluster, RepositoryRank rank, Consumer<String> out)
             throws CommandException {
         DcsSettings settings = store.settings();
         String scope = DcsOptions.scope(cluster, settings);
-        return new ClusterBackups(settings, scope, DcsOptions.readExisting(settings, scope), out);
+        return new ClusterBackups(
+                settings,
+                scope,
+                rank,
+                DcsOptions.readExisting(settings, scope),
+                text -> out.accept(rank.advice(text)));
+    }
+
+    /// Returns the cluster with the settings of this repository in the place of the first one's.
+    ClusterView view() {
+        return rank.project(stored);
+    }
+
+    private static Set<String> routineWork(RepositoryRank rank) {
+        return Set.of(rank.named(BackupOperation.KIND), rank.named(ProofOperation.KIND));
     }
 
     OperationClient operations() throws CommandException {
@@ -58,7 +82,7 @@ record ClusterBackups(DcsSettings settings, String scope, ClusterView view, Cons
 
     /// Returns null if the cluster has no backup repository.
     @Nullable Repository repository() {
-        return BackupSettings.of(view.config()).repository();
+        return BackupSettings.of(view().config()).repository();
     }
 
     DynamicConfigEditor configEditor(EtcdConnection etcd) {
@@ -72,14 +96,15 @@ record ClusterBackups(DcsSettings settings, String scope, ClusterView view, Cons
         long calledNanos = System.nanoTime();
         ApiClient api = api();
         List<String> failures = new ArrayList<>();
-        List<Member> members = new ArrayList<>(view.members());
-        members.sort(Comparator.comparing(member -> !member.equals(view.leaderMember())));
+        List<Member> members = new ArrayList<>(stored.members());
+        members.sort(Comparator.comparing(member -> !member.equals(stored.leaderMember())));
         for (Member member : members) {
             String failure = null;
             for (long age = 0;
                     failure == null;
                     age = (System.nanoTime() - calledNanos) / 1_000_000) {
-                String path = BackupOverview.PATH + "?max_age=" + BigDecimal.valueOf(age, 3);
+                String path =
+                        rank.path(BackupOverview.PATH) + "?max_age=" + BigDecimal.valueOf(age, 3);
                 switch (api.get(member, path, BackupOverview.class)) {
                     case ApiResult.Succeeded(var overview) -> {
                         if (overview.current()) {
@@ -112,19 +137,39 @@ record ClusterBackups(DcsSettings settings, String scope, ClusterView view, Cons
         return overview;
     }
 
-    /// Backups and proofs start by themselves, so a command waits for them instead of failing.
-    static void awaitRoutineWork(OperationClient client, PlanResult plan, NoWaitOption noWait)
+    /// Starts an operation on this repository, and returns its ID. Backups and proofs start by
+    /// themselves, so the command waits for those that hold its locks instead of failing.
+    @Nullable String run(
+            OperationClient client,
+            String kind,
+            Object parameters,
+            PlanResult plan,
+            NoWaitOption noWait)
             throws CommandException {
-        if (plan instanceof PlanResult.Planned && noWait.waits()) {
-            client.awaitOthers(ROUTINE_WORK);
+        PlanResult own = SecondOperation.locking(rank, plan);
+        if (own instanceof PlanResult.Planned planned && noWait.waits()) {
+            client.awaitOthers(
+                    Stream.of(RepositoryRank.values())
+                            .filter(
+                                    it ->
+                                            it == rank
+                                                    || planned.locks()
+                                                            .contains(
+                                                                    it.named(
+                                                                            BackupServices
+                                                                                    .BACKUP_LOCK)))
+                            .flatMap(it -> routineWork(it).stream())
+                            .collect(Collectors.toSet()));
         }
+        return client.run(rank.named(kind), parameters, own, noWait);
     }
 
     /// Runs an operation that changes nothing, and returns its notes.
     Map<String, String> preview(String kind, Object parameters, PlanResult plan)
             throws CommandException {
         try (var client = operations()) {
-            return client.runQuietly(kind, parameters, plan);
+            return client.runQuietly(
+                    rank.named(kind), parameters, SecondOperation.locking(rank, plan));
         }
     }
 
@@ -135,7 +180,7 @@ record ClusterBackups(DcsSettings settings, String scope, ClusterView view, Cons
         ApiClient api = api();
         try (var client = operations()) {
             client.awaitOthers(
-                    ROUTINE_WORK,
+                    routineWork(rank),
                     noWait.waits(),
                     other ->
                             other.steps().stream().anyMatch(it -> it.failures() > 0)
@@ -145,9 +190,9 @@ record ClusterBackups(DcsSettings settings, String scope, ClusterView view, Cons
     }
 
     private boolean isArchivingFailing(ApiClient api) {
-        Member leader = view.leaderMember();
+        Member leader = stored.leaderMember();
         return leader != null
-                && api.get(leader, ArchiverStatus.PATH, ArchiverStatus.class)
+                && api.get(leader, rank.path(ArchiverStatus.PATH), ArchiverStatus.class)
                         instanceof ApiResult.Succeeded(var status)
                 && status.problem() != null;
     }
@@ -156,8 +201,7 @@ record ClusterBackups(DcsSettings settings, String scope, ClusterView view, Cons
     void run(String kind, Object parameters, PlanResult plan, NoWaitOption noWait)
             throws CommandException {
         try (var client = operations()) {
-            awaitRoutineWork(client, plan, noWait);
-            client.run(kind, parameters, plan, noWait);
+            var _ = run(client, kind, parameters, plan, noWait);
         }
     }
 }

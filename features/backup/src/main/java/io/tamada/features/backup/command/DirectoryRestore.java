@@ -6,6 +6,7 @@ import io.tamada.command.OperatorCommand;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.scratch.MemberConfigFile;
 import io.tamada.features.backup.scratch.ScratchDirectory;
+import io.tamada.features.backup.settings.RepositoryRank;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.os.FileFailure;
 import io.tamada.platform.process.CleanEnvironment;
@@ -48,7 +49,11 @@ final class DirectoryRestore {
         return directory != null || remove || readOnly;
     }
 
-    void run(OperatorCommand command, DcsOptions store, RestoreTargetOptions target)
+    void run(
+            OperatorCommand command,
+            DcsOptions store,
+            RepositoryRank rank,
+            RestoreTargetOptions target)
             throws CommandException {
         if (directory == null) {
             throw refusal("nothing", "the directory of the temporary server");
@@ -58,7 +63,7 @@ final class DirectoryRestore {
         try {
             var scratch = new ScratchDirectory(realPath(directory.toAbsolutePath()));
             if (!remove) {
-                restore(command, store, target, scratch);
+                restore(command, store, rank, target, scratch);
             } else if (target.given() != null || readOnly) {
                 throw CommandException.invalid(
                         "--remove",
@@ -77,16 +82,17 @@ final class DirectoryRestore {
     private void restore(
             OperatorCommand command,
             DcsOptions store,
+            RepositoryRank rank,
             RestoreTargetOptions target,
             ScratchDirectory scratch)
             throws CommandException, IOException, BackupException {
         var restore =
                 new TemporaryRestore(command, LocalNode.program(store), target, scratch, readOnly);
         boolean moves = target.hasTarget() && scratch.isClaimed();
-        LocalNode node = LocalNode.open(command, store);
+        LocalNode node = LocalNode.open(command, store, rank);
         InstanceSettings member = node.member();
         Path root = scratch.root();
-        Path configFile = MemberConfigFile.of(member);
+        Path configFile = MemberConfigFile.of(member, rank);
         if (root.startsWith(realPath(member.dataDirectory()))
                 || root.startsWith(realPath(member.configFiles()))) {
             throw refusal(root, "a directory outside the member's data and configuration");

@@ -12,6 +12,7 @@ import io.tamada.features.backup.inplace.InPlaceRestoreRequest;
 import io.tamada.features.backup.inplace.InPlaceRules;
 import io.tamada.features.backup.inplace.RestorePreview;
 import io.tamada.features.backup.recovery.RecoveryChoices;
+import io.tamada.features.backup.settings.RepositoryRank;
 import io.tamada.features.operations.command.DryRunOption;
 import io.tamada.features.operations.command.NoWaitOption;
 import io.tamada.features.operations.model.PlanResult;
@@ -47,7 +48,11 @@ final class InPlaceRestore {
         return inPlace || confirmation != null || !noWait.waits() || dryRun.isGiven();
     }
 
-    void run(OperatorCommand command, DcsOptions store, RestoreTargetOptions target)
+    void run(
+            OperatorCommand command,
+            DcsOptions store,
+            RepositoryRank rank,
+            RestoreTargetOptions target)
             throws CommandException {
         if (!inPlace) {
             throw CommandException.usage(
@@ -64,7 +69,7 @@ final class InPlaceRestore {
                         target.timeline(),
                         choices.baseBackup(),
                         choices.settingsOrNull());
-        ClusterBackups backups = ClusterBackups.connect(store, null, command::print);
+        ClusterBackups backups = ClusterBackups.connect(store, null, rank, command::print);
         if (confirmation != null && !confirmation.equals(backups.scope())) {
             throw CommandException.usage(
                     "--confirm: found '%.80s', expected the name of the cluster, %s"
@@ -86,8 +91,7 @@ final class InPlaceRestore {
                 throw new CommandException(
                         1, "That is not the name of the cluster. Nothing was changed.");
             }
-            ClusterBackups.awaitRoutineWork(client, planned, noWait);
-            client.run(InPlaceRestoreOperation.KIND, request, planned, noWait);
+            var _ = backups.run(client, InPlaceRestoreOperation.KIND, request, planned, noWait);
         }
     }
 
@@ -103,7 +107,8 @@ final class InPlaceRestore {
                         + (request.timeline() == null ? "" : "&timeline=" + request.timeline())
                         + (request.baseBackup() == null
                                 ? ""
-                                : "&base_backup=" + request.baseBackup());
+                                : "&base_backup=" + request.baseBackup())
+                        + (backups.rank() == RepositoryRank.SECOND ? "&second=true" : "");
         RestorePreview preview =
                 switch (backups.api().get(member, path, RestorePreview.class)) {
                     case ApiResult.Succeeded(var response) -> response;

@@ -1,7 +1,10 @@
 package io.tamada.features.backup.command;
 
+import io.tamada.command.ApiClient;
+import io.tamada.command.ApiResult;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
+import io.tamada.command.MemberApi;
 import io.tamada.command.OperatorCommand;
 import io.tamada.command.ShellWord;
 import io.tamada.config.AgentSettings;
@@ -10,10 +13,12 @@ import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;
 import io.tamada.core.postgres.Upstream;
 import io.tamada.features.backup.catalog.WalMarker;
+import io.tamada.features.backup.report.ArchiverStatus;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.PgBackRestConfig;
 import io.tamada.features.backup.scratch.ArchivedMarker;
 import io.tamada.features.backup.scratch.MemberConfigFile;
+import io.tamada.features.backup.settings.RepositoryRank;
 import io.tamada.platform.os.Privileges;
 import io.tamada.postgres.server.Sessions;
 import io.tamada.postgres.settings.InstanceSettings;
@@ -30,7 +35,13 @@ import org.jspecify.annotations.Nullable;
 /// can be reached without etcd, the agent or a primary.
 ///
 /// @param cluster empty if etcd is unreachable.
-record LocalNode(OperatorCommand command, InstanceSettings member, ClusterView cluster) {
+/// @param secondApi asks the leader about the second repository; null if the first one is used.
+record LocalNode(
+        OperatorCommand command,
+        InstanceSettings member,
+        RepositoryRank rank,
+        ClusterView cluster,
+        @Nullable ApiClient secondApi) {
 
     /// Returns how a printed command begins, so that it works with the same configuration file.
     static String program(DcsOptions store) {
@@ -45,7 +56,8 @@ record LocalNode(OperatorCommand command, InstanceSettings member, ClusterView c
 
     /// Call this before [#dropPrivileges], because only root may be able to read the certificates
     /// for etcd.
-    static LocalNode open(OperatorCommand command, DcsOptions store) throws CommandException {
+    static LocalNode open(OperatorCommand command, DcsOptions store, RepositoryRank rank)
+            throws CommandException {
         AgentSettings agent = store.requireAgent();
         Path binaries = SettingsMapping.binDirectory(agent);
         if (binaries == null) {
@@ -53,7 +65,7 @@ record LocalNode(OperatorCommand command, InstanceSettings member, ClusterView c
                     "postgresql.bin_dir: found no PostgreSQL, expected the directory of its binaries");
         }
         InstanceSettings member = SettingsMapping.postgres(() -> agent, binaries);
-        Path configFile = MemberConfigFile.of(member);
+        Path configFile = MemberConfigFile.of(member, rank);
         if (Files.notExists(configFile)) {
             throw new CommandException(
                     1,
@@ -65,10 +77,16 @@ record LocalNode(OperatorCommand command, InstanceSettings member, ClusterView c
         }
         try {
             return new LocalNode(
-                    command, member, DcsOptions.read(store.settings(), agent.scope()).view());
+                    command,
+                    member,
+                    rank,
+                    DcsOptions.read(store.settings(), agent.scope()).view(),
+                    rank == RepositoryRank.FIRST
+                            ? null
+                            : new ApiClient(new MemberApi(store.settings())));
         } catch (CommandException failure) {
             command.warn("The command continues without etcd. " + failure.getMessage());
-            return new LocalNode(command, member, ClusterView.EMPTY);
+            return new LocalNode(command, member, rank, ClusterView.EMPTY, null);
         }
     }
 
@@ -81,7 +99,7 @@ record LocalNode(OperatorCommand command, InstanceSettings member, ClusterView c
 
     PgBackRestConfig repository() throws IOException {
         return MemberConfigFile.parse(
-                Files.readString(MemberConfigFile.of(member)),
+                Files.readString(MemberConfigFile.of(member, rank)),
                 member.scope(),
                 member.dataDirectory());
     }
@@ -118,7 +136,10 @@ record LocalNode(OperatorCommand command, InstanceSettings member, ClusterView c
         try (SqlSession primary = connect(null)) {
             if ("f".equals(primary.value("SELECT pg_catalog.pg_is_in_recovery()"))) {
                 progress.accept("Waiting for the primary to archive its latest WAL.\n");
-                return ArchivedMarker.write(primary, name, ARCHIVE_TIMEOUT);
+                return rank == RepositoryRank.FIRST
+                        ? ArchivedMarker.write(primary, name, ARCHIVE_TIMEOUT)
+                        : ArchivedMarker.writeToSecond(
+                                primary, name, ARCHIVE_TIMEOUT, this::secondArchiver);
             }
             problem = "No primary was found.";
         } catch (SqlFailure failure) {
@@ -128,5 +149,18 @@ record LocalNode(OperatorCommand command, InstanceSettings member, ClusterView c
         }
         command.warn("Only the WAL that is already archived can be used. " + problem);
         return null;
+    }
+
+    private @Nullable ArchiverStatus secondArchiver() {
+        Member leader = cluster.leaderMember();
+        return leader != null
+                        && secondApi != null
+                        && secondApi.get(
+                                        leader,
+                                        rank.path(ArchiverStatus.PATH),
+                                        ArchiverStatus.class)
+                                instanceof ApiResult.Succeeded(var status)
+                ? status
+                : null;
     }
 }

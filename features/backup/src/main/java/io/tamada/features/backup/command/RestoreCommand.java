@@ -27,6 +27,8 @@ public final class RestoreCommand extends DcsCommand {
     @Mixin private DirectoryRestore toDirectory = new DirectoryRestore();
     @Mixin private InPlaceRestore inPlace = new InPlaceRestore();
 
+    @Mixin private SecondOption second = new SecondOption();
+
     @Override
     public void run(DcsOptions store) throws CommandException {
         if (toDirectory.isRequested() == inPlace.isRequested()) {
@@ -38,9 +40,9 @@ public final class RestoreCommand extends DcsCommand {
                                             : "neither form"));
         }
         if (inPlace.isRequested()) {
-            inPlace.run(this, store, target);
+            second.run(rank -> inPlace.run(this, store, rank, target));
         } else {
-            toDirectory.run(this, store, target);
+            second.run(rank -> toDirectory.run(this, store, rank, target));
         }
     }
 }

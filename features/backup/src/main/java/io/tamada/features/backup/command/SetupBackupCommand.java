@@ -52,7 +52,8 @@ import picocli.CommandLine.Option;
             "  tamada backup setup --to /mnt/backup",
             "  tamada backup setup --to s3://backups/pg --s3-region eu-west-1 --encrypt",
             "  tamada backup setup --to s3://backups/pg --s3-key-type auto",
-            "  tamada backup setup --to azure://account/backups/pg"
+            "  tamada backup setup --to azure://account/backups/pg",
+            "  tamada backup setup --second --to s3://far-away/pg"
         })
 final class SetupBackupCommand extends BackupSubcommand {
 
@@ -125,7 +126,11 @@ final class SetupBackupCommand extends BackupSubcommand {
             throw new CommandException(1, reason);
         }
         List<MemberReadiness> members = readiness(backups);
-        List<String> obstacles = SetupRules.obstacles(members, repository, replaceCommand);
+        List<String> obstacles =
+                new ArrayList<>(SetupRules.obstacles(members, repository, replaceCommand));
+        obstacles.addAll(
+                SetupRules.obstaclesOfRank(
+                        backups.rank(), backups.stored().config(), members, repository));
         if (!obstacles.isEmpty()) {
             throw new CommandException(1, String.join("\n", obstacles));
         }
@@ -217,7 +222,10 @@ final class SetupBackupCommand extends BackupSubcommand {
         AgentSettings agent = store.requireAgent();
         try (EtcdConnection etcd = DcsOptions.open(backups.settings())) {
             return RepositoryCredentials.store(
-                    SecretStores.ofCommand(agent, etcd), secrets, backups.repository());
+                    SecretStores.ofCommand(agent, etcd),
+                    backups.rank(),
+                    secrets,
+                    backups.repository());
         } catch (SecretStoreException failure) {
             throw new CommandException(1, String.valueOf(failure.getMessage()));
         }

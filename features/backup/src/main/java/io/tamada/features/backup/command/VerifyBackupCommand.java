@@ -46,8 +46,7 @@ final class VerifyBackupCommand extends BackupSubcommand {
                 new ProofOperation.ProofRequest(
                         false, choices.baseBackup(), choices.settingsOrNull());
         try (var client = backups.operations()) {
-            ClusterBackups.awaitRoutineWork(client, plan, noWait);
-            String id = client.run(ProofOperation.KIND, request, plan, noWait);
+            String id = backups.run(client, ProofOperation.KIND, request, plan, noWait);
             if (printsDocument() && id != null) {
                 print(output.write(client.document(id), ""));
             }

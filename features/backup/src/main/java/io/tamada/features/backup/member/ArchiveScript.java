@@ -34,6 +34,9 @@ public final class ArchiveScript {
 
             """;
 
+    /// The file with the field of the [OwnerRecord] that names the region which this one follows.
+    static final String FOLLOWED_REGION = "followed-region";
+
     private ArchiveScript() {}
 
     /// @param script the file in the state directory that `archive_command` names.
@@ -91,6 +94,9 @@ public final class ArchiveScript {
                 for attempt in 1 2 3 4 5 6 7 8; do
                     run archive-get %s "$error_file.$$"
                     token=$(sed -n 's/.*"token":\\("[^"]*"\\).*/\\1/p' "$error_file.$$" 2>/dev/null)
+                    # A former primary still adds what it has left after a switch of regions.
+                    [ -e standby.signal ] && grep -qFf "$directory/%s" "$error_file.$$" 2>/dev/null &&
+                        rm -f "$error_file.$$" && return
                     rm -f "$error_file.$$"
                     if [ "$status" -gt 1 ]; then
                         # archive-get gives the cause in a warning, and nothing in its error.
@@ -143,6 +149,7 @@ public final class ArchiveScript {
                         pgBackRest.config().stanza(),
                         pgBackRest.shellCommand(),
                         OwnerRecord.FILE,
+                        FOLLOWED_REGION,
                         TokenStore.FILE,
                         ArchiveQueue.functions(processes));
     }

@@ -23,6 +23,7 @@ import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.PgBackRest;
 import io.tamada.features.backup.repository.PgBackRestProgram;
 import io.tamada.features.backup.settings.BackupSettings;
+import io.tamada.features.backup.settings.RepositoryRank;
 import io.tamada.features.backup.shared.UpgradeBackups;
 import io.tamada.features.operations.OperationsFeature;
 import io.tamada.platform.files.DurableFiles;
@@ -46,8 +47,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What the parts of the backup feature share within one agent. Any thread may use it. Tests
-/// override the methods that find pgBackRest and that query the server.
+/// What the parts of the backup feature share within one agent, for one repository. Any thread may
+/// use it. Tests override the methods that find pgBackRest and that query the server.
 public class BackupServices {
 
     /// The lock of every operation that adds backups to the repository or removes them.
@@ -75,12 +76,18 @@ public class BackupServices {
             """;
 
     private final FeatureContext context;
+    private final RepositoryRank rank;
     private final LocalRepository localRepository;
     private final CatalogCache catalogs;
     private final RepositoryOwnership ownership;
 
+    private record Projection(ClusterConfig stored, ClusterConfig projected) {}
+
+    private volatile @Nullable Projection projection;
+
     @SuppressWarnings("this-escape") // The parts only keep the reference.
-    public BackupServices(FeatureContext context) {
+    public BackupServices(FeatureContext context, RepositoryRank rank) {
+        this.rank = rank;
         this.context = context;
         this.ownership = new RepositoryOwnership(this, context.stateDirectory());
         this.localRepository = new LocalRepository(this, context);
@@ -90,6 +97,11 @@ public class BackupServices {
 
     public FeatureContext context() {
         return context;
+    }
+
+    /// Returns the repository that these services work with.
+    public RepositoryRank rank() {
+        return rank;
     }
 
     public ClusterAccess cluster() {
@@ -109,9 +121,16 @@ public class BackupServices {
         return context.server().settings();
     }
 
-    /// Returns the dynamic configuration as the HA loop has last read it.
+    /// Returns the dynamic configuration as the HA loop has last read it, projected for the
+    /// [#rank].
     public ClusterConfig clusterConfig() {
-        return context.clusterConfig();
+        ClusterConfig stored = context.clusterConfig();
+        Projection known = projection;
+        if (known == null || !known.stored().equals(stored)) {
+            known = new Projection(stored, rank.project(stored));
+            projection = known;
+        }
+        return known.projected();
     }
 
     public BackupSettings settings() {
@@ -204,7 +223,9 @@ public class BackupServices {
         try {
             return leader == null
                     ? null
-                    : cluster().members().get(leader, ArchiverStatus.PATH, ArchiverStatus.class);
+                    : cluster()
+                            .members()
+                            .get(leader, rank.path(ArchiverStatus.PATH), ArchiverStatus.class);
         } catch (UnavailableException _) {
             return null;
         }
@@ -256,7 +277,7 @@ public class BackupServices {
     }
 
     public <T> EtcdRecord<T> record(String name, Class<T> type) {
-        return record(cluster(), name, type);
+        return record(cluster(), rank.named(name), type);
     }
 
     /// Returns a small record about backups, such as the result of the latest test restore. Its key
@@ -272,7 +293,9 @@ public class BackupServices {
     public String startOperation(String kind, Object parameters, String actor)
             throws BackupException {
         try {
-            return context.features().get(OperationsFeature.class).submit(kind, parameters, actor);
+            return context.features()
+                    .get(OperationsFeature.class)
+                    .submit(rank.named(kind), parameters, actor);
         } catch (ProblemException refusal) {
             throw new BackupException(refusal.problem().detail());
         }
@@ -280,9 +303,13 @@ public class BackupServices {
 
     /// Logs an event, and adds it to the cluster's events.
     ///
-    /// @param text one line without a secret.
+    /// @param message one line without a secret.
     /// @param actor who has requested the work; empty if nobody has.
-    public void event(EventKind kind, String text, String actor) {
+    public void event(EventKind kind, String message, String actor) {
+        String text =
+                rank == RepositoryRank.FIRST
+                        ? message
+                        : "Second repository: " + rank.advice(message);
         if (kind.severity().equals("info")) {
             LOG.info("{}", text);
         } else {

@@ -1,5 +1,6 @@
 package io.tamada.features.backup.member;
 
+import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.time.Monotonic;
 import io.tamada.dcs.codec.ClusterConfigCodec;
@@ -13,6 +14,8 @@ import io.tamada.features.backup.repository.PgBackRestProgram;
 import io.tamada.features.backup.repository.Repository;
 import io.tamada.features.backup.repository.RepositoryPlacement;
 import io.tamada.features.backup.repository.RepositorySecrets;
+import io.tamada.features.backup.settings.RepositoryRank;
+import io.tamada.features.regions.shared.RegionLink;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.postgres.config.ManagedArchiveCommand;
 import java.io.IOException;
@@ -48,7 +51,7 @@ public final class LocalRepository {
 
     /// Returns the directory that holds the files of the backup feature.
     public Path directory() {
-        return context.stateDirectory().resolve("backup");
+        return services.rank().directory(context.stateDirectory());
     }
 
     /// Returns pgBackRest for the cluster's repository. If that has changed, this method first
@@ -57,6 +60,7 @@ public final class LocalRepository {
         if (repository == null) {
             throw new BackupException(NOT_CONFIGURED);
         }
+        boolean isFirst = services.rank() == RepositoryRank.FIRST;
         Path script = context.stateDirectory().resolve(ManagedArchiveCommand.SCRIPT);
         int processes =
                 ClusterConfigCodec.values(services.clusterConfig()).get(ArchiveQueue.PROCESSES);
@@ -65,7 +69,7 @@ public final class LocalRepository {
                 && archiveProcesses == processes
                 && known.config().repository().equals(repository)
                 && Files.exists(known.configFile())
-                && Files.exists(script)) {
+                && (!isFirst || Files.exists(script))) {
             return known;
         }
         FailedAttempt last = failed;
@@ -84,8 +88,10 @@ public final class LocalRepository {
         try {
             PgBackRest fresh =
                     prepare(repository, directory()).guardedBy(services.ownership()::require);
-            RestoreScript.write(context.stateDirectory(), fresh);
-            ArchiveScript.write(script, fresh, processes);
+            if (isFirst) {
+                RestoreScript.write(context.stateDirectory(), fresh);
+                ArchiveScript.write(script, fresh, processes);
+            }
             archiveProcesses = processes;
             configured = fresh;
             String misplaced = RepositoryPlacement.problem(repository, context.settings());
@@ -101,6 +107,21 @@ public final class LocalRepository {
         }
         failed = new FailedAttempt(repository, reason, context.clock().now().plus(delay));
         throw new BackupException(reason);
+    }
+
+    /// Tells the scripts which region this cluster follows. They may then read a repository that
+    /// the other region owns, and add the WAL that a former primary has left.
+    public void recordFollowedRegion() throws IOException {
+        ClusterConfig config = services.clusterConfig();
+        RegionLink link = config.standbyCluster() ? RegionLink.of(config) : null;
+        Path file = directory().resolve(ArchiveScript.FOLLOWED_REGION);
+        if (link == null || link.superseded()) {
+            Files.deleteIfExists(file);
+        } else {
+            var _ =
+                    DurableFiles.replace(
+                            file, "\"region\":\"%s\"\n".formatted(link.identityOf(link.other())));
+        }
     }
 
     /// Whether the repository for which this member is configured has a passphrase.

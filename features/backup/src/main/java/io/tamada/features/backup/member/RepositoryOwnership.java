@@ -5,13 +5,18 @@ import io.tamada.features.backup.catalog.Catalog;
 import io.tamada.features.backup.owner.OwnerRecord;
 import io.tamada.features.backup.owner.OwnerRules;
 import io.tamada.features.backup.owner.OwnerTokens;
+import io.tamada.features.backup.report.ProofResult;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.CatalogReader;
 import io.tamada.features.backup.repository.PgBackRest;
 import io.tamada.features.backup.repository.StanzaFiles;
+import io.tamada.features.backup.settings.RepositoryRank;
+import io.tamada.features.regions.shared.RegionLink;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Reads and writes the [OwnerRecord] of a repository, and collects the facts for [OwnerRules].
@@ -29,7 +34,9 @@ public final class RepositoryOwnership {
     RepositoryOwnership(BackupServices services, Path stateDirectory) {
         this.services = services;
         this.tokens = new TokenStore(services);
-        this.hasFormerScript = ArchiveScript.ignoresOwner(stateDirectory);
+        this.hasFormerScript =
+                services.rank() == RepositoryRank.FIRST
+                        && ArchiveScript.ignoresOwner(stateDirectory);
     }
 
     public TokenStore tokens() {
@@ -50,6 +57,10 @@ public final class RepositoryOwnership {
         OwnerRecord record = read(pgBackRest);
         if (isOwn(record)) {
             return null;
+        }
+        if (OwnerRules.passesTo(RegionLink.of(services.clusterConfig()), record)
+                && services.cluster().isPrimaryLeader()) {
+            return takeoverRefusal(pgBackRest);
         }
         String location = location(pgBackRest);
         OwnerTokens known = tokens.synchronize();
@@ -99,6 +110,7 @@ public final class RepositoryOwnership {
     /// @param token from [TokenStore#issue].
     public void write(PgBackRest pgBackRest, String token)
             throws BackupException, InterruptedException {
+        RegionLink link = RegionLink.of(services.clusterConfig());
         var record =
                 new OwnerRecord(
                         tokens.local().clusterId(),
@@ -111,7 +123,9 @@ public final class RepositoryOwnership {
                                                 .settings()
                                                 .postgresql()
                                                 .connectAddress()),
-                        Instant.now().truncatedTo(ChronoUnit.SECONDS).toString());
+                        Instant.now().truncatedTo(ChronoUnit.SECONDS).toString(),
+                        link == null ? "" : link.identityOf(link.name()),
+                        link == null || !link.primary().equals(link.name()) ? 0 : link.term());
         new StanzaFiles(pgBackRest.guardedBy(null)).write(OwnerRecord.FILE, record);
     }
 
@@ -122,5 +136,18 @@ public final class RepositoryOwnership {
     /// Returns the system identifier of the local server, which must be a primary.
     public String systemId() throws BackupException {
         return services.applicant(false).systemId();
+    }
+
+    /// Continues the repository with the major version that the primary runs now. The scheduler
+    /// then finds no backup of that version, and takes a full one.
+    public void adoptVersion() throws BackupException, IOException, InterruptedException {
+        PgBackRest pgBackRest = services.pgBackRest();
+        var _ =
+                services.runConnected(
+                        pgBackRest, PgBackRest.SHORT_TIMEOUT, List.of("stanza-upgrade"));
+        // The archive of the new version needs an owner before any WAL is accepted.
+        write(pgBackRest, tokens.issue(location(pgBackRest), false));
+        // The test restore has proven a backup of the other version.
+        services.record(ProofResult.RECORD, ProofResult.class).remove();
     }
 }

@@ -33,7 +33,7 @@ final class RestoreScript {
 
                         # After a takeover, the repository can have another cluster's WAL under the same names.
                         fetch %s "$2"
-                        if [ "$status" -eq 0 ] && ! grep -qsF "$(grep -o '"cluster_id":"[^"]*"' "$2")" %s; then
+                        if [ "$status" -eq 0 ] && ! grep -qFf %s "$2" 2>/dev/null && ! grep -qsF "$(grep -o '"cluster_id":"[^"]*"' "$2")" %s; then
                             status=foreign
                         elif [ "$status" -le 1 ]; then
                             fetch "$1" "$2"
@@ -52,6 +52,10 @@ final class RestoreScript {
                                         SEGMENT_TIMEOUT.toSeconds(),
                                         pgBackRest.shellCommand(),
                                         OwnerRecord.FILE,
+                                        ShellWord.of(
+                                                pgBackRest
+                                                        .workDirectory()
+                                                        .resolve(ArchiveScript.FOLLOWED_REGION)),
                                         ShellWord.of(
                                                 pgBackRest
                                                         .workDirectory()

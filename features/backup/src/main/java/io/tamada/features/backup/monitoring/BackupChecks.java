@@ -12,6 +12,7 @@ import io.tamada.features.backup.report.BackupOverview;
 import io.tamada.features.backup.report.MemberReadiness;
 import io.tamada.features.backup.repository.RepositoryPlacement;
 import io.tamada.features.backup.settings.BackupSettings;
+import io.tamada.features.backup.settings.RepositoryRank;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -78,13 +79,45 @@ public final class BackupChecks {
         members.sort(
                 Comparator.<Member, Boolean>comparing(hasFailed::test)
                         .thenComparing(member -> !member.equals(leader)));
-        findings.overview(overview(api, members), ProofSettings.of(config).interval());
+        findings.overview(
+                overview(api, members, RepositoryRank.FIRST), ProofSettings.of(config).interval());
+        checkSecond(RepositoryRank.SECOND.project(config), api, members, diagnosis);
         for (Member member : cluster.view().members()) {
             if (!hasFailed.test(member)) {
                 findings.member(
                         member.name().value(), member.equals(leader), readiness(api, member));
             }
         }
+    }
+
+    private static void checkSecond(
+            ClusterConfig config, ApiClient api, List<Member> members, Diagnosis diagnosis) {
+        RepositoryRank rank = RepositoryRank.SECOND;
+        if (BackupSettings.of(config).repository() == null) {
+            return;
+        }
+        var own = new Diagnosis();
+        new BackupFindings(own, Instant.now())
+                .overview(overview(api, members, rank), ProofSettings.of(config).interval());
+        String unconfirmed = BackupSettings.retentionProblem(config);
+        if (unconfirmed != null) {
+            own.warn(
+                    "backup retention",
+                    unconfirmed.replace("tamada.backup.", RepositoryRank.SECOND_SECTION + "."),
+                    "correct or confirm the period, or the repository fills up");
+        }
+        own.findings()
+                .forEach(
+                        it ->
+                                diagnosis.add(
+                                        new Diagnosis.DoctorFinding(
+                                                it.grade(),
+                                                it.about() + " (second)",
+                                                it.text(),
+                                                rank.advice(it.hint())
+                                                        .replace(
+                                                                "the PostgreSQL log",
+                                                                "the agent's log"))));
     }
 
     /// The node's configuration file overrides the dynamic configuration.
@@ -103,11 +136,12 @@ public final class BackupChecks {
 
     /// Returns the overview of the first member that has one. An earlier listing is not accepted,
     /// because it could lack a timeline that a failover has just begun.
-    private static @Nullable BackupOverview overview(ApiClient api, List<Member> members) {
+    private static @Nullable BackupOverview overview(
+            ApiClient api, List<Member> members, RepositoryRank rank) {
         for (Member member : members) {
             long startNanos = System.nanoTime();
             int requests = 0;
-            while (api.get(member, overviewPath(startNanos), BackupOverview.class)
+            while (api.get(member, rank.path(overviewPath(startNanos)), BackupOverview.class)
                     instanceof ApiResult.Succeeded(var overview)) {
                 if (overview.current() || ++requests == MAX_OVERVIEW_REQUESTS) {
                     return overview;

@@ -27,6 +27,10 @@ final class BackupGauges {
             @Nullable ProofResult proof,
             @Nullable Instant proofDueAt) {
 
+        boolean isRecoverable() {
+            return isReadable && catalog != null && catalog.recoverable() && !hasDiscardedWal();
+        }
+
         boolean hasDiscardedWal() {
             BackupSummary last = catalog == null ? null : catalog.lastBackup();
             return BackupFindings.hasDiscardedWal(archiver, last == null ? null : last.startedAt());
@@ -56,12 +60,7 @@ final class BackupGauges {
                 "tamada_backup_recoverable",
                 "1 if the repository is readable, a backup can be recovered to the end of the archive, and no later WAL was discarded, 0 otherwise.",
                 state,
-                it ->
-                        flag(
-                                it.isReadable()
-                                        && it.catalog() != null
-                                        && it.catalog().recoverable()
-                                        && !it.hasDiscardedWal()));
+                it -> flag(it.isRecoverable()));
         set(
                 "tamada_backup_wal_discarded",
                 "1 if unarchived WAL was discarded to protect the disk and no backup has been taken since, 0 otherwise.",
@@ -75,6 +74,25 @@ final class BackupGauges {
         catalog(state == null ? null : state.catalog());
         archiver(state == null ? null : state.archiver());
         proof(state == null ? null : state.proof());
+    }
+
+    /// @param state null unless this member is the leader of a cluster with a second repository.
+    void updateSecond(@Nullable LeaderState state) {
+        set(
+                "tamada_backup_second_healthy",
+                "1 if the second repository is recoverable, WAL is archived to it, and its last test restore has not failed, 0 otherwise.",
+                state,
+                it ->
+                        flag(
+                                it.isRecoverable()
+                                        && it.archiver() != null
+                                        && it.archiver().problem() == null
+                                        && (it.proof() == null || it.proof().succeeded())));
+        set(
+                "tamada_backup_second_due_timestamp_seconds",
+                "Time at which the next scheduled backup to the second repository is due.",
+                state == null ? null : state.catalog(),
+                it -> time(it.nextBackupAt()));
     }
 
     private void catalog(@Nullable CatalogSummary catalog) {

@@ -10,6 +10,7 @@ import io.tamada.features.backup.report.ArchiverStatus;
 import io.tamada.features.backup.report.ProofResult;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.settings.BackupSettings;
+import io.tamada.features.backup.settings.RepositoryRank;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
@@ -28,7 +29,7 @@ public final class BackupMeters {
 
     private final BackupServices services;
     private final Supplier<@Nullable ArchiverStatus> archiver;
-    private final MonitoredRecords records = new MonitoredRecords();
+    private final MonitoredRecords records;
 
     private @Nullable BackupGauges gauges;
     private boolean hasThread;
@@ -36,6 +37,7 @@ public final class BackupMeters {
     public BackupMeters(BackupServices services, Supplier<@Nullable ArchiverStatus> archiver) {
         this.services = services;
         this.archiver = archiver;
+        this.records = new MonitoredRecords(services.rank());
     }
 
     public synchronized void bind(MeterRegistry registry) {
@@ -48,14 +50,17 @@ public final class BackupMeters {
         boolean isConfigured = settings.repository() != null;
         if (isConfigured && !hasThread) {
             hasThread = true;
-            services.context().threads().repeat("metrics", POLL_INTERVAL, this::syncRecords);
+            services.context()
+                    .threads()
+                    .repeat(services.rank().named("metrics"), POLL_INTERVAL, this::syncRecords);
         }
-        Objects.requireNonNull(gauges)
-                .update(
-                        isConfigured,
-                        isConfigured && services.cluster().isPrimaryLeader()
-                                ? state(settings)
-                                : null);
+        BackupGauges.LeaderState state =
+                isConfigured && services.cluster().isPrimaryLeader() ? state(settings) : null;
+        if (services.rank() == RepositoryRank.FIRST) {
+            Objects.requireNonNull(gauges).update(isConfigured, state);
+        } else {
+            Objects.requireNonNull(gauges).updateSecond(state);
+        }
     }
 
     private BackupGauges.LeaderState state(BackupSettings settings) {

@@ -4,6 +4,7 @@ import io.tamada.core.time.Monotonic;
 import io.tamada.features.api.ClusterAccess;
 import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.report.ProofResult;
+import io.tamada.features.backup.settings.RepositoryRank;
 import io.tamada.rest.api.UnavailableException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -23,8 +24,14 @@ final class MonitoredRecords {
     /// The records in etcd. `proof` is null if there has been no proof.
     record StoredRecords(@Nullable CatalogSummary summary, @Nullable ProofResult proof) {}
 
+    private final RepositoryRank rank;
+
     private volatile @Nullable StoredRecords stored;
     private @Nullable Monotonic nextSync;
+
+    MonitoredRecords(RepositoryRank rank) {
+        this.rank = rank;
+    }
 
     /// Returns null until the records have been read in this term.
     @Nullable StoredRecords stored() {
@@ -45,11 +52,14 @@ final class MonitoredRecords {
     void sync(ClusterAccess cluster, Monotonic now, @Nullable CatalogSummary own) {
         try {
             var summaries =
-                    BackupServices.record(cluster, CatalogSummary.RECORD, CatalogSummary.class);
+                    BackupServices.record(
+                            cluster, rank.named(CatalogSummary.RECORD), CatalogSummary.class);
             StoredRecords known = stored;
             CatalogSummary summary = known == null ? summaries.find() : known.summary();
             ProofResult proof =
-                    BackupServices.record(cluster, ProofResult.RECORD, ProofResult.class).find();
+                    BackupServices.record(
+                                    cluster, rank.named(ProofResult.RECORD), ProofResult.class)
+                            .find();
             stored = new StoredRecords(summary, proof);
             CatalogSummary newest = CatalogSummary.newer(own, summary);
             if (newest != null && !newest.equals(summary)) {

@@ -7,7 +7,9 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.config.SettingTrees;
 import io.tamada.features.api.SetupExtension.ProvidedData;
+import io.tamada.features.backup.settings.RepositoryRank;
 import io.tamada.features.backup.setup.SetupRules;
+import io.tamada.features.regions.shared.RegionLink;
 import io.tamada.postgres.config.ManagedArchiveCommand;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -38,6 +40,8 @@ record OriginalConfig(
                     "tamada.virtual_ip",
                     "tamada.virtual_ip_node",
                     "standby_cluster",
+                    RegionLink.SECTION,
+                    RepositoryRank.SECOND_SECTION,
                     "slots",
                     "postgresql.recovery_conf",
                     "postgresql.parameters.archive_library");

@@ -11,8 +11,16 @@ import org.jspecify.annotations.Nullable;
 /// @param location the location under which the owner uses the repository.
 /// @param writer the name and the address of the member that has written the file, for messages.
 /// @param writtenAt when the file was written, for messages.
+/// @param region identifies the owner among two linked regions; empty if it has no other region.
+/// @param regionTerm the term of the link in which the file was written.
 public record OwnerRecord(
-        String clusterId, String token, String location, String writer, String writtenAt) {
+        String clusterId,
+        String token,
+        String location,
+        String writer,
+        String writtenAt,
+        String region,
+        int regionTerm) {
 
     public static final String FILE = "tamada-owner.json";
 
@@ -26,7 +34,9 @@ public record OwnerRecord(
                         token,
                         fields.path("location").asText(),
                         fields.path("writer").asText(),
-                        fields.path("written_at").asText())
+                        fields.path("written_at").asText(),
+                        fields.path("region").asText(),
+                        fields.path("region_term").asInt())
                 : null;
     }
 }

@@ -4,6 +4,7 @@ import io.tamada.core.wal.Lsn;
 import io.tamada.features.backup.catalog.Ancestry;
 import io.tamada.features.backup.catalog.Catalog;
 import io.tamada.features.backup.catalog.WalSegment;
+import io.tamada.features.regions.shared.RegionLink;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -111,5 +112,15 @@ public final class OwnerRules {
     private static boolean includes(Applicant cluster, WalSegment segment) {
         return !segment.end().isAfter(cluster.position())
                 && cluster.ancestry().segment(segment.number(), segment.size()).equals(segment);
+    }
+
+    /// Whether the repository passes to a region that has been promoted since the other one wrote
+    /// the record. The term only increases, so the former owner cannot take it back.
+    public static boolean passesTo(@Nullable RegionLink link, @Nullable OwnerRecord record) {
+        return link != null
+                && record != null
+                && link.primary().equals(link.name())
+                && record.region().equals(link.identityOf(link.other()))
+                && record.regionTerm() < link.term();
     }
 }

@@ -7,8 +7,10 @@ import io.tamada.core.member.MemberRole;
 import io.tamada.features.backup.create.BackupRequest;
 import io.tamada.features.backup.create.TakeBackupStep;
 import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.backup.report.ArchiverStatus;
 import io.tamada.features.backup.report.MemberReadiness;
 import io.tamada.features.backup.repository.BackupException;
+import io.tamada.features.backup.settings.RepositoryRank;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationKind;
 import io.tamada.features.operations.model.OperationParameters;
@@ -116,6 +118,12 @@ public record BackupSetupOperation(BackupServices services) implements Operation
                     new ArrayList<>(
                             SetupRules.obstacles(
                                     members, request.target(), request.replaceArchiveCommand()));
+            obstacles.addAll(
+                    SetupRules.obstaclesOfRank(
+                            services.rank(),
+                            services.context().clusterConfig(),
+                            members,
+                            request.target()));
             List<String> off = SetupRules.needRestart(members);
             if (!off.isEmpty()) {
                 obstacles.add(
@@ -144,6 +152,13 @@ public record BackupSetupOperation(BackupServices services) implements Operation
                 return StepCheck.waiting("Waiting for the new configuration.");
             }
             var _ = services.pgBackRest();
+            if (services.rank() == RepositoryRank.SECOND) {
+                // The backup needs all WAL from its start on.
+                ArchiverStatus archiver = services.archiverOf(services.cluster().self());
+                if (archiver == null || archiver.archivedLsn() == null) {
+                    return StepCheck.waiting("Waiting for the primary to begin archiving.");
+                }
+            }
             for (MemberReadiness member : readiness(services)) {
                 if (member.problem() == null
                         && !member.archiveCommand().equals(MemberReadiness.MANAGED_COMMAND)) {

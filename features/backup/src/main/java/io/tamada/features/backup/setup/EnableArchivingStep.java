@@ -7,6 +7,7 @@ import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.member.DynamicConfigEditor;
 import io.tamada.features.backup.member.RepositoryOwnership;
 import io.tamada.features.backup.repository.BackupException;
+import io.tamada.features.backup.settings.RepositoryRank;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.StepAction;
@@ -68,9 +69,14 @@ record EnableArchivingStep(BackupServices services) implements StepAction {
 
     private ObjectNode wanted(DurableOperation operation)
             throws BackupException, UnavailableException {
-        return SetupRules.allSettings(
-                CandidateRepository.of(operation),
-                editor().values(List.of(SetupRules.ARCHIVE_MODE, SetupRules.ARCHIVE_TIMEOUT)));
+        return services.rank() == RepositoryRank.SECOND
+                ? SetupRules.secondSettings(CandidateRepository.of(operation))
+                : SetupRules.allSettings(
+                        CandidateRepository.of(operation),
+                        editor().values(
+                                        List.of(
+                                                SetupRules.ARCHIVE_MODE,
+                                                SetupRules.ARCHIVE_TIMEOUT)));
     }
 
     private @Nullable JsonNode previous(DurableOperation operation) throws UnavailableException {

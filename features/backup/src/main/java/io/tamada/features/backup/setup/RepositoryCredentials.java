@@ -4,6 +4,7 @@ import io.tamada.dcs.secret.SecretStore;
 import io.tamada.dcs.secret.SecretStoreException;
 import io.tamada.features.backup.repository.Repository;
 import io.tamada.features.backup.repository.RepositorySecrets;
+import io.tamada.features.backup.settings.RepositoryRank;
 import org.jspecify.annotations.Nullable;
 
 /// Puts the secrets of a repository into the secret store.
@@ -17,10 +18,20 @@ public final class RepositoryCredentials {
     public static String store(
             SecretStore store, RepositorySecrets secrets, @Nullable Repository inUse)
             throws SecretStoreException {
-        String name = RepositorySecrets.newName();
+        return store(store, RepositoryRank.FIRST, secrets, inUse);
+    }
+
+    /// Leaves the entries of the other repository alone.
+    public static String store(
+            SecretStore store,
+            RepositoryRank rank,
+            RepositorySecrets secrets,
+            @Nullable Repository inUse)
+            throws SecretStoreException {
+        String name = rank.named(RepositorySecrets.newName());
         store.removeIf(
                 other ->
-                        other.startsWith(RepositorySecrets.NAME_PREFIX)
+                        other.startsWith(rank.named(RepositorySecrets.NAME_PREFIX))
                                 && (inUse == null || !other.equals(inUse.credentials())));
         store.put(name, secrets.encode());
         return name;

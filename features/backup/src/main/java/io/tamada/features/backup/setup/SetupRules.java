@@ -2,16 +2,20 @@ package io.tamada.features.backup.setup;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.features.backup.report.MemberReadiness;
 import io.tamada.features.backup.repository.Repository;
 import io.tamada.features.backup.settings.BackupSettings;
+import io.tamada.features.backup.settings.RepositoryRank;
 import io.tamada.platform.settings.SettingDefinition;
 import io.tamada.postgres.config.ManagedArchiveCommand;
 import io.tamada.rest.api.ApiJson;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Decides whether the members allow backups to be set up, and which settings that requires.
@@ -72,6 +76,37 @@ public final class SetupRules {
         return values.put(
                 ARCHIVE_COMMAND,
                 repository == null ? ManagedArchiveCommand.NONE : ManagedArchiveCommand.ARCHIVE);
+    }
+
+    /// Returns the settings that make the cluster use a second repository.
+    ///
+    /// @param repository null to stop using it.
+    public static ObjectNode secondSettings(@Nullable Repository repository) {
+        ObjectNode values = ApiJson.MAPPER.createObjectNode();
+        ObjectNode first = repositorySettings(repository);
+        first.remove(List.of(ARCHIVE_COMMAND, InitialBackupSettings.AUTOMATIC_SETUP.key()));
+        first.forEachEntry((key, value) -> values.set(RepositoryRank.SECOND.key(key), value));
+        return values;
+    }
+
+    /// Returns what prevents the setup of this repository besides the [#obstacles].
+    ///
+    /// @param config not projected.
+    public static List<String> obstaclesOfRank(
+            RepositoryRank rank,
+            @Nullable ClusterConfig config,
+            List<MemberReadiness> members,
+            Repository repository) {
+        List<String> earlier =
+                names(members, it -> it.problem() == null && it.pgbackrestMinor() == null);
+        return Stream.of(
+                        rank.conflict(config, repository.location()),
+                        rank == RepositoryRank.FIRST || earlier.isEmpty()
+                                ? null
+                                : "A release of Tamada without a second repository runs on %s. Upgrade it."
+                                        .formatted(String.join(", ", earlier)))
+                .filter(Objects::nonNull)
+                .toList();
     }
 
     /// Returns [#repositorySettings], and the parameters for archiving that are not set yet.

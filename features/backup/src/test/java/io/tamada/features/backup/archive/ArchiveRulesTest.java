@@ -174,4 +174,16 @@ class ArchiveRulesTest {
         }
         return new Catalog("1", 15, backups, index, Map.of(), SIZE, WalTimes.NONE, "", List.of());
     }
+
+    @Test
+    void theWalOfTheSecondRepositoryIsGivenUpBeforeThatOfTheFirst() {
+        long gigabyte = 1L << 30;
+        assertThat(ArchiveRules.whyGiveUpSecond(4 * gigabyte, 0, 5 * gigabyte)).isNull();
+        assertThat(ArchiveRules.whyGiveUpSecond(4 * gigabyte, 0, 3 * gigabyte))
+                .contains("are free");
+        assertThat(ArchiveRules.whyGiveUp(4 * gigabyte, 0, 3 * gigabyte, true)).isNull();
+        assertThat(ArchiveRules.whyGiveUpSecond(2 * gigabyte, gigabyte, 9 * gigabyte))
+                .contains("max_unarchived_wal");
+        assertThat(ArchiveRules.whyGiveUpSecond(32L << 20, 1, 0)).isNull();
+    }
 }

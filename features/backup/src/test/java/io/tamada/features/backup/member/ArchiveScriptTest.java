@@ -76,7 +76,9 @@ class ArchiveScriptTest {
 
     private static void nameOwner(String token) throws Exception {
         new StanzaFiles(pgBackRest)
-                .write(OwnerRecord.FILE, new OwnerRecord("a", token, "here", "db1", "today"));
+                .write(
+                        OwnerRecord.FILE,
+                        new OwnerRecord("a", token, "here", "db1", "today", "", 0));
     }
 
     @Test
@@ -110,9 +112,23 @@ class ArchiveScriptTest {
             new StanzaFiles(pgBackRest)
                     .write(
                             OwnerRecord.FILE,
-                            new OwnerRecord("b", "000000000001-b", "here", "db9", "today"));
+                            new OwnerRecord(
+                                    "b", "000000000001-b", "here", "db9", "today", "link/east", 1));
             assertThat(run(fetch)).isEqualTo(1);
             assertThat(fetched).doesNotExist();
+
+            Path followed = pgBackRest.workDirectory().resolve(ArchiveScript.FOLLOWED_REGION);
+            Files.writeString(followed, "\"region\":\"link/north\"\n");
+            assertThat(run(fetch)).isEqualTo(1);
+            Files.writeString(followed, "\"region\":\"link/east\"\n");
+            assertThat(run(fetch)).as("the repository of the followed region").isZero();
+            Files.writeString(pgBackRest.workDirectory().resolve("archive-error"), "");
+            assertThat(archive(name, REAL)).as("as a primary").isEqualTo(1);
+            Path signal = Files.createFile(data.resolve("standby.signal"));
+            assertThat(archive(name, REAL)).as("as a demoted primary").isZero();
+            for (Path file : List.of(signal, followed, fetched)) {
+                Files.delete(file);
+            }
 
             // A member that was down does not know the latest token yet.
             nameOwner("000000000009-later");

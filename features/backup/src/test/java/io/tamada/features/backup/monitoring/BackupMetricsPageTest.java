@@ -59,6 +59,7 @@ class BackupMetricsPageTest {
     void theSectionIsUpToDate() throws IOException {
         gauges.update(true, HEALTHY);
 
+        gauges.updateSecond(HEALTHY);
         MetricsPage.check("features/backup", registry.scrape());
     }
 
@@ -116,5 +117,19 @@ class BackupMetricsPageTest {
                 .contains("wal_discarded 1", "recoverable 0");
         assertThat(series(true, new LeaderState(true, CATALOG, archiver(at(490)), null, null)))
                 .contains("wal_discarded 0", "recoverable 1");
+    }
+
+    @Test
+    void theSecondRepositoryIsHealthyUnlessAnyPartOfItFails() {
+        gauges.updateSecond(new LeaderState(true, CATALOG, archiver(null), null, null));
+        assertThat(series(true, null)).contains("second_healthy 1");
+        for (LeaderState state :
+                List.of(
+                        HEALTHY,
+                        new LeaderState(false, CATALOG, archiver(null), null, null),
+                        new LeaderState(true, CATALOG, null, null, null))) {
+            gauges.updateSecond(state);
+            assertThat(series(true, null)).contains("second_healthy 0");
+        }
     }
 }

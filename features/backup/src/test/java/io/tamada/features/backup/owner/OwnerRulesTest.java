@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.features.backup.catalog.Ancestry;
 import io.tamada.features.backup.catalog.Catalog;
 import io.tamada.features.backup.catalog.CatalogSketch;
+import io.tamada.features.regions.shared.RegionLink;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -82,7 +83,8 @@ class OwnerRulesTest {
     }
 
     private static OwnerRecord record(OwnerTokens tokens) {
-        return new OwnerRecord(tokens.clusterId(), tokens.at("/r").getLast(), "/r", "db1", "today");
+        return new OwnerRecord(
+                tokens.clusterId(), tokens.at("/r").getLast(), "/r", "db1", "today", "", 0);
     }
 
     @Test
@@ -127,5 +129,23 @@ class OwnerRulesTest {
     @CsvSource({"''", "[]", "'{\"token\":\"1\"}'", "'{\"token\"'"})
     void aDamagedRecordNamesNoOwner(String text) {
         assertThat(OwnerRecord.parse(text)).isNull();
+    }
+
+    @Test
+    void aRepositoryPassesOnlyToTheRegionThatWasPromotedLater() {
+        var west = new RegionLink("link", "west", "east", List.of(), 3, "west", "", false);
+        assertThat(OwnerRules.passesTo(west, ofRegion("link/east", 2))).isTrue();
+        assertThat(OwnerRules.passesTo(west, ofRegion("link/east", 3))).isFalse();
+        assertThat(OwnerRules.passesTo(west.withPrimary("east"), ofRegion("link/east", 2)))
+                .isFalse();
+        assertThat(OwnerRules.passesTo(west, ofRegion("link/west", 2)))
+                .as("a clone of west")
+                .isFalse();
+        assertThat(OwnerRules.passesTo(west, ofRegion("other/east", 2))).isFalse();
+        assertThat(OwnerRules.passesTo(west, ofRegion("", 0))).isFalse();
+    }
+
+    private static OwnerRecord ofRegion(String region, int term) {
+        return new OwnerRecord("a", "000000000001-a", "/r", "db1", "today", region, term);
     }
 }

@@ -14,10 +14,6 @@ import java.io.IOException;
 /// permanent slot, so every member of the source keeps it, and it survives a failover.
 public final class SourceSlot {
 
-    /// An idle slot is dropped when it retains more WAL than the disk has free space. Unlike a
-    /// fixed size, this limit suits every disk, and affects no slot until the disk is in danger.
-    public static final String DEFAULT_BUDGET = "50%";
-
     private SourceSlot() {}
 
     public static boolean isConfigured(ClusterConfig source, String slot) {
@@ -28,20 +24,10 @@ public final class SourceSlot {
     public static ObjectNode addition(ClusterConfig source, String slot) {
         ObjectNode patch = ApiJson.MAPPER.createObjectNode();
         patch.putObject(section(source)).putObject(slot).put("type", "physical");
-        if (!limitsWal(source)) {
-            patch.putObject("tamada").put("slot_wal_budget", DEFAULT_BUDGET);
+        if (!source.limitsSlotWal()) {
+            patch.putObject("tamada").put("slot_wal_budget", SlotSettings.FOLLOWER_BUDGET);
         }
         return patch;
-    }
-
-    private static boolean limitsWal(ClusterConfig source) {
-        SlotSettings.WalBudget budget = source.slots().budget();
-        return budget.bytes() != null
-                || budget.percent() != null
-                || !source.postgres()
-                        .parameters()
-                        .getOrDefault("max_slot_wal_keep_size", "-1")
-                        .startsWith("-");
     }
 
     /// Only one of the two names takes effect.

@@ -2,6 +2,7 @@ package io.tamada.features.clusters.lifecycle;
 
 import io.tamada.config.AgentSettings;
 import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.core.cluster.SlotSettings;
 import io.tamada.dcs.secret.SecretStoreException;
 import io.tamada.features.api.SecretStores;
 import io.tamada.features.clusters.host.HostMachine;
@@ -45,7 +46,7 @@ record SlotReservationStep(HostMachine host, LocalClusters local) implements Ste
                                     name,
                                     SourceSlot.addition(config, slotOf(operation)).has("tamada")
                                             ? " To keep idle slots from filling its disk, tamada.slot_wal_budget is set to %s."
-                                                    .formatted(SourceSlot.DEFAULT_BUDGET)
+                                                    .formatted(SlotSettings.FOLLOWER_BUDGET)
                                             : ""));
         } else if (!source.finds(
                 source.leader(),

@@ -2,6 +2,7 @@ package io.tamada.features.clusters.shared;
 
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.RemoteSource;
+import io.tamada.features.regions.shared.RegionLink;
 import org.jspecify.annotations.Nullable;
 
 /// Names the permanent replication slots from which followers stream. A follower has the CA and the
@@ -24,11 +25,12 @@ public final class FollowerSlots {
     }
 
     /// Returns why the cluster cannot make a change alone, or null if it has no follower, is not
-    /// a follower, and takes no part in a changeover.
+    /// a follower, has no other region, and takes no part in a changeover.
     ///
     /// @param change a verb phrase, such as `rotate its secret`.
     public static @Nullable String obstacle(@Nullable ClusterConfig config, String change) {
         String reason = config == null ? null : whyTied(config);
+        reason = reason == null ? RegionLink.whyTied(config) : reason;
         return reason == null
                 ? null
                 : "The cluster cannot %s while it %s.".formatted(change, reason);

@@ -156,6 +156,8 @@ class EventsPageTest {
                     "A change of the topology has failed or was cancelled, and its steps have been undone.";
             case IMPORT_AT_RISK ->
                     "An [import](../how-to/import.md) needs attention: its slot retains much WAL on the source, the source is unreachable, or the schema of the source has changed.";
+            case REGION_CHANGED ->
+                    "The cluster has been linked with [another region](../how-to/second-region.md), or has changed its role. The event says whether it accepts writes.";
             case IMPORT_FAILED -> "An import has failed. The event gives the reason.";
             case CLUSTER_DESTROYED ->
                     "A dedicated cluster has been destroyed. The event says where its backups are kept, and until when.";

@@ -7,6 +7,7 @@ import io.micronaut.http.annotation.Get;
 import io.micronaut.http.annotation.Post;
 import io.micronaut.http.annotation.Status;
 import io.tamada.command.JoinToken;
+import io.tamada.features.api.JoinTokenStore;
 import io.tamada.features.api.RunningFeatures;
 import io.tamada.features.topology.change.JoinTokens;
 import io.tamada.features.topology.change.LeaveStep;
@@ -76,8 +77,7 @@ final class TopologyNodeController {
                 new JoinTokens(features.get(TopologyFeature.class).site()).redeem(request);
         if (response == null) {
             LOG.warn("{} was refused: the join token is not valid", caller);
-            throw new ProblemException(
-                    403, "invalid_token", "The token is unknown, has been used, or has expired.");
+            throw JoinTokenStore.refusal();
         }
         LOG.info(
                 "{} has used the join token of {}",

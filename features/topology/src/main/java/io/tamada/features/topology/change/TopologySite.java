@@ -22,7 +22,6 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.ServiceLoader;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -94,10 +93,7 @@ public class TopologySite {
         Path file = context.configFile();
         return file == null
                 ? null
-                : ServiceLoader.load(JoinCommandSource.class)
-                        .findFirst()
-                        .map(source -> source.describe(context.settings(), file))
-                        .orElse(null);
+                : JoinCommandSource.installed().describe(context.settings(), file);
     }
 
     /// Returns null if no member of etcd reports its version.

@@ -1,0 +1,27 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.tamada</groupId>
+    <artifactId>tamada-features</artifactId>
+    <version>${revision}</version>
+  </parent>
+  <artifactId>tamada-regions</artifactId>
+  <name>Tamada :: regions</name>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.tamada</groupId>
+      <artifactId>tamada-operations</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.tamada</groupId>
+      <artifactId>tamada-operations</artifactId>
+    </dependency>
+  </dependencies>
+</project>

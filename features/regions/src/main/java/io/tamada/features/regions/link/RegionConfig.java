@@ -1,0 +1,214 @@
+package io.tamada.features.regions.link;
+
+import com.fasterxml.jackson.core.JsonPointer;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.core.cluster.RemoteSource;
+import io.tamada.core.cluster.SlotSettings;
+import io.tamada.dcs.codec.ClusterConfigCodec;
+import io.tamada.dcs.kv.Bytes;
+import io.tamada.features.regions.shared.RegionLink;
+import io.tamada.features.regions.shared.RegionRole;
+import io.tamada.postgres.config.ManagedArchiveCommand;
+import io.tamada.rest.api.ApiJson;
+import io.tamada.rest.api.ProblemException;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Reads and changes the parts of a dynamic configuration that concern the other region.
+///
+/// @param json is changed in place.
+public record RegionConfig(ObjectNode json) {
+
+    private static final String SLOT = RemoteSource.REGION_SLOT;
+
+    private static final String STANDBY = "standby_cluster";
+    private static final String RESTORE_COMMAND = "restore_command";
+
+    /// A repository that hangs delays streaming and a promotion, so the timeout is short.
+    /// PostgreSQL would shut down if the script were missing.
+    private static final String FETCH =
+            "test -x \"$PWD.tamada\"/%1$s && timeout 10 \"$PWD.tamada\"/%1$s %%f \"%%p\""
+                    .formatted(ManagedArchiveCommand.RESTORE_SCRIPT);
+
+    /// The standby region keeps copying these settings, because the data and its clients need them.
+    public static final List<String> SHARED =
+            List.of(
+                    "postgresql",
+                    "tamada.backup",
+                    "tamada.databases",
+                    "tamada.pooling",
+                    "tamada.tuning");
+
+    /// These settings describe the machines or the present state of one region.
+    private static final List<String> OF_ONE_REGION =
+            List.of(
+                    "pause",
+                    "slots",
+                    "permanent_slots",
+                    "tamada.pause_reason",
+                    "tamada.pause_until",
+                    "tamada.virtual_ip",
+                    "tamada.virtual_ip_node",
+                    "tamada.client_address",
+                    "tamada.client_read_address",
+                    "tamada.sites",
+                    "tamada.failback",
+                    "tamada.topology");
+
+    public static RegionConfig parse(String text) {
+        return new RegionConfig(
+                ApiJson.parse(text) instanceof ObjectNode json
+                        ? json
+                        : ApiJson.MAPPER.createObjectNode());
+    }
+
+    private ClusterConfig decoded() {
+        return Objects.requireNonNull(
+                ClusterConfigCodec.decode(Bytes.utf8(json.toString()), _ -> {}));
+    }
+
+    public @Nullable RegionLink link() {
+        return RegionLink.of(ClusterConfig.DEFAULTS.withJson(json.toString()));
+    }
+
+    /// @throws ProblemException if the cluster has no other region.
+    public RegionLink requireLink() {
+        RegionLink link = link();
+        if (link == null) {
+            throw new ProblemException(
+                    409, "no_other_region", "The cluster is not linked with another region.");
+        }
+        return link;
+    }
+
+    /// Also gives the primary region its permanent slot. A region that is stepping down keeps the
+    /// slot, because the other one may still need the last WAL.
+    public void setLink(RegionLink link) {
+        set(
+                slotSection() + "." + SLOT,
+                link.primary().equals(link.name())
+                        ? ApiJson.MAPPER.createObjectNode().put("type", "physical")
+                        : MissingNode.getInstance());
+        ObjectNode section = ApiJson.MAPPER.valueToTree(link);
+        if (link.handover().isEmpty()) {
+            section.remove("handover");
+        }
+        set(RegionLink.SECTION, section);
+    }
+
+    public boolean isReadOnly() {
+        return decoded().standbyCluster();
+    }
+
+    public RegionRole role() {
+        return requireLink().role(isReadOnly());
+    }
+
+    public boolean hasRepository() {
+        return at("tamada.backup.repository").isTextual();
+    }
+
+    public void acceptWrites() {
+        json.remove(STANDBY);
+    }
+
+    /// Makes the cluster read-only, without any source of WAL.
+    public void detach() {
+        json.putObject(STANDBY).put(RESTORE_COMMAND, RemoteSource.NO_ARCHIVE);
+    }
+
+    public void streamFrom(String host, int port) {
+        ObjectNode section = json.withObjectProperty(STANDBY);
+        section.put("host", host).put("port", port).put("primary_slot_name", SLOT);
+        if (!usesRepository()) {
+            section.remove(RESTORE_COMMAND);
+        }
+    }
+
+    public boolean hasUpstream() {
+        return json.path(STANDBY).has("host");
+    }
+
+    public boolean usesRepository() {
+        return json.path(STANDBY).path(RESTORE_COMMAND).asText().equals(FETCH);
+    }
+
+    /// Lets a standby cluster also restore WAL from the backup repository.
+    public void useRepository() {
+        json.withObjectProperty(STANDBY).put(RESTORE_COMMAND, FETCH);
+    }
+
+    public void useOnlyStreaming() {
+        if (hasUpstream()) {
+            json.withObjectProperty(STANDBY).remove(RESTORE_COMMAND);
+        }
+    }
+
+    /// Limits the WAL that the slot retains, unless the cluster has a limit.
+    void limitSlot() {
+        if (!decoded().limitsSlotWal()) {
+            set("tamada.slot_wal_budget", TextNode.valueOf(SlotSettings.FOLLOWER_BUDGET));
+        }
+    }
+
+    void removeLink() {
+        set(RegionLink.SECTION, MissingNode.getInstance());
+        set(slotSection() + "." + SLOT, MissingNode.getInstance());
+    }
+
+    /// Only one of the two names takes effect.
+    private String slotSection() {
+        return json.has("permanent_slots") && !json.has("slots") ? "permanent_slots" : "slots";
+    }
+
+    /// Returns a configuration that has only the [#SHARED] settings.
+    public RegionConfig shared() {
+        RegionConfig part = parse("{}");
+        part.copyShared(this);
+        return part;
+    }
+
+    void copyShared(RegionConfig source) {
+        SHARED.forEach(key -> set(key, source.at(key)));
+    }
+
+    /// Returns the names of the entries of the secret store that the repositories need.
+    List<String> credentials() {
+        return at("tamada.backup").findValuesAsText("credentials");
+    }
+
+    /// Returns the first configuration of the other region.
+    RegionConfig forStandby(List<String> addresses, String host, int port) {
+        RegionLink link = requireLink();
+        var copy = new RegionConfig(json.deepCopy());
+        OF_ONE_REGION.forEach(key -> copy.set(key, MissingNode.getInstance()));
+        copy.setLink(
+                link.with().name(link.other()).other(link.name()).addresses(addresses).build());
+
+        copy.streamFrom(host, port);
+        return copy;
+    }
+
+    private JsonNode at(String key) {
+        return json.at(pointer(key));
+    }
+
+    private void set(String key, JsonNode value) {
+        JsonPointer path = pointer(key);
+        String name = path.last().getMatchingProperty();
+        if (!value.isMissingNode()) {
+            json.withObject(path.head()).set(name, value.deepCopy());
+        } else if (json.at(path.head()) instanceof ObjectNode section) {
+            section.remove(name);
+        }
+    }
+
+    private static JsonPointer pointer(String key) {
+        return JsonPointer.compile("/" + key.replace('.', '/'));
+    }
+}
