@@ -32,8 +32,10 @@ class MonitoringTest {
     private static final String SECRET = "whsec_b25seS1mb3ItdGhpcy10ZXN0LTAxMjM0";
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /// This cluster has no backup repository. `BackupMonitoringTest` checks these metrics.
-    private static final Pattern NEEDS_REPOSITORY = Pattern.compile("tamada_backup_(?!configured)");
+    /// This cluster has no backup repository and no other region. `BackupMonitoringTest`,
+    /// `SecondRepositoryTest` and `RegionTest` check these metrics.
+    private static final Pattern NEEDS_REPOSITORY =
+            Pattern.compile("tamada_(region_|backup_(?!configured))");
 
     /// What promtool dislikes, and why it stays.
     private static final Map<String, String> EXCUSED =

@@ -101,6 +101,9 @@ class RegionTest {
                         + repository);
         lab.await("the repository", () -> lab.tamada(4, "backup status").contains("(encrypted)"));
 
+        assertThat(lab.get(lab.primary(), "metrics"))
+                .contains("tamada_region_streaming{", "tamada_region_lag_bytes{");
+
         String east = lab.tamada(1, "db url shop --for psycopg");
         assertThat(lab.tamada(4, "db psql shop -- -XAtc 'SELECT count(*) FROM sale'"))
                 .isEqualTo("0");

@@ -23,7 +23,8 @@ class BackupMonitoringTest {
 
     @RegisterExtension static final Clusters CLUSTERS = new Clusters();
 
-    private static final Pattern METRIC = Pattern.compile("tamada_backup_\\w+");
+    /// `SecondRepositoryTest` checks the metrics of the second repository.
+    private static final Pattern METRIC = Pattern.compile("tamada_backup_(?!second_)\\w+");
 
     @Test
     void aNewLeaderReportsTheLastBackupOfARepositoryThatHasDisappeared() throws IOException {

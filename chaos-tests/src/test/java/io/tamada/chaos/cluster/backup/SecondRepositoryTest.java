@@ -12,6 +12,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.Set;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -33,6 +35,9 @@ class SecondRepositoryTest {
         backups.withS3().succeed("backup", "setup", "--second", "--to", second.toString());
         Sql.execute(backups.primary().postgresPort(), "CREATE TABLE items AS SELECT 1 id");
 
+        awaitMetric(backups, "healthy\\{.*} 1");
+        awaitMetric(backups, "due_timestamp_seconds");
+
         // The new primary must add the segment that its predecessor could not archive.
         Files.setPosixFilePermissions(second, Set.of());
         addSegments(backups, 1);
@@ -41,6 +46,7 @@ class SecondRepositoryTest {
         assertThat(backups.run("doctor").output())
                 .containsPattern("FAIL +WAL archive \\(second\\)")
                 .containsPattern("OK +WAL archive:");
+        awaitMetric(backups, "healthy\\{.*} 0");
         Files.setPosixFilePermissions(second, PosixFilePermissions.fromString("rwx------"));
 
         backups.s3().close();
@@ -107,6 +113,18 @@ class SecondRepositoryTest {
                                 .has("discarded_at"))
                 .isFalse();
         Files.setPosixFilePermissions(second, PosixFilePermissions.fromString("rwx------"));
+    }
+
+    private static void awaitMetric(BackedUpCluster backups, String pattern) {
+        Supplier<String> scrape = () -> backups.primary().rest("/metrics").body();
+        Await.until(
+                pattern,
+                BackedUpCluster.TIMEOUT,
+                () ->
+                        Pattern.compile("(?m)^tamada_backup_second_" + pattern)
+                                .matcher(scrape.get())
+                                .find(),
+                scrape);
     }
 
     private static void addSegments(BackedUpCluster backups, int count) throws SQLException {

@@ -81,7 +81,8 @@ public class BackupServices {
     private final CatalogCache catalogs;
     private final RepositoryOwnership ownership;
 
-    private record Projection(ClusterConfig stored, ClusterConfig projected) {}
+    private record Projection(
+            ClusterConfig stored, ClusterConfig projected, BackupSettings settings) {}
 
     private volatile @Nullable Projection projection;
 
@@ -124,17 +125,23 @@ public class BackupServices {
     /// Returns the dynamic configuration as the HA loop has last read it, projected for the
     /// [#rank].
     public ClusterConfig clusterConfig() {
+        return projection().projected();
+    }
+
+    /// A large configuration is parsed only when it has changed.
+    private Projection projection() {
         ClusterConfig stored = context.clusterConfig();
         Projection known = projection;
         if (known == null || !known.stored().equals(stored)) {
-            known = new Projection(stored, rank.project(stored));
+            ClusterConfig projected = rank.project(stored);
+            known = new Projection(stored, projected, BackupSettings.of(projected));
             projection = known;
         }
-        return known.projected();
+        return known;
     }
 
     public BackupSettings settings() {
-        return BackupSettings.of(clusterConfig());
+        return projection().settings();
     }
 
     /// Returns the status of the local server as the HA loop has last read it, or null.
