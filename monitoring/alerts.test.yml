@@ -393,6 +393,38 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'tamada_backup_second_healthy{scope="s",name="a"}', values: 0+0x30}
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: SecondRepositoryFailing
+        exp_alerts:
+          - exp_labels: {severity: warning, scope: s}
+            exp_annotations:
+              summary: The second backup repository of s is not up to date
+              runbook_url: monitoring/runbooks/SecondRepositoryFailing.md
+  - interval: 1m
+    input_series:
+      - {series: 'tamada_backup_second_healthy{scope="s",name="a"}', values: 1+0x25 0+0x5}
+    alert_rule_test: [{eval_time: 30m, alertname: SecondRepositoryFailing, exp_alerts: []}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'tamada_region_streaming{scope="s",name="a"}', values: 0+0x30}
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RegionNotStreaming
+        exp_alerts:
+          - exp_labels: {severity: warning, scope: s}
+            exp_annotations:
+              summary: The standby region of s is not keeping up
+              runbook_url: monitoring/runbooks/RegionNotStreaming.md
+  - interval: 1m
+    input_series:
+      - {series: 'tamada_region_streaming{scope="s",name="a"}', values: 1+0x25 0+0x5}
+    alert_rule_test: [{eval_time: 30m, alertname: RegionNotStreaming, exp_alerts: []}]
+
+  - interval: 1m
+    input_series:
       - {series: 'tamada_backup_recoverable{scope="s",name="a"}', values: 0+0x26 stale}
       - {series: 'tamada_backup_recoverable{scope="s",name="b"}', values: _x29 0+0x20}
       - {series: 'tamada_backup_repository_readable{scope="s",name="a"}', values: 1+0x26 stale}
@@ -794,35 +826,3 @@ tests:
     input_series:
       - {series: 'tamada_postgres_binaries_replaced{scope="s",name="a"}', values: 1x50 0x50}
     alert_rule_test: [{eval_time: 65m, alertname: BinariesReplaced, exp_alerts: []}]
-
-  - interval: 1m
-    input_series:
-      - {series: 'tamada_backup_second_healthy{scope="s",name="a"}', values: 0+0x30}
-    alert_rule_test:
-      - eval_time: 30m
-        alertname: SecondRepositoryFailing
-        exp_alerts:
-          - exp_labels: {severity: warning, scope: s}
-            exp_annotations:
-              summary: The second backup repository of s is not up to date
-              runbook_url: monitoring/runbooks/SecondRepositoryFailing.md
-  - interval: 1m
-    input_series:
-      - {series: 'tamada_backup_second_healthy{scope="s",name="a"}', values: 1+0x25 0+0x5}
-    alert_rule_test: [{eval_time: 30m, alertname: SecondRepositoryFailing, exp_alerts: []}]
-
-  - interval: 1m
-    input_series:
-      - {series: 'tamada_region_streaming{scope="s",name="a"}', values: 0+0x30}
-    alert_rule_test:
-      - eval_time: 30m
-        alertname: RegionNotStreaming
-        exp_alerts:
-          - exp_labels: {severity: warning, scope: s}
-            exp_annotations:
-              summary: The standby region of s is not keeping up
-              runbook_url: monitoring/runbooks/RegionNotStreaming.md
-  - interval: 1m
-    input_series:
-      - {series: 'tamada_region_streaming{scope="s",name="a"}', values: 1+0x25 0+0x5}
-    alert_rule_test: [{eval_time: 30m, alertname: RegionNotStreaming, exp_alerts: []}]
