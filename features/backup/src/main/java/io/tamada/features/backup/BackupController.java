@@ -7,7 +7,7 @@ import io.tamada.features.api.RunningFeatures;
 import io.tamada.features.backup.report.ArchiverStatus;
 import io.tamada.features.backup.report.BackupOverview;
 import io.tamada.features.backup.report.MemberReadiness;
-import io.tamada.features.backup.settings.RepositoryRank;
+import io.tamada.features.backup.settings.RepositoryNumber;
 import io.tamada.rest.api.AccessLevel;
 import io.tamada.rest.api.ProblemException;
 import io.tamada.rest.api.RequiresAccess;
@@ -35,7 +35,7 @@ final class BackupController {
     @Get
     BackupOverview getBackups(@QueryValue("max_age") @Nullable String maxAge)
             throws UnavailableException, InterruptedException {
-        return overview(RepositoryRank.FIRST, maxAge);
+        return overview(RepositoryNumber.FIRST, maxAge);
     }
 
     /// Returns the same as `/v1/backups`, for the second repository.
@@ -45,35 +45,37 @@ final class BackupController {
     @Get("/second")
     BackupOverview getSecondBackups(@QueryValue("max_age") @Nullable String maxAge)
             throws UnavailableException, InterruptedException {
-        return overview(RepositoryRank.SECOND, maxAge);
+        return overview(RepositoryNumber.SECOND, maxAge);
     }
 
-    private BackupOverview overview(RepositoryRank rank, @Nullable String maxAge)
+    private BackupOverview overview(RepositoryNumber repositoryNumber, @Nullable String maxAge)
             throws UnavailableException, InterruptedException {
         if (maxAge != null && !maxAge.matches("\\d{1,6}(\\.\\d{1,3})?")) {
             throw ProblemException.invalidRequest(
                     "max_age: found other text, expected a number of seconds");
         }
         BackupFeature feature = features.get(BackupFeature.class);
-        return new OverviewReader(feature.services(rank), () -> feature.archiver(rank))
+        return new OverviewReader(
+                        feature.services(repositoryNumber),
+                        () -> feature.archiver(repositoryNumber))
                 .read(maxAge == null ? DEFAULT_MAX_AGE : Duration.parse("PT" + maxAge + "S"));
     }
 
     /// Returns the state of WAL archiving, if this member runs the primary.
     @Get("/archiver")
     ArchiverStatus getArchiver() {
-        return archiver(RepositoryRank.FIRST);
+        return archiver(RepositoryNumber.FIRST);
     }
 
     /// Returns the state of WAL archiving to the second repository, if this member runs the
     /// primary.
     @Get("/second/archiver")
     ArchiverStatus getSecondArchiver() {
-        return archiver(RepositoryRank.SECOND);
+        return archiver(RepositoryNumber.SECOND);
     }
 
-    private ArchiverStatus archiver(RepositoryRank rank) {
-        ArchiverStatus status = features.get(BackupFeature.class).archiver(rank);
+    private ArchiverStatus archiver(RepositoryNumber repositoryNumber) {
+        ArchiverStatus status = features.get(BackupFeature.class).archiver(repositoryNumber);
         if (status == null) {
             throw ProblemException.unavailable("This member is not archiving WAL.");
         }

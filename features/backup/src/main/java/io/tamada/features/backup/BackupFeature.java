@@ -29,7 +29,7 @@ import io.tamada.features.backup.report.ArchiverStatus;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.Repository;
 import io.tamada.features.backup.settings.BackupSettings;
-import io.tamada.features.backup.settings.RepositoryRank;
+import io.tamada.features.backup.settings.RepositoryNumber;
 import io.tamada.features.backup.setup.AutomaticSetup;
 import io.tamada.features.backup.setup.BackupSetupOperation;
 import io.tamada.features.backup.setup.InitialBackupSettings;
@@ -87,8 +87,8 @@ final class BackupFeature
 
     BackupFeature(FeatureContext context) {
         this.context = context;
-        this.services = new BackupServices(context, RepositoryRank.FIRST);
-        this.second = new BackupServices(context, RepositoryRank.SECOND);
+        this.services = new BackupServices(context, RepositoryNumber.FIRST);
+        this.second = new BackupServices(context, RepositoryNumber.SECOND);
         this.secondArchive = new SecondArchiveKeeper(second);
         this.secondMeters = new BackupMeters(second, secondArchive::status);
         this.archive = new ArchiveKeeper(services, secondArchive);
@@ -99,13 +99,15 @@ final class BackupFeature
         this.cloner = new StandbyCloner(services);
     }
 
-    BackupServices services(RepositoryRank rank) {
-        return rank == RepositoryRank.FIRST ? services : second;
+    BackupServices services(RepositoryNumber repositoryNumber) {
+        return repositoryNumber == RepositoryNumber.FIRST ? services : second;
     }
 
     /// Returns null unless this member archives WAL to that repository.
-    @Nullable ArchiverStatus archiver(RepositoryRank rank) {
-        return rank == RepositoryRank.FIRST ? archive.status() : secondArchive.status();
+    @Nullable ArchiverStatus archiver(RepositoryNumber repositoryNumber) {
+        return repositoryNumber == RepositoryNumber.FIRST
+                ? archive.status()
+                : secondArchive.status();
     }
 
     StandbyServer standbyServer() {
@@ -151,7 +153,8 @@ final class BackupFeature
             startThreads();
         }
         if (hasThreads
-                && BackupSettings.of(RepositoryRank.SECOND.project(snapshot.config())).repository()
+                && BackupSettings.of(RepositoryNumber.SECOND.project(snapshot.config()))
+                                .repository()
                         != null) {
             hasSecondThreads = true;
             startSchedulers(second, secondArchive::isArchiveComplete);
@@ -172,11 +175,11 @@ final class BackupFeature
     private void startSchedulers(BackupServices of, BooleanSupplier isArchiveComplete) {
         FeatureThreads threads = context.threads();
         threads.repeat(
-                of.rank().named("schedule"),
+                of.repositoryNumber().named("schedule"),
                 BackupScheduler.INTERVAL,
                 new BackupScheduler(of, isArchiveComplete)::tick);
         threads.repeat(
-                of.rank().named("proof-schedule"),
+                of.repositoryNumber().named("proof-schedule"),
                 ProofScheduler.INTERVAL,
                 new ProofScheduler(of, isArchiveComplete)::tick);
     }

@@ -7,7 +7,7 @@ import io.tamada.features.api.RunningFeatures;
 import io.tamada.features.backup.inplace.InPlaceRestoreRequest;
 import io.tamada.features.backup.inplace.RestorePreview;
 import io.tamada.features.backup.repository.BackupException;
-import io.tamada.features.backup.settings.RepositoryRank;
+import io.tamada.features.backup.settings.RepositoryNumber;
 import io.tamada.rest.api.AccessLevel;
 import io.tamada.rest.api.ProblemException;
 import io.tamada.rest.api.RequiresAccess;
@@ -54,8 +54,8 @@ final class RestorePreviewController {
                     features.get(BackupFeature.class)
                             .services(
                                     "true".equals(second)
-                                            ? RepositoryRank.SECOND
-                                            : RepositoryRank.FIRST),
+                                            ? RepositoryNumber.SECOND
+                                            : RepositoryNumber.FIRST),
                     request);
         } catch (BackupException failure) {
             throw ProblemException.unavailable(failure.reason());

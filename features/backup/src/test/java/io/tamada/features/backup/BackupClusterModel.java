@@ -27,7 +27,7 @@ import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.PgBackRestProgram;
 import io.tamada.features.backup.repository.Repository;
 import io.tamada.features.backup.settings.BackupSettings;
-import io.tamada.features.backup.settings.RepositoryRank;
+import io.tamada.features.backup.settings.RepositoryNumber;
 import io.tamada.features.operations.ModelRun;
 import io.tamada.features.operations.OperationModel;
 import io.tamada.features.operations.model.DurableOperation;
@@ -64,7 +64,7 @@ public abstract class BackupClusterModel implements OperationModel {
 
     public static final String LOCATION = "/mnt/backup";
     /// The repository that the operation works with. Set it before [#addHistory].
-    public RepositoryRank rank = RepositoryRank.FIRST;
+    public RepositoryNumber repositoryNumber = RepositoryNumber.FIRST;
 
     private static final String CONFIG_WITH_SECOND =
             "{\"tamada\":{\"backup\":{\"repository\":\"/mnt/first\",\"retention\":\"90d\",\"second\":{\"repository\":\"/mnt/backup\"}}}}";
@@ -165,7 +165,11 @@ public abstract class BackupClusterModel implements OperationModel {
     /// Makes the cluster the owner of a repository with a month of backups, in segments 1 to 9.
     /// All of them are protected.
     public final void addHistory() {
-        put("config", rank == RepositoryRank.FIRST ? CONFIG_WITH_REPOSITORY : CONFIG_WITH_SECOND);
+        put(
+                "config",
+                repositoryNumber == RepositoryNumber.FIRST
+                        ? CONFIG_WITH_REPOSITORY
+                        : CONFIG_WITH_SECOND);
         repository.createStanza();
         addBackup(OLD, 30, Map.of());
         addBackup(OLD_DIFF, 29, Map.of());
@@ -212,7 +216,8 @@ public abstract class BackupClusterModel implements OperationModel {
 
     /// Returns the repository that the dynamic configuration names, or null if it names none.
     public final @Nullable FakeRepository repositoryInUse() {
-        Repository configured = BackupSettings.of(rank.project(view()).config()).repository();
+        Repository configured =
+                BackupSettings.of(repositoryNumber.project(view()).config()).repository();
         return configured == null ? null : repositoryAt(configured.location());
     }
 
@@ -300,7 +305,7 @@ public abstract class BackupClusterModel implements OperationModel {
     private final class ModelServices extends BackupServices {
 
         ModelServices(FeatureContext context) {
-            super(context, rank);
+            super(context, repositoryNumber);
         }
 
         @Override

@@ -21,7 +21,7 @@ import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.Repository;
 import io.tamada.features.backup.repository.RepositoryPlacement;
 import io.tamada.features.backup.settings.BackupSettings;
-import io.tamada.features.backup.settings.RepositoryRank;
+import io.tamada.features.backup.settings.RepositoryNumber;
 import io.tamada.features.backup.setup.SetupRules;
 import io.tamada.features.operations.command.DryRunOption;
 import io.tamada.features.operations.command.NoWaitOption;
@@ -68,7 +68,7 @@ public final class BackupCommand extends DcsCommand {
     @Override
     public void run(DcsOptions store) throws CommandException {
         ClusterBackups backups =
-                ClusterBackups.connect(store, null, RepositoryRank.FIRST, this::print);
+                ClusterBackups.connect(store, null, RepositoryNumber.FIRST, this::print);
         BackupOverview overview = backups.overview();
         print(output.write(overview, status(overview, backups, store)));
     }
@@ -77,12 +77,12 @@ public final class BackupCommand extends DcsCommand {
             BackupOverview overview, ClusterBackups backups, DcsOptions store) {
         ClusterConfig config = backups.view().config();
         Repository second =
-                backups.rank() == RepositoryRank.FIRST
+                backups.repositoryNumber() == RepositoryNumber.FIRST
                         ? BackupSettings.of(
-                                        RepositoryRank.SECOND.project(backups.stored()).config())
+                                        RepositoryNumber.SECOND.project(backups.stored()).config())
                                 .repository()
                         : null;
-        return backups.rank()
+        return backups.repositoryNumber()
                         .advice(
                                 BackupText.status(
                                         overview,
@@ -266,12 +266,12 @@ public final class BackupCommand extends DcsCommand {
         void run(ClusterBackups backups, DcsOptions store) throws CommandException {
             Repository repository = backups.repository();
             if (repository == null) {
-                print(backups.rank().advice("The cluster has no backup repository.\n"));
+                print(backups.repositoryNumber().advice("The cluster has no backup repository.\n"));
                 return;
             }
-            boolean isSecond = backups.rank() == RepositoryRank.SECOND;
+            boolean isSecond = backups.repositoryNumber() == RepositoryNumber.SECOND;
             if (!isSecond
-                    && BackupSettings.of(RepositoryRank.SECOND.project(backups.stored()).config())
+                    && BackupSettings.of(RepositoryNumber.SECOND.project(backups.stored()).config())
                                     .repository()
                             != null) {
                 throw new CommandException(

@@ -26,12 +26,12 @@ abstract class BackupSubcommand extends DcsSubcommand {
     @Override
     public void run(DcsOptions store) throws CommandException {
         second.run(
-                rank ->
+                repositoryNumber ->
                         run(
                                 ClusterBackups.connect(
                                         store,
                                         namedCluster(),
-                                        rank,
+                                        repositoryNumber,
                                         printsDocument() ? _ -> {} : this::print),
                                 store));
     }

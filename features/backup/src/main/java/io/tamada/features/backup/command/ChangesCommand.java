@@ -22,7 +22,7 @@ import io.tamada.features.backup.repository.CatalogReader;
 import io.tamada.features.backup.repository.PgBackRest;
 import io.tamada.features.backup.repository.PgBackRestProgram;
 import io.tamada.features.backup.scratch.MemberConfigFile;
-import io.tamada.features.backup.settings.RepositoryRank;
+import io.tamada.features.backup.settings.RepositoryNumber;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.os.FileFailure;
 import io.tamada.postgres.sql.SqlFailure;
@@ -100,7 +100,7 @@ final class ChangesCommand extends DcsCommand {
         } else if (minRows < 1) {
             throw CommandException.invalid("--min-rows", minRows, "a number of at least 1");
         }
-        LocalNode node = LocalNode.open(this, store, RepositoryRank.FIRST);
+        LocalNode node = LocalNode.open(this, store, RepositoryNumber.FIRST);
         LocalNode.dropPrivileges(
                 Objects.requireNonNull(MemberConfigFile.of(node.member()).getParent()));
         try {

@@ -20,7 +20,7 @@ import io.tamada.features.backup.report.ArchiverStatus;
 import io.tamada.features.backup.report.BackupOverview;
 import io.tamada.features.backup.repository.Repository;
 import io.tamada.features.backup.settings.BackupSettings;
-import io.tamada.features.backup.settings.RepositoryRank;
+import io.tamada.features.backup.settings.RepositoryNumber;
 import io.tamada.features.operations.command.NoWaitOption;
 import io.tamada.features.operations.command.OperationClient;
 import io.tamada.features.operations.model.PlanResult;
@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
 record ClusterBackups(
         DcsSettings settings,
         String scope,
-        RepositoryRank rank,
+        RepositoryNumber repositoryNumber,
         ClusterView stored,
         Consumer<String> out) {
 
@@ -51,25 +51,30 @@ record ClusterBackups(
 
     /// @param cluster null for the cluster in the configuration file.
     static ClusterBackups connect(
-            DcsOptions store, @Nullable String cluster, RepositoryRank rank, Consumer<String> out)
+            DcsOptions store,
+            @Nullable String cluster,
+            RepositoryNumber repositoryNumber,
+            Consumer<String> out)
             throws CommandException {
         DcsSettings settings = store.settings();
         String scope = DcsOptions.scope(cluster, settings);
         return new ClusterBackups(
                 settings,
                 scope,
-                rank,
+                repositoryNumber,
                 DcsOptions.readExisting(settings, scope),
-                text -> out.accept(rank.advice(text)));
+                text -> out.accept(repositoryNumber.advice(text)));
     }
 
     /// Returns the cluster with the settings of this repository in the place of the first one's.
     ClusterView view() {
-        return rank.project(stored);
+        return repositoryNumber.project(stored);
     }
 
-    private static Set<String> routineWork(RepositoryRank rank) {
-        return Set.of(rank.named(BackupOperation.KIND), rank.named(ProofOperation.KIND));
+    private static Set<String> routineWork(RepositoryNumber repositoryNumber) {
+        return Set.of(
+                repositoryNumber.named(BackupOperation.KIND),
+                repositoryNumber.named(ProofOperation.KIND));
     }
 
     OperationClient operations() throws CommandException {
@@ -104,7 +109,9 @@ record ClusterBackups(
                     failure == null;
                     age = (System.nanoTime() - calledNanos) / 1_000_000) {
                 String path =
-                        rank.path(BackupOverview.PATH) + "?max_age=" + BigDecimal.valueOf(age, 3);
+                        repositoryNumber.path(BackupOverview.PATH)
+                                + "?max_age="
+                                + BigDecimal.valueOf(age, 3);
                 switch (api.get(member, path, BackupOverview.class)) {
                     case ApiResult.Succeeded(var overview) -> {
                         if (overview.current()) {
@@ -146,13 +153,13 @@ record ClusterBackups(
             PlanResult plan,
             NoWaitOption noWait)
             throws CommandException {
-        PlanResult own = SecondOperation.locking(rank, plan);
+        PlanResult own = SecondOperation.locking(repositoryNumber, plan);
         if (own instanceof PlanResult.Planned planned && noWait.waits()) {
             client.awaitOthers(
-                    Stream.of(RepositoryRank.values())
+                    Stream.of(RepositoryNumber.values())
                             .filter(
                                     it ->
-                                            it == rank
+                                            it == repositoryNumber
                                                     || planned.locks()
                                                             .contains(
                                                                     it.named(
@@ -161,7 +168,7 @@ record ClusterBackups(
                             .flatMap(it -> routineWork(it).stream())
                             .collect(Collectors.toSet()));
         }
-        return client.run(rank.named(kind), parameters, own, noWait);
+        return client.run(repositoryNumber.named(kind), parameters, own, noWait);
     }
 
     /// Runs an operation that changes nothing, and returns its notes.
@@ -169,7 +176,9 @@ record ClusterBackups(
             throws CommandException {
         try (var client = operations()) {
             return client.runQuietly(
-                    rank.named(kind), parameters, SecondOperation.locking(rank, plan));
+                    repositoryNumber.named(kind),
+                    parameters,
+                    SecondOperation.locking(repositoryNumber, plan));
         }
     }
 
@@ -180,7 +189,7 @@ record ClusterBackups(
         ApiClient api = api();
         try (var client = operations()) {
             client.awaitOthers(
-                    routineWork(rank),
+                    routineWork(repositoryNumber),
                     noWait.waits(),
                     other ->
                             other.steps().stream().anyMatch(it -> it.failures() > 0)
@@ -192,7 +201,7 @@ record ClusterBackups(
     private boolean isArchivingFailing(ApiClient api) {
         Member leader = stored.leaderMember();
         return leader != null
-                && api.get(leader, rank.path(ArchiverStatus.PATH), ArchiverStatus.class)
+                && api.get(leader, repositoryNumber.path(ArchiverStatus.PATH), ArchiverStatus.class)
                         instanceof ApiResult.Succeeded(var status)
                 && status.problem() != null;
     }

@@ -6,7 +6,7 @@ import io.tamada.command.OperatorCommand;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.scratch.MemberConfigFile;
 import io.tamada.features.backup.scratch.ScratchDirectory;
-import io.tamada.features.backup.settings.RepositoryRank;
+import io.tamada.features.backup.settings.RepositoryNumber;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.os.FileFailure;
 import io.tamada.platform.process.CleanEnvironment;
@@ -52,7 +52,7 @@ final class DirectoryRestore {
     void run(
             OperatorCommand command,
             DcsOptions store,
-            RepositoryRank rank,
+            RepositoryNumber repositoryNumber,
             RestoreTargetOptions target)
             throws CommandException {
         if (directory == null) {
@@ -63,7 +63,7 @@ final class DirectoryRestore {
         try {
             var scratch = new ScratchDirectory(realPath(directory.toAbsolutePath()));
             if (!remove) {
-                restore(command, store, rank, target, scratch);
+                restore(command, store, repositoryNumber, target, scratch);
             } else if (target.given() != null || readOnly) {
                 throw CommandException.invalid(
                         "--remove",
@@ -82,17 +82,17 @@ final class DirectoryRestore {
     private void restore(
             OperatorCommand command,
             DcsOptions store,
-            RepositoryRank rank,
+            RepositoryNumber repositoryNumber,
             RestoreTargetOptions target,
             ScratchDirectory scratch)
             throws CommandException, IOException, BackupException {
         var restore =
                 new TemporaryRestore(command, LocalNode.program(store), target, scratch, readOnly);
         boolean moves = target.hasTarget() && scratch.isClaimed();
-        LocalNode node = LocalNode.open(command, store, rank);
+        LocalNode node = LocalNode.open(command, store, repositoryNumber);
         InstanceSettings member = node.member();
         Path root = scratch.root();
-        Path configFile = MemberConfigFile.of(member, rank);
+        Path configFile = MemberConfigFile.of(member, repositoryNumber);
         if (root.startsWith(realPath(member.dataDirectory()))
                 || root.startsWith(realPath(member.configFiles()))) {
             throw refusal(root, "a directory outside the member's data and configuration");

@@ -12,7 +12,7 @@ import io.tamada.features.backup.inplace.InPlaceRestoreRequest;
 import io.tamada.features.backup.inplace.InPlaceRules;
 import io.tamada.features.backup.inplace.RestorePreview;
 import io.tamada.features.backup.recovery.RecoveryChoices;
-import io.tamada.features.backup.settings.RepositoryRank;
+import io.tamada.features.backup.settings.RepositoryNumber;
 import io.tamada.features.operations.command.DryRunOption;
 import io.tamada.features.operations.command.NoWaitOption;
 import io.tamada.features.operations.model.PlanResult;
@@ -51,7 +51,7 @@ final class InPlaceRestore {
     void run(
             OperatorCommand command,
             DcsOptions store,
-            RepositoryRank rank,
+            RepositoryNumber repositoryNumber,
             RestoreTargetOptions target)
             throws CommandException {
         if (!inPlace) {
@@ -69,7 +69,8 @@ final class InPlaceRestore {
                         target.timeline(),
                         choices.baseBackup(),
                         choices.settingsOrNull());
-        ClusterBackups backups = ClusterBackups.connect(store, null, rank, command::print);
+        ClusterBackups backups =
+                ClusterBackups.connect(store, null, repositoryNumber, command::print);
         if (confirmation != null && !confirmation.equals(backups.scope())) {
             throw CommandException.usage(
                     "--confirm: found '%.80s', expected the name of the cluster, %s"
@@ -108,7 +109,9 @@ final class InPlaceRestore {
                         + (request.baseBackup() == null
                                 ? ""
                                 : "&base_backup=" + request.baseBackup())
-                        + (backups.rank() == RepositoryRank.SECOND ? "&second=true" : "");
+                        + (backups.repositoryNumber() == RepositoryNumber.SECOND
+                                ? "&second=true"
+                                : "");
         RestorePreview preview =
                 switch (backups.api().get(member, path, RestorePreview.class)) {
                     case ApiResult.Succeeded(var response) -> response;

@@ -18,7 +18,7 @@ import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.PgBackRestConfig;
 import io.tamada.features.backup.scratch.ArchivedMarker;
 import io.tamada.features.backup.scratch.MemberConfigFile;
-import io.tamada.features.backup.settings.RepositoryRank;
+import io.tamada.features.backup.settings.RepositoryNumber;
 import io.tamada.platform.os.Privileges;
 import io.tamada.postgres.server.Sessions;
 import io.tamada.postgres.settings.InstanceSettings;
@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 record LocalNode(
         OperatorCommand command,
         InstanceSettings member,
-        RepositoryRank rank,
+        RepositoryNumber repositoryNumber,
         ClusterView cluster,
         @Nullable ApiClient secondApi) {
 
@@ -56,7 +56,8 @@ record LocalNode(
 
     /// Call this before [#dropPrivileges], because only root may be able to read the certificates
     /// for etcd.
-    static LocalNode open(OperatorCommand command, DcsOptions store, RepositoryRank rank)
+    static LocalNode open(
+            OperatorCommand command, DcsOptions store, RepositoryNumber repositoryNumber)
             throws CommandException {
         AgentSettings agent = store.requireAgent();
         Path binaries = SettingsMapping.binDirectory(agent);
@@ -65,7 +66,7 @@ record LocalNode(
                     "postgresql.bin_dir: found no PostgreSQL, expected the directory of its binaries");
         }
         InstanceSettings member = SettingsMapping.postgres(() -> agent, binaries);
-        Path configFile = MemberConfigFile.of(member, rank);
+        Path configFile = MemberConfigFile.of(member, repositoryNumber);
         if (Files.notExists(configFile)) {
             throw new CommandException(
                     1,
@@ -79,14 +80,14 @@ record LocalNode(
             return new LocalNode(
                     command,
                     member,
-                    rank,
+                    repositoryNumber,
                     DcsOptions.read(store.settings(), agent.scope()).view(),
-                    rank == RepositoryRank.FIRST
+                    repositoryNumber == RepositoryNumber.FIRST
                             ? null
                             : new ApiClient(new MemberApi(store.settings())));
         } catch (CommandException failure) {
             command.warn("The command continues without etcd. " + failure.getMessage());
-            return new LocalNode(command, member, rank, ClusterView.EMPTY, null);
+            return new LocalNode(command, member, repositoryNumber, ClusterView.EMPTY, null);
         }
     }
 
@@ -99,7 +100,7 @@ record LocalNode(
 
     PgBackRestConfig repository() throws IOException {
         return MemberConfigFile.parse(
-                Files.readString(MemberConfigFile.of(member, rank)),
+                Files.readString(MemberConfigFile.of(member, repositoryNumber)),
                 member.scope(),
                 member.dataDirectory());
     }
@@ -136,7 +137,7 @@ record LocalNode(
         try (SqlSession primary = connect(null)) {
             if ("f".equals(primary.value("SELECT pg_catalog.pg_is_in_recovery()"))) {
                 progress.accept("Waiting for the primary to archive its latest WAL.\n");
-                return rank == RepositoryRank.FIRST
+                return repositoryNumber == RepositoryNumber.FIRST
                         ? ArchivedMarker.write(primary, name, ARCHIVE_TIMEOUT)
                         : ArchivedMarker.writeToSecond(
                                 primary, name, ARCHIVE_TIMEOUT, this::secondArchiver);
@@ -157,7 +158,7 @@ record LocalNode(
                         && secondApi != null
                         && secondApi.get(
                                         leader,
-                                        rank.path(ArchiverStatus.PATH),
+                                        repositoryNumber.path(ArchiverStatus.PATH),
                                         ArchiverStatus.class)
                                 instanceof ApiResult.Succeeded(var status)
                 ? status

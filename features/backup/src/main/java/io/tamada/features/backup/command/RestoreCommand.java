@@ -40,9 +40,9 @@ public final class RestoreCommand extends DcsCommand {
                                             : "neither form"));
         }
         if (inPlace.isRequested()) {
-            second.run(rank -> inPlace.run(this, store, rank, target));
+            second.run(repositoryNumber -> inPlace.run(this, store, repositoryNumber, target));
         } else {
-            second.run(rank -> toDirectory.run(this, store, rank, target));
+            second.run(repositoryNumber -> toDirectory.run(this, store, repositoryNumber, target));
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.tamada.features.backup.command;
 
 import io.tamada.command.DcsOptions.CommandException;
-import io.tamada.features.backup.settings.RepositoryRank;
+import io.tamada.features.backup.settings.RepositoryNumber;
 import picocli.CommandLine.Option;
 
 /// The option that selects the second repository.
@@ -14,19 +14,20 @@ final class SecondOption {
 
     /// The work of a command.
     interface RepositoryWork {
-        void run(RepositoryRank rank) throws CommandException;
+        void run(RepositoryNumber repositoryNumber) throws CommandException;
     }
 
     /// Runs the work, and makes the commands that its error suggests act on the same repository.
     void run(RepositoryWork work) throws CommandException {
-        RepositoryRank rank = isGiven ? RepositoryRank.SECOND : RepositoryRank.FIRST;
+        RepositoryNumber repositoryNumber =
+                isGiven ? RepositoryNumber.SECOND : RepositoryNumber.FIRST;
         try {
-            work.run(rank);
+            work.run(repositoryNumber);
         } catch (CommandException failure) {
             String message = String.valueOf(failure.getMessage());
-            throw rank.advice(message).equals(message)
+            throw repositoryNumber.advice(message).equals(message)
                     ? failure
-                    : new CommandException(failure.code, rank.advice(message));
+                    : new CommandException(failure.code, repositoryNumber.advice(message));
         }
     }
 }

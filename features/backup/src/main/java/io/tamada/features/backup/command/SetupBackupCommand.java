@@ -129,8 +129,11 @@ final class SetupBackupCommand extends BackupSubcommand {
         List<String> obstacles =
                 new ArrayList<>(SetupRules.obstacles(members, repository, replaceCommand));
         obstacles.addAll(
-                SetupRules.obstaclesOfRank(
-                        backups.rank(), backups.stored().config(), members, repository));
+                SetupRules.obstaclesOfNumber(
+                        backups.repositoryNumber(),
+                        backups.stored().config(),
+                        members,
+                        repository));
         if (!obstacles.isEmpty()) {
             throw new CommandException(1, String.join("\n", obstacles));
         }
@@ -223,7 +226,7 @@ final class SetupBackupCommand extends BackupSubcommand {
         try (EtcdConnection etcd = DcsOptions.open(backups.settings())) {
             return RepositoryCredentials.store(
                     SecretStores.ofCommand(agent, etcd),
-                    backups.rank(),
+                    backups.repositoryNumber(),
                     secrets,
                     backups.repository());
         } catch (SecretStoreException failure) {

@@ -23,7 +23,7 @@ import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.PgBackRest;
 import io.tamada.features.backup.repository.PgBackRestProgram;
 import io.tamada.features.backup.settings.BackupSettings;
-import io.tamada.features.backup.settings.RepositoryRank;
+import io.tamada.features.backup.settings.RepositoryNumber;
 import io.tamada.features.backup.shared.UpgradeBackups;
 import io.tamada.features.operations.OperationsFeature;
 import io.tamada.platform.files.DurableFiles;
@@ -76,7 +76,7 @@ public class BackupServices {
             """;
 
     private final FeatureContext context;
-    private final RepositoryRank rank;
+    private final RepositoryNumber repositoryNumber;
     private final LocalRepository localRepository;
     private final CatalogCache catalogs;
     private final RepositoryOwnership ownership;
@@ -87,8 +87,8 @@ public class BackupServices {
     private volatile @Nullable Projection projection;
 
     @SuppressWarnings("this-escape") // The parts only keep the reference.
-    public BackupServices(FeatureContext context, RepositoryRank rank) {
-        this.rank = rank;
+    public BackupServices(FeatureContext context, RepositoryNumber repositoryNumber) {
+        this.repositoryNumber = repositoryNumber;
         this.context = context;
         this.ownership = new RepositoryOwnership(this, context.stateDirectory());
         this.localRepository = new LocalRepository(this, context);
@@ -101,8 +101,8 @@ public class BackupServices {
     }
 
     /// Returns the repository that these services work with.
-    public RepositoryRank rank() {
-        return rank;
+    public RepositoryNumber repositoryNumber() {
+        return repositoryNumber;
     }
 
     public ClusterAccess cluster() {
@@ -123,7 +123,7 @@ public class BackupServices {
     }
 
     /// Returns the dynamic configuration as the HA loop has last read it, projected for the
-    /// [#rank].
+    /// [#repositoryNumber].
     public ClusterConfig clusterConfig() {
         return projection().projected();
     }
@@ -133,7 +133,7 @@ public class BackupServices {
         ClusterConfig stored = context.clusterConfig();
         Projection known = projection;
         if (known == null || !known.stored().equals(stored)) {
-            ClusterConfig projected = rank.project(stored);
+            ClusterConfig projected = repositoryNumber.project(stored);
             known = new Projection(stored, projected, BackupSettings.of(projected));
             projection = known;
         }
@@ -232,7 +232,10 @@ public class BackupServices {
                     ? null
                     : cluster()
                             .members()
-                            .get(leader, rank.path(ArchiverStatus.PATH), ArchiverStatus.class);
+                            .get(
+                                    leader,
+                                    repositoryNumber.path(ArchiverStatus.PATH),
+                                    ArchiverStatus.class);
         } catch (UnavailableException _) {
             return null;
         }
@@ -284,7 +287,7 @@ public class BackupServices {
     }
 
     public <T> EtcdRecord<T> record(String name, Class<T> type) {
-        return record(cluster(), rank.named(name), type);
+        return record(cluster(), repositoryNumber.named(name), type);
     }
 
     /// Returns a small record about backups, such as the result of the latest test restore. Its key
@@ -302,7 +305,7 @@ public class BackupServices {
         try {
             return context.features()
                     .get(OperationsFeature.class)
-                    .submit(rank.named(kind), parameters, actor);
+                    .submit(repositoryNumber.named(kind), parameters, actor);
         } catch (ProblemException refusal) {
             throw new BackupException(refusal.problem().detail());
         }
@@ -314,9 +317,9 @@ public class BackupServices {
     /// @param actor who has requested the work; empty if nobody has.
     public void event(EventKind kind, String message, String actor) {
         String text =
-                rank == RepositoryRank.FIRST
+                repositoryNumber == RepositoryNumber.FIRST
                         ? message
-                        : "Second repository: " + rank.advice(message);
+                        : "Second repository: " + repositoryNumber.advice(message);
         if (kind.severity().equals("info")) {
             LOG.info("{}", text);
         } else {

@@ -14,7 +14,7 @@ import io.tamada.features.backup.repository.PgBackRestProgram;
 import io.tamada.features.backup.repository.Repository;
 import io.tamada.features.backup.repository.RepositoryPlacement;
 import io.tamada.features.backup.repository.RepositorySecrets;
-import io.tamada.features.backup.settings.RepositoryRank;
+import io.tamada.features.backup.settings.RepositoryNumber;
 import io.tamada.features.regions.shared.RegionLink;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.postgres.config.ManagedArchiveCommand;
@@ -51,7 +51,7 @@ public final class LocalRepository {
 
     /// Returns the directory that holds the files of the backup feature.
     public Path directory() {
-        return services.rank().directory(context.stateDirectory());
+        return services.repositoryNumber().directory(context.stateDirectory());
     }
 
     /// Returns pgBackRest for the cluster's repository. If that has changed, this method first
@@ -60,7 +60,7 @@ public final class LocalRepository {
         if (repository == null) {
             throw new BackupException(NOT_CONFIGURED);
         }
-        boolean isFirst = services.rank() == RepositoryRank.FIRST;
+        boolean isFirst = services.repositoryNumber() == RepositoryNumber.FIRST;
         Path script = context.stateDirectory().resolve(ManagedArchiveCommand.SCRIPT);
         int processes =
                 ClusterConfigCodec.values(services.clusterConfig()).get(ArchiveQueue.PROCESSES);

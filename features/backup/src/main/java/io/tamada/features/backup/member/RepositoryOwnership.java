@@ -10,7 +10,7 @@ import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.CatalogReader;
 import io.tamada.features.backup.repository.PgBackRest;
 import io.tamada.features.backup.repository.StanzaFiles;
-import io.tamada.features.backup.settings.RepositoryRank;
+import io.tamada.features.backup.settings.RepositoryNumber;
 import io.tamada.features.regions.shared.RegionLink;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -35,7 +35,7 @@ public final class RepositoryOwnership {
         this.services = services;
         this.tokens = new TokenStore(services);
         this.hasFormerScript =
-                services.rank() == RepositoryRank.FIRST
+                services.repositoryNumber() == RepositoryNumber.FIRST
                         && ArchiveScript.ignoresOwner(stateDirectory);
     }
 

@@ -2,7 +2,7 @@ package io.tamada.features.backup.member;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.ClusterView;
-import io.tamada.features.backup.settings.RepositoryRank;
+import io.tamada.features.backup.settings.RepositoryNumber;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationKind;
 import io.tamada.features.operations.model.OperationStep;
@@ -20,7 +20,7 @@ import java.util.Set;
 public record SecondOperation(OperationKind kind) implements OperationKind {
 
     /// Gives a plan the lock of its repository. An operation that stops the servers needs both.
-    public static PlanResult locking(RepositoryRank rank, PlanResult plan) {
+    public static PlanResult locking(RepositoryNumber repositoryNumber, PlanResult plan) {
         if (!(plan instanceof PlanResult.Planned(var steps, var locks, var warnings))) {
             return plan;
         }
@@ -28,14 +28,14 @@ public record SecondOperation(OperationKind kind) implements OperationKind {
                 new HashSet<>(locks.contains(PlanResult.Planned.SERVERS_LOCK) ? locks : Set.of());
         locks.stream()
                 .filter(it -> !it.equals(PlanResult.Planned.SERVERS_LOCK))
-                .map(rank::named)
+                .map(repositoryNumber::named)
                 .forEach(own::add);
         return new PlanResult.Planned(steps, own, warnings);
     }
 
     @Override
     public String name() {
-        return RepositoryRank.SECOND.named(kind.name());
+        return RepositoryNumber.SECOND.named(kind.name());
     }
 
     @Override
@@ -46,8 +46,8 @@ public record SecondOperation(OperationKind kind) implements OperationKind {
     @Override
     public PlanResult plan(JsonNode parameters, ClusterView cluster) {
         return locking(
-                RepositoryRank.SECOND,
-                kind.plan(parameters, RepositoryRank.SECOND.project(cluster)));
+                RepositoryNumber.SECOND,
+                kind.plan(parameters, RepositoryNumber.SECOND.project(cluster)));
     }
 
     @Override
@@ -62,6 +62,6 @@ public record SecondOperation(OperationKind kind) implements OperationKind {
 
     @Override
     public String summary(DurableOperation operation) {
-        return RepositoryRank.SECOND.advice(kind.summary(operation));
+        return RepositoryNumber.SECOND.advice(kind.summary(operation));
     }
 }

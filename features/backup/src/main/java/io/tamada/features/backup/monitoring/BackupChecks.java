@@ -12,7 +12,7 @@ import io.tamada.features.backup.report.BackupOverview;
 import io.tamada.features.backup.report.MemberReadiness;
 import io.tamada.features.backup.repository.RepositoryPlacement;
 import io.tamada.features.backup.settings.BackupSettings;
-import io.tamada.features.backup.settings.RepositoryRank;
+import io.tamada.features.backup.settings.RepositoryNumber;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -80,8 +80,9 @@ public final class BackupChecks {
                 Comparator.<Member, Boolean>comparing(hasFailed::test)
                         .thenComparing(member -> !member.equals(leader)));
         findings.overview(
-                overview(api, members, RepositoryRank.FIRST), ProofSettings.of(config).interval());
-        checkSecond(RepositoryRank.SECOND.project(config), api, members, diagnosis);
+                overview(api, members, RepositoryNumber.FIRST),
+                ProofSettings.of(config).interval());
+        checkSecond(RepositoryNumber.SECOND.project(config), api, members, diagnosis);
         for (Member member : cluster.view().members()) {
             if (!hasFailed.test(member)) {
                 findings.member(
@@ -92,18 +93,20 @@ public final class BackupChecks {
 
     private static void checkSecond(
             ClusterConfig config, ApiClient api, List<Member> members, Diagnosis diagnosis) {
-        RepositoryRank rank = RepositoryRank.SECOND;
+        RepositoryNumber repositoryNumber = RepositoryNumber.SECOND;
         if (BackupSettings.of(config).repository() == null) {
             return;
         }
         var own = new Diagnosis();
         new BackupFindings(own, Instant.now())
-                .overview(overview(api, members, rank), ProofSettings.of(config).interval());
+                .overview(
+                        overview(api, members, repositoryNumber),
+                        ProofSettings.of(config).interval());
         String unconfirmed = BackupSettings.retentionProblem(config);
         if (unconfirmed != null) {
             own.warn(
                     "backup retention",
-                    unconfirmed.replace("tamada.backup.", RepositoryRank.SECOND_SECTION + "."),
+                    unconfirmed.replace("tamada.backup.", RepositoryNumber.SECOND_SECTION + "."),
                     "correct or confirm the period, or the repository fills up");
         }
         own.findings()
@@ -114,7 +117,8 @@ public final class BackupChecks {
                                                 it.grade(),
                                                 it.about() + " (second)",
                                                 it.text(),
-                                                rank.advice(it.hint())
+                                                repositoryNumber
+                                                        .advice(it.hint())
                                                         .replace(
                                                                 "the PostgreSQL log",
                                                                 "the agent's log"))));
@@ -137,11 +141,14 @@ public final class BackupChecks {
     /// Returns the overview of the first member that has one. An earlier listing is not accepted,
     /// because it could lack a timeline that a failover has just begun.
     private static @Nullable BackupOverview overview(
-            ApiClient api, List<Member> members, RepositoryRank rank) {
+            ApiClient api, List<Member> members, RepositoryNumber repositoryNumber) {
         for (Member member : members) {
             long startNanos = System.nanoTime();
             int requests = 0;
-            while (api.get(member, rank.path(overviewPath(startNanos)), BackupOverview.class)
+            while (api.get(
+                            member,
+                            repositoryNumber.path(overviewPath(startNanos)),
+                            BackupOverview.class)
                     instanceof ApiResult.Succeeded(var overview)) {
                 if (overview.current() || ++requests == MAX_OVERVIEW_REQUESTS) {
                     return overview;

@@ -10,7 +10,7 @@ import io.tamada.features.backup.report.ArchiverStatus;
 import io.tamada.features.backup.report.ProofResult;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.settings.BackupSettings;
-import io.tamada.features.backup.settings.RepositoryRank;
+import io.tamada.features.backup.settings.RepositoryNumber;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
@@ -37,7 +37,7 @@ public final class BackupMeters {
     public BackupMeters(BackupServices services, Supplier<@Nullable ArchiverStatus> archiver) {
         this.services = services;
         this.archiver = archiver;
-        this.records = new MonitoredRecords(services.rank());
+        this.records = new MonitoredRecords(services.repositoryNumber());
     }
 
     public synchronized void bind(MeterRegistry registry) {
@@ -52,11 +52,14 @@ public final class BackupMeters {
             hasThread = true;
             services.context()
                     .threads()
-                    .repeat(services.rank().named("metrics"), POLL_INTERVAL, this::syncRecords);
+                    .repeat(
+                            services.repositoryNumber().named("metrics"),
+                            POLL_INTERVAL,
+                            this::syncRecords);
         }
         BackupGauges.LeaderState state =
                 isConfigured && services.cluster().isPrimaryLeader() ? state(settings) : null;
-        if (services.rank() == RepositoryRank.FIRST) {
+        if (services.repositoryNumber() == RepositoryNumber.FIRST) {
             Objects.requireNonNull(gauges).update(isConfigured, state);
         } else {
             Objects.requireNonNull(gauges).updateSecond(state);

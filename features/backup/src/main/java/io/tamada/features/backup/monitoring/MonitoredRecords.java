@@ -4,7 +4,7 @@ import io.tamada.core.time.Monotonic;
 import io.tamada.features.api.ClusterAccess;
 import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.report.ProofResult;
-import io.tamada.features.backup.settings.RepositoryRank;
+import io.tamada.features.backup.settings.RepositoryNumber;
 import io.tamada.rest.api.UnavailableException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -24,13 +24,13 @@ final class MonitoredRecords {
     /// The records in etcd. `proof` is null if there has been no proof.
     record StoredRecords(@Nullable CatalogSummary summary, @Nullable ProofResult proof) {}
 
-    private final RepositoryRank rank;
+    private final RepositoryNumber repositoryNumber;
 
     private volatile @Nullable StoredRecords stored;
     private @Nullable Monotonic nextSync;
 
-    MonitoredRecords(RepositoryRank rank) {
-        this.rank = rank;
+    MonitoredRecords(RepositoryNumber repositoryNumber) {
+        this.repositoryNumber = repositoryNumber;
     }
 
     /// Returns null until the records have been read in this term.
@@ -53,12 +53,16 @@ final class MonitoredRecords {
         try {
             var summaries =
                     BackupServices.record(
-                            cluster, rank.named(CatalogSummary.RECORD), CatalogSummary.class);
+                            cluster,
+                            repositoryNumber.named(CatalogSummary.RECORD),
+                            CatalogSummary.class);
             StoredRecords known = stored;
             CatalogSummary summary = known == null ? summaries.find() : known.summary();
             ProofResult proof =
                     BackupServices.record(
-                                    cluster, rank.named(ProofResult.RECORD), ProofResult.class)
+                                    cluster,
+                                    repositoryNumber.named(ProofResult.RECORD),
+                                    ProofResult.class)
                             .find();
             stored = new StoredRecords(summary, proof);
             CatalogSummary newest = CatalogSummary.newer(own, summary);

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.config.SettingTrees;
 import io.tamada.features.api.SetupExtension.ProvidedData;
-import io.tamada.features.backup.settings.RepositoryRank;
+import io.tamada.features.backup.settings.RepositoryNumber;
 import io.tamada.features.backup.setup.SetupRules;
 import io.tamada.features.regions.shared.RegionLink;
 import io.tamada.postgres.config.ManagedArchiveCommand;
@@ -41,7 +41,7 @@ record OriginalConfig(
                     "tamada.virtual_ip_node",
                     "standby_cluster",
                     RegionLink.SECTION,
-                    RepositoryRank.SECOND_SECTION,
+                    RepositoryNumber.SECOND_SECTION,
                     "slots",
                     "postgresql.recovery_conf",
                     "postgresql.parameters.archive_library");

@@ -6,7 +6,7 @@ import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.scratch.ArchivedMarker;
 import io.tamada.features.backup.scratch.DiskSpaceWatch;
-import io.tamada.features.backup.settings.RepositoryRank;
+import io.tamada.features.backup.settings.RepositoryNumber;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlSession;
 import java.time.Duration;
@@ -24,7 +24,7 @@ class ProofSite {
     WalMarker archiveMarker(BackupServices services, String name, Duration timeout)
             throws SqlFailure, BackupException, InterruptedException {
         try (SqlSession primary = services.connect(RESPONSE_TIMEOUT)) {
-            return services.rank() == RepositoryRank.FIRST
+            return services.repositoryNumber() == RepositoryNumber.FIRST
                     ? ArchivedMarker.write(primary, name, timeout)
                     : ArchivedMarker.writeToSecond(
                             primary,

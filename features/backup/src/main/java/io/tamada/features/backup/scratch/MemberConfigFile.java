@@ -4,7 +4,7 @@ import io.tamada.features.backup.repository.IdentityVariables;
 import io.tamada.features.backup.repository.PgBackRestConfig;
 import io.tamada.features.backup.repository.Repository;
 import io.tamada.features.backup.repository.RepositorySecrets;
-import io.tamada.features.backup.settings.RepositoryRank;
+import io.tamada.features.backup.settings.RepositoryNumber;
 import io.tamada.postgres.settings.InstanceSettings;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -18,11 +18,11 @@ public final class MemberConfigFile {
     private MemberConfigFile() {}
 
     public static Path of(InstanceSettings member) {
-        return of(member, RepositoryRank.FIRST);
+        return of(member, RepositoryNumber.FIRST);
     }
 
-    public static Path of(InstanceSettings member, RepositoryRank rank) {
-        return rank.directory(member.stateDirectory()).resolve("pgbackrest.conf");
+    public static Path of(InstanceSettings member, RepositoryNumber repositoryNumber) {
+        return repositoryNumber.directory(member.stateDirectory()).resolve("pgbackrest.conf");
     }
 
     public static PgBackRestConfig parse(String text, String cluster, Path dataDirectory) {

@@ -10,7 +10,7 @@ import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.report.ArchiverStatus;
 import io.tamada.features.backup.report.MemberReadiness;
 import io.tamada.features.backup.repository.BackupException;
-import io.tamada.features.backup.settings.RepositoryRank;
+import io.tamada.features.backup.settings.RepositoryNumber;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationKind;
 import io.tamada.features.operations.model.OperationParameters;
@@ -119,8 +119,8 @@ public record BackupSetupOperation(BackupServices services) implements Operation
                             SetupRules.obstacles(
                                     members, request.target(), request.replaceArchiveCommand()));
             obstacles.addAll(
-                    SetupRules.obstaclesOfRank(
-                            services.rank(),
+                    SetupRules.obstaclesOfNumber(
+                            services.repositoryNumber(),
                             services.context().clusterConfig(),
                             members,
                             request.target()));
@@ -152,7 +152,7 @@ public record BackupSetupOperation(BackupServices services) implements Operation
                 return StepCheck.waiting("Waiting for the new configuration.");
             }
             var _ = services.pgBackRest();
-            if (services.rank() == RepositoryRank.SECOND) {
+            if (services.repositoryNumber() == RepositoryNumber.SECOND) {
                 // The backup needs all WAL from its start on.
                 ArchiverStatus archiver = services.archiverOf(services.cluster().self());
                 if (archiver == null || archiver.archivedLsn() == null) {

@@ -7,7 +7,7 @@ import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.member.DynamicConfigEditor;
 import io.tamada.features.backup.member.RepositoryOwnership;
 import io.tamada.features.backup.repository.BackupException;
-import io.tamada.features.backup.settings.RepositoryRank;
+import io.tamada.features.backup.settings.RepositoryNumber;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.StepAction;
@@ -69,7 +69,7 @@ record EnableArchivingStep(BackupServices services) implements StepAction {
 
     private ObjectNode wanted(DurableOperation operation)
             throws BackupException, UnavailableException {
-        return services.rank() == RepositoryRank.SECOND
+        return services.repositoryNumber() == RepositoryNumber.SECOND
                 ? SetupRules.secondSettings(CandidateRepository.of(operation))
                 : SetupRules.allSettings(
                         CandidateRepository.of(operation),

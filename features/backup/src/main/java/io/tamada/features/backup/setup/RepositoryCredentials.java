@@ -4,7 +4,7 @@ import io.tamada.dcs.secret.SecretStore;
 import io.tamada.dcs.secret.SecretStoreException;
 import io.tamada.features.backup.repository.Repository;
 import io.tamada.features.backup.repository.RepositorySecrets;
-import io.tamada.features.backup.settings.RepositoryRank;
+import io.tamada.features.backup.settings.RepositoryNumber;
 import org.jspecify.annotations.Nullable;
 
 /// Puts the secrets of a repository into the secret store.
@@ -18,20 +18,20 @@ public final class RepositoryCredentials {
     public static String store(
             SecretStore store, RepositorySecrets secrets, @Nullable Repository inUse)
             throws SecretStoreException {
-        return store(store, RepositoryRank.FIRST, secrets, inUse);
+        return store(store, RepositoryNumber.FIRST, secrets, inUse);
     }
 
     /// Leaves the entries of the other repository alone.
     public static String store(
             SecretStore store,
-            RepositoryRank rank,
+            RepositoryNumber repositoryNumber,
             RepositorySecrets secrets,
             @Nullable Repository inUse)
             throws SecretStoreException {
-        String name = rank.named(RepositorySecrets.newName());
+        String name = repositoryNumber.named(RepositorySecrets.newName());
         store.removeIf(
                 other ->
-                        other.startsWith(rank.named(RepositorySecrets.NAME_PREFIX))
+                        other.startsWith(repositoryNumber.named(RepositorySecrets.NAME_PREFIX))
                                 && (inUse == null || !other.equals(inUse.credentials())));
         store.put(name, secrets.encode());
         return name;

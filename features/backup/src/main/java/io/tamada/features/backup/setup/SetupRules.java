@@ -6,7 +6,7 @@ import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.features.backup.report.MemberReadiness;
 import io.tamada.features.backup.repository.Repository;
 import io.tamada.features.backup.settings.BackupSettings;
-import io.tamada.features.backup.settings.RepositoryRank;
+import io.tamada.features.backup.settings.RepositoryNumber;
 import io.tamada.platform.settings.SettingDefinition;
 import io.tamada.postgres.config.ManagedArchiveCommand;
 import io.tamada.rest.api.ApiJson;
@@ -85,23 +85,23 @@ public final class SetupRules {
         ObjectNode values = ApiJson.MAPPER.createObjectNode();
         ObjectNode first = repositorySettings(repository);
         first.remove(List.of(ARCHIVE_COMMAND, InitialBackupSettings.AUTOMATIC_SETUP.key()));
-        first.forEachEntry((key, value) -> values.set(RepositoryRank.SECOND.key(key), value));
+        first.forEachEntry((key, value) -> values.set(RepositoryNumber.SECOND.key(key), value));
         return values;
     }
 
     /// Returns what prevents the setup of this repository besides the [#obstacles].
     ///
     /// @param config not projected.
-    public static List<String> obstaclesOfRank(
-            RepositoryRank rank,
+    public static List<String> obstaclesOfNumber(
+            RepositoryNumber repositoryNumber,
             @Nullable ClusterConfig config,
             List<MemberReadiness> members,
             Repository repository) {
         List<String> earlier =
                 names(members, it -> it.problem() == null && it.pgbackrestMinor() == null);
         return Stream.of(
-                        rank.conflict(config, repository.location()),
-                        rank == RepositoryRank.FIRST || earlier.isEmpty()
+                        repositoryNumber.conflict(config, repository.location()),
+                        repositoryNumber == RepositoryNumber.FIRST || earlier.isEmpty()
                                 ? null
                                 : "A release of Tamada without a second repository runs on %s. Upgrade it."
                                         .formatted(String.join(", ", earlier)))

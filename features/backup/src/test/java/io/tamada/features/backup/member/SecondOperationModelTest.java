@@ -8,7 +8,7 @@ import io.tamada.features.backup.MemoryDirectory;
 import io.tamada.features.backup.create.BackupOperation;
 import io.tamada.features.backup.create.BackupRequest;
 import io.tamada.features.backup.create.TakeBackupStep;
-import io.tamada.features.backup.settings.RepositoryRank;
+import io.tamada.features.backup.settings.RepositoryNumber;
 import io.tamada.features.operations.ModelRun;
 import io.tamada.features.operations.OperationContract;
 import io.tamada.features.operations.model.PlanResult;
@@ -29,7 +29,7 @@ class SecondOperationModelTest extends OperationContract<BackupClusterModel> {
         var model =
                 BackupClusterModel.of(
                         directory, services -> new SecondOperation(new BackupOperation(services)));
-        model.rank = RepositoryRank.SECOND;
+        model.repositoryNumber = RepositoryNumber.SECOND;
         model.addHistory();
         model.releaseOldBackups(6);
         model.repositoryAt("/mnt/first").failing =
@@ -63,6 +63,7 @@ class SecondOperationModelTest extends OperationContract<BackupClusterModel> {
 
     private static Set<String> locks(Set<String> ofFirst) {
         var plan = new PlanResult.Planned(List.of(TakeBackupStep.planned("")), ofFirst, List.of());
-        return ((PlanResult.Planned) SecondOperation.locking(RepositoryRank.SECOND, plan)).locks();
+        return ((PlanResult.Planned) SecondOperation.locking(RepositoryNumber.SECOND, plan))
+                .locks();
     }
 }

@@ -8,7 +8,7 @@ import io.tamada.features.api.FakeCluster;
 import io.tamada.features.api.MemoryEtcd;
 import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.report.ProofResult;
-import io.tamada.features.backup.settings.RepositoryRank;
+import io.tamada.features.backup.settings.RepositoryNumber;
 import io.tamada.rest.api.UnavailableException;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +23,7 @@ class MonitoredRecordsTest {
     private final MemoryEtcd kv = cluster.etcd;
     private final ClusterAccess etcd = cluster.access("db1");
     private final ClusterScene clock = new ClusterScene();
-    private final MonitoredRecords leader = new MonitoredRecords(RepositoryRank.FIRST);
+    private final MonitoredRecords leader = new MonitoredRecords(RepositoryNumber.FIRST);
 
     private static CatalogSummary readAt(long second) {
         return new CatalogSummary(
@@ -62,7 +62,7 @@ class MonitoredRecordsTest {
         run(1, readAt(1));
         leader.forget();
         BackupServices.record(etcd, ProofResult.RECORD, ProofResult.class).write(PROOF);
-        new MonitoredRecords(RepositoryRank.FIRST).sync(etcd, clock.now(), readAt(2));
+        new MonitoredRecords(RepositoryNumber.FIRST).sync(etcd, clock.now(), readAt(2));
 
         run(1, readAt(1));
 

@@ -6,7 +6,7 @@ import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.features.backup.repository.Repository;
 import org.junit.jupiter.api.Test;
 
-class RepositoryRankTest {
+class RepositoryNumberTest {
 
     private static final ClusterConfig BOTH =
             ClusterConfig.DEFAULTS.withJson(
@@ -18,12 +18,12 @@ class RepositoryRankTest {
 
     @Test
     void theSecondRepositoryInheritsNothingThatBelongsToTheFirst() {
-        BackupSettings second = BackupSettings.of(RepositoryRank.SECOND.project(BOTH));
+        BackupSettings second = BackupSettings.of(RepositoryNumber.SECOND.project(BOTH));
         assertThat(second.repository()).isEqualTo(Repository.of("s3://far/pg", _ -> null));
         assertThat(second.retention()).hasDays(2);
         assertThat(second.schedule()).isEqualTo("0 4 * * *");
         assertThat(second.timeZone()).hasToString("Asia/Tokyo");
-        assertThat(RepositoryRank.FIRST.project(BOTH)).isEqualTo(BOTH);
+        assertThat(RepositoryNumber.FIRST.project(BOTH)).isEqualTo(BOTH);
     }
 
     @Test
@@ -31,27 +31,27 @@ class RepositoryRankTest {
         var one =
                 ClusterConfig.DEFAULTS.withJson(
                         "{\"tamada\":{\"backup\":{\"repository\":\"/a\"}}}");
-        assertThat(BackupSettings.of(RepositoryRank.SECOND.project(one)).repository()).isNull();
+        assertThat(BackupSettings.of(RepositoryNumber.SECOND.project(one)).repository()).isNull();
     }
 
     @Test
     void theTwoRepositoriesMustDiffer() {
-        assertThat(RepositoryRank.SECOND.conflict(BOTH, "s3://near/pg")).contains("already");
-        assertThat(RepositoryRank.FIRST.conflict(BOTH, "s3://far/pg")).contains("already");
-        assertThat(RepositoryRank.FIRST.conflict(BOTH, "s3://near/pg")).isNull();
-        assertThat(RepositoryRank.SECOND.conflict(BOTH, "s3://far/pg")).isNull();
-        assertThat(RepositoryRank.SECOND.conflict(ClusterConfig.DEFAULTS, "/b"))
+        assertThat(RepositoryNumber.SECOND.conflict(BOTH, "s3://near/pg")).contains("already");
+        assertThat(RepositoryNumber.FIRST.conflict(BOTH, "s3://far/pg")).contains("already");
+        assertThat(RepositoryNumber.FIRST.conflict(BOTH, "s3://near/pg")).isNull();
+        assertThat(RepositoryNumber.SECOND.conflict(BOTH, "s3://far/pg")).isNull();
+        assertThat(RepositoryNumber.SECOND.conflict(ClusterConfig.DEFAULTS, "/b"))
                 .contains("needs a first");
     }
 
     @Test
     void suggestedCommandsActOnTheSameRepository() {
         String once =
-                RepositoryRank.SECOND.advice(
+                RepositoryNumber.SECOND.advice(
                         "Run tamada backup create --full, or tamada restore --in-place.");
         assertThat(once)
                 .isEqualTo(
                         "Run tamada backup create --second --full, or tamada restore --second --in-place.");
-        assertThat(RepositoryRank.SECOND.advice(once)).isEqualTo(once);
+        assertThat(RepositoryNumber.SECOND.advice(once)).isEqualTo(once);
     }
 }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// The second repository has its own settings, files, records, lock and operations, so neither
 /// waits for the other. The code that works with one repository serves the second through
 /// [#project], which puts its settings in the place of the first one's.
-public enum RepositoryRank {
+public enum RepositoryNumber {
     FIRST,
     SECOND;
 
@@ -108,7 +108,7 @@ public enum RepositoryRank {
     /// Returns the settings of the second repository.
     public static List<SettingDefinition<?>> definitions() {
         return ofEachRepository().stream()
-                .<SettingDefinition<?>>map(RepositoryRank::ofSecond)
+                .<SettingDefinition<?>>map(RepositoryNumber::ofSecond)
                 .toList();
     }
 
