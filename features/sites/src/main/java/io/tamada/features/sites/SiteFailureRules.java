@@ -15,7 +15,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -32,8 +34,10 @@ final class SiteFailureRules {
     private final ClusterConfig config;
     private final List<NodeRecord> voters;
 
-    /// The site of every known node by name, or an empty text if it has none.
+    /// The sites of the known nodes that have one, by the name of the node.
     private final SortedMap<String, String> sites = new TreeMap<>();
+
+    private final SortedSet<String> nodesWithoutSite = new TreeSet<>();
 
     /// @param nodes empty if etcd is external.
     private SiteFailureRules(ClusterView view, List<NodeRecord> nodes, List<EtcdMember> etcd) {
@@ -43,27 +47,24 @@ final class SiteFailureRules {
         sites.putAll(view.status().sites().holders());
         nodes.stream()
                 .filter(it -> !it.leaves() && !it.isReplacedIn(nodes))
-                .forEach(
-                        it ->
-                                sites.put(
-                                        it.name().value(),
-                                        Objects.requireNonNullElse(it.site(), "")));
-        view.agents()
-                .forEach(
-                        it ->
-                                sites.put(
-                                        it.name().value(),
-                                        Objects.requireNonNullElse(it.site(), "")));
+                .forEach(it -> place(it.name().value(), it.site()));
+        view.agents().forEach(it -> place(it.name().value(), it.site()));
+    }
+
+    /// Overrides what an earlier call has recorded for the node.
+    private void place(String node, @Nullable String site) {
+        if (site == null) {
+            sites.remove(node);
+            nodesWithoutSite.add(node);
+        } else {
+            sites.put(node, site);
+            nodesWithoutSite.remove(node);
+        }
     }
 
     static SiteReport report(ClusterView view, List<NodeRecord> nodes, List<EtcdMember> etcd) {
         var rules = new SiteFailureRules(view, nodes, etcd);
-        List<String> names =
-                rules.sites.values().stream()
-                        .filter(it -> !it.isEmpty())
-                        .distinct()
-                        .sorted()
-                        .toList();
+        List<String> names = rules.sites.values().stream().distinct().sorted().toList();
         return new SiteReport(
                 names.stream().map(rules::outlook).toList(),
                 names.isEmpty() ? List.of() : rules.warnings(names));
@@ -74,8 +75,8 @@ final class SiteFailureRules {
     }
 
     private boolean survives(String node, String site) {
-        String own = sites.getOrDefault(node, "");
-        return !own.isEmpty() && !own.equals(site);
+        String own = sites.get(node);
+        return own != null && !own.equals(site);
     }
 
     private boolean survives(Member member, String site) {
@@ -84,11 +85,11 @@ final class SiteFailureRules {
 
     private List<LayoutWarning> warnings(List<String> names) {
         List<LayoutWarning> warnings = new ArrayList<>();
-        if (!nodesIn("").isEmpty()) {
+        if (!nodesWithoutSite.isEmpty()) {
             warnings.add(
                     new LayoutWarning(
                             "these nodes have no site, and count as lost with any site: "
-                                    + String.join(", ", nodesIn("")),
+                                    + String.join(", ", nodesWithoutSite),
                             "set site in their configuration files, and restart their agents"));
         }
         if (names.size() == 2) {
