@@ -1,10 +1,14 @@
 package io.tamada.haproxy;
 
+import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// Renders `haproxy.cfg`. Accepted without a warning by HAProxy 2.6 and later.
 public final class HaproxyConfig {
@@ -37,7 +41,15 @@ public final class HaproxyConfig {
                 stick on src
             """;
 
+    private static final Pattern SITE_CHECK = Pattern.compile(" uri \\S+\\?site=(\\S+)");
+
     private HaproxyConfig() {}
+
+    /// Returns the site that a rendered file prefers, or null if it prefers none.
+    public static @Nullable String siteIn(String file) {
+        Matcher check = SITE_CHECK.matcher(file);
+        return check.find() ? URLDecoder.decode(check.group(1), StandardCharsets.UTF_8) : null;
+    }
 
     /// Renders the whole file. It includes disabled slots for future members. The number of slots
     /// is the configured one, or more if the members need them.

@@ -176,4 +176,17 @@ final class HaproxyConfigTest {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         }
     }
+
+    @Test
+    void theSiteOfARenderedFileCanBeRead() {
+        ProxySettings plain = ProxySettings.defaults().withPooledPort(5032);
+        ProxySettings local = plain.withSite("zone #1+é");
+        ProxySlots slots = ProxySlots.of(THREE, 8);
+
+        assertThat(HaproxyConfig.siteIn(HaproxyConfig.render(plain, slots))).isNull();
+        assertThat(HaproxyConfig.siteIn(HaproxyConfig.render(local, slots)))
+                .isEqualTo(local.site());
+        assertThat(HaproxyConfig.siteIn(HaproxyConfig.renderPooledWithoutLog(local, slots)))
+                .isEqualTo(local.site());
+    }
 }

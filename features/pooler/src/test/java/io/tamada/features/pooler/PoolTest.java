@@ -255,4 +255,28 @@ class PoolTest {
         assertThat(follow(cluster("b", "a").withLeader(null))).isEmpty();
         assertThat(requireNonNull(process.route).protectsPrimary()).isTrue();
     }
+
+    @Test
+    void readersPreferTheStandbyOfTheirSiteAndReturnToIt() throws IOException {
+        pool = pool(PoolerAccess.READ_ONLY);
+        ClusterView plain = cluster("b", "a", "c");
+        ClusterView view =
+                plain.withMembers(
+                        plain.members().stream()
+                                .map(
+                                        it ->
+                                                it.withSite(
+                                                        it.name().value().equals("a")
+                                                                ? "far"
+                                                                : "near"))
+                                .toList());
+        serve(view);
+        assertThat(status().target()).isEqualTo("c");
+        servers.getLast().fail();
+        serve(view);
+        assertThat(status().target()).isEqualTo("a");
+        clock.advance(Duration.ofSeconds(10));
+        serve(view);
+        assertThat(status().target()).isEqualTo("c");
+    }
 }

@@ -38,10 +38,10 @@ public final class TopologyOperation implements OperationKind {
 
     static final String FIRST_SETTINGS = "first-settings";
     static final String LAST_SETTINGS = "last-settings";
+    static final String SWITCHOVER = "switchover";
     static final String ADD_NODE = "add-node";
 
     private static final String CHECKPOINT = "checkpoint";
-    private static final String SWITCHOVER = "switchover";
     private static final String LEAVE = "leave";
     private static final String STOP_MACHINE = "stop-machine";
     private static final String REMOVE_MACHINE = "remove-machine";

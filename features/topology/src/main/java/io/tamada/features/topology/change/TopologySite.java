@@ -60,7 +60,7 @@ public class TopologySite {
         return operations().listOfKind(kind);
     }
 
-    void submit(String kind, JsonNode parameters, String actor) {
+    public void submit(String kind, JsonNode parameters, String actor) {
         var _ = operations().submit(kind, parameters, actor);
     }
 

@@ -68,6 +68,15 @@ public record ClusterShape(ClusterView view, EtcdMembership etcd, Map<String, No
         return nodes().contains(node) || witnesses().contains(node);
     }
 
+    /// Returns the site of a database node or a witness; null if it has none, or is down.
+    @Nullable String siteOf(String node) {
+        return view.agents().stream()
+                .filter(it -> it.name().value().equals(node))
+                .findFirst()
+                .map(Member::site)
+                .orElse(null);
+    }
+
     /// Returns null if there is no leader.
     public @Nullable String leader() {
         return view.leader() == null ? null : view.leader().name().value();

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -139,25 +140,38 @@ record ShrinkRules(ClusterShape shape, String leader, TopologyRequest request, I
         return keep;
     }
 
-    /// Orders the nodes so that those that should stay come first. Removing a synchronous standby
-    /// would make commits wait.
+    /// Orders the nodes so that those that should stay come first. They are spread over the sites.
+    /// Removing a synchronous standby would make commits wait.
     ///
     /// @param isNeeded whether an unconfirmed operation depends on a node.
     private List<String> byValue(String primary, Predicate<String> isNeeded) {
         SyncState sync = shape.view().sync();
         List<String> provisioners = shape.provisioners();
-        return shape.nodes().stream()
-                .sorted(
-                        Comparator.comparing((String node) -> !node.equals(primary))
-                                .thenComparing(node -> !shape.isServing(node))
-                                .thenComparing(node -> !isNeeded.test(node))
-                                .thenComparing(
-                                        node ->
-                                                provisioners.contains(primary)
-                                                        || !provisioners.contains(node))
-                                .thenComparing(
-                                        node -> sync == null || !sync.lists(new MemberName(node))))
-                .toList();
+        List<String> ranked = new ArrayList<>();
+        Comparator<String> order =
+                Comparator.comparing((String node) -> !node.equals(primary))
+                        .thenComparing(node -> !shape.isServing(node))
+                        .thenComparing(node -> !isNeeded.test(node))
+                        .thenComparing(
+                                node ->
+                                        provisioners.contains(primary)
+                                                || !provisioners.contains(node))
+                        .thenComparingLong(node -> countInSiteOf(node, ranked))
+                        .thenComparingLong(node -> countInSiteOf(node, shape.witnesses()))
+                        .thenComparing(node -> sync == null || !sync.lists(new MemberName(node)))
+                        .thenComparing(Comparator.naturalOrder());
+        List<String> rest = new ArrayList<>(shape.nodes());
+        while (!rest.isEmpty()) {
+            ranked.add(Collections.min(rest, order));
+            rest.remove(ranked.getLast());
+        }
+        return ranked;
+    }
+
+    /// A node without a site may fail together with any other.
+    private long countInSiteOf(String node, List<String> others) {
+        String site = shape.siteOf(node);
+        return others.stream().filter(it -> site == null || site.equals(shape.siteOf(it))).count();
     }
 
     private SettingsEdit synchronousFor(int replicas) {

@@ -1,12 +1,13 @@
 package io.tamada.features.topology.plan;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tamada.core.cluster.SyncState;
-import io.tamada.core.cluster.SynchronousMode;
 import io.tamada.core.member.MemberName;
+import io.tamada.features.regions.shared.RegionLink;
 import io.tamada.platform.dependency.Dependencies;
 import io.tamada.rest.api.ApiJson;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Turns a request into a change, or refuses it.
@@ -31,6 +32,12 @@ public final class TopologyPlanner {
         TopologyRequest request = RequestCheck.checked(given);
         if (shape.config().pause()) {
             throw PlanRefusal.impossible("The cluster is paused. Run tamada cluster resume first.");
+        }
+        RegionLink region = RegionLink.of(shape.config());
+        if (region != null && shape.config().standbyCluster()) {
+            throw PlanRefusal.impossible(
+                    "The region %s is read-only, and gets its pooling from %s. To change its nodes, run tamada node join-command or tamada node remove."
+                            .formatted(region.name(), region.other()));
         }
         String leader = shape.leader();
         if (leader == null || !shape.isServing(leader)) {
@@ -59,23 +66,32 @@ public final class TopologyPlanner {
             throw PlanRefusal.needless("The cluster has this topology already.");
         }
         checkNodes(change, shape, conditions);
-        checkNewLeader(change, shape);
-        return change;
+        return withEligibleLeader(change, shape);
     }
 
     /// The switchover follows the first settings, which may turn synchronous replication off.
-    private static void checkNewLeader(TopologyChange change, ClusterShape shape)
+    private static TopologyChange withEligibleLeader(TopologyChange change, ClusterShape shape)
             throws PlanRefusal {
         String node = change.newLeader();
-        SyncState sync = shape.view().sync();
-        if (node != null
-                && change.first().appliedTo(shape.config()).synchronous().mode()
-                        == SynchronousMode.ON
-                && (sync == null || !sync.lists(new MemberName(node)))) {
+        if (node == null
+                || !QuorumDetour.isNeeded(
+                        node, shape.view(), change.first().appliedTo(shape.config()))) {
+            return change;
+        } else if (!QuorumDetour.isPossible(shape.view())) {
             throw PlanRefusal.impossible(
-                    "%s cannot become the primary, because it is not a synchronous standby. Give it the highest sync_priority tag in its configuration file, and run tamada config reload."
-                            .formatted(node));
+                    shape.siteOf(node) == null
+                            ? "%s cannot become the primary, because it is not a synchronous standby. Give it the highest sync_priority tag in its configuration file, and run tamada config reload."
+                                    .formatted(node)
+                            : "%s cannot become the primary, because it is not a synchronous standby. Give every node a site, or run tamada config edit -s synchronous_mode=quorum."
+                                    .formatted(node));
         }
+        List<String> warnings = new ArrayList<>(change.warnings());
+        warnings.add(
+                "%s is not a synchronous standby, so the cluster uses quorum mode until the change is complete."
+                        .formatted(node));
+        return change.withFirst(change.first().and(QuorumDetour.BEGIN))
+                .withLast(QuorumDetour.END.and(change.last()))
+                .withWarnings(warnings);
     }
 
     private static TopologyChange withoutNeedlessSettings(

@@ -5,12 +5,15 @@ import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.time.Monotonic;
 import io.tamada.dcs.codec.ClusterConfigCodec;
 import io.tamada.features.operations.model.PlanResult;
+import io.tamada.features.topology.change.FailbackOperation;
 import io.tamada.features.topology.change.TopologySite;
 import io.tamada.features.topology.plan.FailbackTimer;
+import io.tamada.features.topology.plan.QuorumDetour;
 import io.tamada.features.topology.plan.SettingsEdit;
 import io.tamada.features.topology.plan.TopologySettings;
 import io.tamada.platform.settings.ClusterSettings;
 import io.tamada.platform.settings.SettingValues;
+import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.ProblemException;
 import io.tamada.rest.api.UnavailableException;
 import java.time.Duration;
@@ -26,6 +29,7 @@ final class LeaderTasks {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderTasks.class);
 
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(10);
+    private static final String FAILBACK_ACTOR = "automatic failback";
 
     private final TopologySite site;
     private final FailbackTimer failback = new FailbackTimer();
@@ -40,7 +44,7 @@ final class LeaderTasks {
         String preferred = isLeader ? values.find(TopologySettings.PREFERRED_NODE) : null;
         if (failback.isDue(view, preferred, values.get(TopologySettings.HOLD_DOWN), now)
                 && preferred != null) {
-            var _ = site.context().threads().start("failback", () -> failBack(preferred));
+            var _ = site.context().threads().start("failback", () -> failBack(preferred, view));
         }
         if (isLeader
                 && hasGracePeriodEnded(values)
@@ -56,12 +60,22 @@ final class LeaderTasks {
         return end != null && !Instant.now().isBefore(end);
     }
 
-    private void failBack(String preferred) {
+    private void failBack(String preferred, ClusterView view) {
         try {
             String operation = site.operations().lockHolder(PlanResult.Planned.SERVERS_LOCK);
             if (operation == null) {
                 LOG.info("Switching over to the preferred member {}", preferred);
-                site.switchOver(site.cluster().name(), preferred, "automatic failback");
+                ClusterConfig config = view.config();
+                if (config != null
+                        && QuorumDetour.isNeeded(preferred, view, config)
+                        && QuorumDetour.isPossible(view)) {
+                    site.submit(
+                            FailbackOperation.KIND,
+                            ApiJson.MAPPER.createObjectNode(),
+                            FAILBACK_ACTOR);
+                } else {
+                    site.switchOver(site.cluster().name(), preferred, FAILBACK_ACTOR);
+                }
             } else {
                 LOG.info(
                         "The failback to {} is postponed, because operation {} is running",

@@ -9,6 +9,7 @@ import io.tamada.features.api.ClientPorts;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.topology.plan.NodeReport;
 import io.tamada.features.topology.plan.TopologySettings;
+import io.tamada.haproxy.HaproxyConfig;
 import io.tamada.haproxy.ProxySettings;
 import io.tamada.haproxy.RestCheck;
 import io.tamada.node.NodeSecret;
@@ -16,15 +17,21 @@ import io.tamada.node.NodeServices;
 import io.tamada.node.ProxyNames;
 import io.tamada.node.SupervisedHaproxy;
 import io.tamada.node.etcd.AdditionalNames;
+import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.settings.ClusterSettings;
 import io.tamada.platform.settings.SettingValues;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Runs HAProxy on this node while the dynamic configuration asks for it.
 final class NodeRouting {
+
+    private static final Logger LOG = LoggerFactory.getLogger(NodeRouting.class);
 
     private final FeatureContext context;
     private final ProxyNames proxyNames = new ProxyNames();
@@ -36,6 +43,7 @@ final class NodeRouting {
     private volatile @Nullable SupervisedHaproxy own;
     private final PooledRouting pooled;
     private volatile boolean isWantedEverywhere;
+    private volatile boolean hasFormerSite;
     private boolean hasLookedForLeftover;
     private @Nullable MemberName lastPrimary;
 
@@ -47,14 +55,16 @@ final class NodeRouting {
         this.permanent = node == null ? null : node.proxy();
     }
 
-    void apply(SettingValues values) throws IOException {
+    void apply(SettingValues values) throws IOException, InterruptedException {
         boolean wanted = TopologySettings.runsProxy(values, context.settings().name().value());
         isWantedEverywhere = permanent != null || TopologySettings.runsProxyEverywhere(values);
         boolean mayBeRunning =
                 !hasLookedForLeftover && Files.exists(directory.resolve("haproxy.cfg"));
         hasLookedForLeftover = true;
         if (permanent == null && own == null && (wanted || mayBeRunning)) {
-            own = adopt();
+            // A running HAProxy keeps the site with which it was started.
+            String file = DurableFiles.readOrNull(directory.resolve("haproxy.cfg"));
+            own = adopt(file == null ? context.settings().site() : HaproxyConfig.siteIn(file));
         }
         SupervisedHaproxy proxy = proxy();
         if (proxy != null) {
@@ -64,7 +74,27 @@ final class NodeRouting {
                     proxy,
                     wanted && values.get(ClusterSettings.POOLING_ENABLED),
                     values.get(TopologySettings.BALANCE));
+            if (hasFormerSite && isIdle(proxy) && isIdle(pooled.proxy())) {
+                LOG.info("Restarting HAProxy, because the site of this node has changed");
+                close(/* stopsProxy= */ true);
+                own = adopt(context.settings().site());
+                apply(values);
+            }
         }
+    }
+
+    private static boolean isIdle(@Nullable SupervisedHaproxy proxy) {
+        if (proxy == null || !proxy.isRunning()) {
+            return true;
+        }
+        SupervisedHaproxy.ProxyTraffic traffic = proxy.traffic();
+        return traffic != null && traffic.sessions() == 0;
+    }
+
+    /// Whether HAProxy was started before this node got its present site. Only a restart changes
+    /// that, and the restart waits until it would close no session.
+    boolean hasFormerSite() {
+        return hasFormerSite;
     }
 
     /// Tells HAProxy about a new primary of a cluster with fast failover.
@@ -83,8 +113,9 @@ final class NodeRouting {
         lastPrimary = primary.name();
     }
 
-    private SupervisedHaproxy adopt() throws IOException {
+    private SupervisedHaproxy adopt(@Nullable String site) throws IOException {
         AgentSettings settings = context.settings();
+        hasFormerSite = !Objects.equals(site, settings.site());
         SettingValues values = settings.values();
         // A node of tamada setup also answers health checks without TLS, which costs much less.
         RestCheck check =
@@ -102,7 +133,7 @@ final class NodeRouting {
                                 values.get(TopologySettings.READ_PORT),
                                 values.get(TopologySettings.STATISTICS_PORT)),
                         check,
-                        settings.site(),
+                        site,
                         Files.createDirectories(directory),
                         context::snapshot);
         proxy.adopt();

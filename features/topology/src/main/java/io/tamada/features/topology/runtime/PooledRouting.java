@@ -47,6 +47,10 @@ final class PooledRouting {
         }
     }
 
+    @Nullable SupervisedHaproxy proxy() {
+        return proxy;
+    }
+
     /// Returns zero unless the port leads to a pooler.
     int servingPort() {
         SupervisedHaproxy current = proxy;
@@ -66,6 +70,7 @@ final class PooledRouting {
                 current.stop();
             }
             current.close();
+            proxy = null;
         }
     }
 }

@@ -10,6 +10,7 @@ import io.tamada.features.api.Feature;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.operations.OperationKindSource;
 import io.tamada.features.operations.model.OperationKind;
+import io.tamada.features.topology.change.FailbackOperation;
 import io.tamada.features.topology.change.Provisioner;
 import io.tamada.features.topology.change.TopologyOperation;
 import io.tamada.features.topology.change.TopologySite;
@@ -45,7 +46,7 @@ public final class TopologyFeature implements Feature, OperationKindSource, Clie
 
     @Override
     public List<OperationKind> kinds() {
-        return List.of(new TopologyOperation(site));
+        return List.of(new TopologyOperation(site), new FailbackOperation(site));
     }
 
     public NodeReport report() {
@@ -63,7 +64,7 @@ public final class TopologyFeature implements Feature, OperationKindSource, Clie
     }
 
     @Override
-    public void observe(Snapshot snapshot) throws IOException {
+    public void observe(Snapshot snapshot) throws IOException, InterruptedException {
         // Until etcd has responded, an adopted HAProxy is left as it is.
         ClusterView view = snapshot.view();
         if (view == null) {
@@ -90,6 +91,12 @@ public final class TopologyFeature implements Feature, OperationKindSource, Clie
                     "HAProxy for the poolers",
                     pooledProblem,
                     "set tamada.routing.pooled_port to the first of two free ports");
+        }
+        if (routing.hasFormerSite()) {
+            diagnosis.warn(
+                    "HAProxy",
+                    "it does not prefer the standbys of this node's site yet, because its restart would close sessions",
+                    "disconnect its clients for a few seconds, or restart the node");
         }
         Snapshot snapshot = context.snapshot();
         ClusterView view = snapshot == null ? null : snapshot.view();

@@ -60,6 +60,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -103,6 +104,11 @@ final class TopologyModel implements OperationModel {
 
     String leader = "db1";
     int switchovers;
+
+    /// The site of every node; null if they have none.
+    @Nullable String commonSite;
+
+    BiFunction<TopologySite, Provisioner, OperationKind> kinds = TopologyOperation::new;
 
     private final ClusterScene clock = new ClusterScene();
     private final EtcdDepartures departures =
@@ -214,7 +220,7 @@ final class TopologyModel implements OperationModel {
         }
 
         @Override
-        void submit(String kind, JsonNode parameters, String actor) {
+        public void submit(String kind, JsonNode parameters, String actor) {
             backups.add(
                     DurableOperation.planned(
                             "backup", kind, actor, parameters, List.of(), Instant.EPOCH));
@@ -319,7 +325,7 @@ final class TopologyModel implements OperationModel {
     }
 
     private Member member(String node) {
-        Member standby = ClusterScene.standby(node);
+        Member standby = ClusterScene.standby(node).withSite(commonSite);
         if (machines.get(node) == MachineStage.CLONING) {
             return standby.withState(MemberState.STOPPED).withReplicationState(null);
         }
@@ -342,6 +348,9 @@ final class TopologyModel implements OperationModel {
             }
             case "POST /switchover" -> {
                 assertThat(body.path("leader").asText()).isEqualTo(leader);
+                assertThat(config.path("synchronous_mode").asBoolean())
+                        .as("no standby is synchronous")
+                        .isFalse();
                 leader = body.path("candidate").asText();
                 switchovers++;
             }
@@ -379,7 +388,7 @@ final class TopologyModel implements OperationModel {
             TopologySite site = site(node);
             Provisioner provisioner =
                     provisioners.computeIfAbsent(node, _ -> new ModelProvisioner(site.context()));
-            agents.put(node, new TopologyOperation(site, provisioner));
+            agents.put(node, kinds.apply(site, provisioner));
         }
         return agents;
     }

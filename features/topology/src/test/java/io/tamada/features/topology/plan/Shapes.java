@@ -84,6 +84,24 @@ final class Shapes {
         return new ClusterShape(change.apply(shape.view()), shape.etcd(), shape.reports());
     }
 
+    /// @param sites one letter for each of the nodes `db1`, `db2` and so on.
+    static ClusterShape withSites(ClusterShape shape, String sites) {
+        return withView(
+                shape,
+                view ->
+                        view.withMembers(
+                                view.members().stream()
+                                        .map(
+                                                it -> {
+                                                    int number =
+                                                            Integer.parseInt(
+                                                                    it.name().value().substring(2));
+                                                    return it.withSite(
+                                                            sites.substring(number - 1, number));
+                                                })
+                                        .toList()));
+    }
+
     static ClusterShape withDown(ClusterShape shape, String node) {
         return withView(
                 withReport(shape, node, null),

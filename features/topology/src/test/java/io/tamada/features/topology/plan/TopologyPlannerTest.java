@@ -190,6 +190,81 @@ class TopologyPlannerTest {
     }
 
     @Test
+    void withSitesAnyStandbyBecomesThePrimaryThroughQuorumMode() throws PlanRefusal {
+        ClusterShape shape =
+                Shapes.withView(
+                        Shapes.withSites(
+                                Shapes.of("{'synchronous_mode':true}", "db1", "db2", "db3"), "aab"),
+                        view -> view.withSync(new SyncState("db1", List.of("db3"), 0)));
+
+        TopologyChange local = plan(shape, "{'change':'shrink','keep':'db2'}");
+
+        assertThat(local.newLeader()).isEqualTo("db2");
+        assertThat(local.removed()).containsExactly("db1");
+        assertThat(local.first().lines()).contains("synchronous_mode: quorum");
+        assertThat(local.last().lines()).containsExactly("synchronous_mode: true");
+        assertThat(plan(shape, "{'change':'shrink','keep':'db3'}").settings().values())
+                .doesNotContainKey("synchronous_mode");
+        assertThat(plan(shape, "{'change':'shrink','keep':'db2','to_stage':0}").settings().lines())
+                .contains("synchronous_mode: false");
+    }
+
+    @Test
+    void aLocalStandbyStopsBeingSynchronousWhenTheShrinkLowersTheirNumber() throws PlanRefusal {
+        ClusterShape shape =
+                Shapes.withView(
+                        Shapes.withSites(
+                                Shapes.of(
+                                        "{'synchronous_mode':true,'synchronous_node_count':2}",
+                                        "db1",
+                                        "db2",
+                                        "db3"),
+                                "aab"),
+                        view -> view.withSync(new SyncState("db1", List.of("db2", "db3"), 0)));
+
+        assertThat(plan(shape, "{'change':'shrink','keep':'db2'}").first().lines())
+                .contains("synchronous_node_count: 1", "synchronous_mode: quorum");
+    }
+
+    @Test
+    void aShrinkKeepsAsManySitesAsItCan() throws PlanRefusal {
+        ClusterShape shape =
+                Shapes.withView(
+                        Shapes.withSites(
+                                Shapes.of(
+                                        "{'synchronous_mode':'quorum'}",
+                                        "db1",
+                                        "db2",
+                                        "db3",
+                                        "db4",
+                                        "db5"),
+                                "aabbc"),
+                        view ->
+                                view.withSync(
+                                        new SyncState("db1", List.of("db3", "db4", "db5"), 2)));
+
+        assertThat(plan(shape, "{'change':'shrink','count':2}").removed())
+                .containsExactlyInAnyOrder("db2", "db4");
+        assertThat(plan(shape, "{'change':'shrink','keep':'db3'}").removed())
+                .containsExactlyInAnyOrder("db1", "db2", "db4");
+    }
+
+    @Test
+    void onlyThePrimaryRegionChangesThePooling() throws PlanRefusal {
+        String link =
+                "'tamada':{'region':{'id':'1','name':'west','other':'east','term':1,'primary':'%s'}}";
+        ClusterShape standby =
+                Shapes.of(
+                        "{'standby_cluster':{'host':'db9'}," + link.formatted("east") + "}", "db1");
+        ClusterShape primary = Shapes.of("{" + link.formatted("west") + "}", "db1");
+
+        assertThatThrownBy(() -> plan(standby, "{'change':'pooling'}"))
+                .hasMessageContaining("gets its pooling from east");
+        assertThat(plan(primary, "{'change':'pooling'}").settings().lines())
+                .contains("tamada.pooling.enabled: true");
+    }
+
+    @Test
     void haproxyStaysOnThePrimary() throws PlanRefusal {
         ClusterShape shape =
                 Shapes.of("{'tamada':{'routing':{'enabled':true}}}", "db3", "db1", "db2");
