@@ -4,10 +4,12 @@ import { useEffect, useState } from "preact/hooks";
 import { ReadLogin, useDocument } from "./api/documents";
 import type { Login } from "./api/requests";
 import type { ClusterEvent, Operation, Overview } from "./api/types";
+import { useRegion } from "./region/state";
 import { type Console, ConsoleContext } from "./shell/context";
 import { Layout } from "./shell/layout";
 import { CredentialsForm } from "./shell/login";
 import { restoreTheme } from "./shell/theme";
+import { WitnessLinks } from "./shell/witness";
 import { Dialog, Pending } from "./ui/parts";
 
 /** The title of a hidden tab still warns about an unhealthy cluster. */
@@ -40,14 +42,14 @@ function Gate(session: Session) {
       </main>
     );
   const problem = status
-    ? `This agent cannot report the cluster's state: ${error}.`
+    ? `This agent cannot report the cluster's state: ${error?.replace(/\.$/, "")}.`
     : error && "The agent that serves this page is not responding. Open the dashboard on another member.";
   return cluster ? (
     <Cluster cluster={cluster} error={problem} {...session} />
   ) : (
     <main class="page">
       <h1>Tamada</h1>
-      <Pending error={problem} />
+      {status === 503 ? <WitnessLinks problem={problem} /> : <Pending error={problem} />}
     </main>
   );
 }
@@ -61,6 +63,7 @@ function Cluster({ cluster, error, login, setLogin }: { cluster: Overview; error
     everyMs: OPERATIONS_POLL_MS,
     version,
   });
+  const region = useRegion(version);
   const close = () => setDialog(undefined);
   useEffect(() => {
     addEventListener("hashchange", close);
@@ -71,6 +74,7 @@ function Cluster({ cluster, error, login, setLogin }: { cluster: Overview; error
     error,
     events: events.value ?? [],
     operations: operations.value?.operations ?? [],
+    region,
     login,
     setLogin,
     version,

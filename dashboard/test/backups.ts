@@ -14,7 +14,7 @@ const agent = await mockAgent(({ url, method }) => {
   if (method === "GET" && url === "/v1/operations") return [200, { operations }];
   if (!url.startsWith("/v1/backups")) return undefined;
   requests++;
-  return response;
+  return url.startsWith("/v1/backups/second") ? [200, UNCONFIGURED] : response;
 });
 
 const browser = await launchChromium();

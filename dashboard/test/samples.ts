@@ -356,6 +356,34 @@ export const HEALTH: Api.HealthReport = {
   ],
 };
 
+export const PRIMARY_REGION: Api.Region = {
+  role: "primary",
+  name: "east",
+  other: "west",
+  other_role: "standby",
+  other_writable: false,
+  contact_age_seconds: 1,
+  streaming: true,
+  lag_bytes: 3 * MIB,
+};
+
+export const STANDBY_REGION: Api.Region = {
+  ...PRIMARY_REGION,
+  role: "standby",
+  name: "west",
+  other: "east",
+  other_role: "primary",
+  other_writable: true,
+  last_commit_at: ago(2),
+};
+
+/** The cluster of a read-only region. No member passes the check of /primary there. */
+export const STANDBY_CLUSTER: Api.Overview = {
+  ...CLUSTER,
+  members: CLUSTER.members.map((one) => (one.name === "db1" ? { ...one, role: "standby_leader" } : one)),
+  proxies: CLUSTER.proxies.map((one) => ({ ...one, haproxy: one.haproxy && { ...one.haproxy, routes: false } })),
+};
+
 /** The responses to GET requests, by path. */
 export const DOCUMENTS: Record<string, object> = {
   "/ui/overview": CLUSTER,
@@ -374,6 +402,7 @@ export const DOCUMENTS: Record<string, object> = {
   "/v1/operations": { operations: [] },
   "/v1/queries/heaviest": HEAVIEST,
   "/v1/queries/running": RUNNING,
+  "/v1/region": { role: "none", name: "", other: "", other_writable: false, streaming: false },
   "/v1/topology": TOPOLOGY,
   "/v1/topology/plans": { monthly_cost: costOf(3), plans: [SHRINK] },
 };

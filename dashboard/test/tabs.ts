@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import type * as Api from "../src/api/types";
 import { type MockRequest, mockAgent } from "./agent";
-import { HEALTHY as BACKUPS } from "./backup-samples";
+import { HEALTHY as BACKUPS, DAMAGED, UNCONFIGURED } from "./backup-samples";
 import {
   captureForManual,
   card,
@@ -22,6 +22,7 @@ import {
 } from "./pages";
 import {
   ago,
+  CLUSTER,
   costOf,
   EXPANSIONS,
   FAILING_OVER,
@@ -30,8 +31,11 @@ import {
   IMPORT,
   LOG,
   OPERATION,
+  PRIMARY_REGION,
   SHOP,
   SHOP_DETAILS,
+  STANDBY_CLUSTER,
+  STANDBY_REGION,
   TOPOLOGY,
 } from "./samples";
 
@@ -57,9 +61,10 @@ const backups = {
   ...BACKUPS,
   backups: BACKUPS.backups.map((one) => (one.note === HOSTILE ? { ...one, note: "" } : one)),
 };
+const usual: Record<string, Response> = { "/v1/backups": [200, backups], "/v1/backups/second": [200, UNCONFIGURED] };
 let responses: Record<string, Response | ((request: MockRequest) => Response)> = {};
 const agent = await mockAgent((request) => {
-  const response = responses[request.path] ?? (request.path === "/v1/backups" ? [200, backups] : undefined);
+  const response = responses[request.path] ?? usual[request.path];
   return typeof response === "function" ? response(request) : response;
 });
 const browser = await launchChromium();
@@ -126,6 +131,149 @@ async function checkHealth() {
   await visit("health");
   await see(page, "Log in with a password or a token");
   await see(page, summary);
+}
+
+async function checkRegions() {
+  const region = card(page, "Region");
+  const lost = { problem: `No member has responded. ${HOSTILE}`, streaming: false, contact_age_seconds: 300 };
+  const stopped = { streaming: false };
+  await visit("overview");
+  for (const [name, status, text, command] of [
+    ["primary", PRIMARY_REGION, "run this on a node of west", "cluster region switch"],
+    ["standby-lost", { ...PRIMARY_REGION, ...lost }, "5 min ago", "cluster region remove"],
+    ["primary-lost", { ...STANDBY_REGION, ...lost }, HOSTILE, "cluster region promote --dry-run"],
+    ["stopped", { ...STANDBY_REGION, ...stopped }, "The replication has stopped.", "why"],
+    [
+      "promoted",
+      { ...PRIMARY_REGION, ...stopped, other_role: "superseded" },
+      "does not follow it yet",
+      "cluster region follow",
+    ],
+    ["switching", { ...PRIMARY_REGION, role: "stepping_down" }, "for a switch to west", "operation list"],
+    ["superseded", { ...STANDBY_REGION, ...stopped, role: "superseded" }, "east was promoted", "cluster region follow"],
+  ] satisfies [string, Api.Region, string, string][]) {
+    responses = {
+      "/v1/region": [200, status],
+      "/ui/overview": [200, status.role === "primary" ? CLUSTER : STANDBY_CLUSTER],
+    };
+    await region.getByText(text).waitFor();
+    await region.getByText(`tamada ${command}`, { exact: true }).waitFor();
+    assert.equal(await region.locator("button:not([title='Copy command']), img").count(), 0);
+    await look(page, `region-${name}`);
+  }
+  await openTab(page, "Metrics");
+  await see(page, "It may have commits that east lacks.");
+  assert.equal(await page.title(), "⚠ main (west) · Metrics · Tamada");
+
+  await visit("overview");
+  responses["/v1/region"] = [503, { detail: "The member db1 is not responding." }];
+  await region.getByText("The member db1 is not responding.").waitFor();
+  assert.equal(await region.getByText(/streaming|Lag/).count(), 0);
+
+  // An agent of an earlier release has neither endpoint.
+  const missing: Response = [404, { detail: "There is no such endpoint." }];
+  responses = { "/v1/region": missing, "/v1/backups/second": missing };
+  await region.waitFor({ state: "detached" });
+  const answered = page.waitForResponse("**/v1/backups/second");
+  await visit("backups");
+  await answered;
+  await see(page, "tamada restore --in-place");
+  assert.equal(await page.locator(".notice, .region, .segments").count(), 0);
+}
+
+async function checkReadOnlyRegion() {
+  responses = {
+    "/v1/region": [200, STANDBY_REGION],
+    "/ui/overview": [200, STANDBY_CLUSTER],
+    "/v1/backups": [200, { ...backups, archiver: undefined, proof: undefined }],
+    "/v1/topology/plans": [200, { plans: [] }],
+  };
+  for (const [view, text] of [
+    ["overview", "routes no writes, because this region is read-only"],
+    ["databases", "shop_owner"],
+    ["backups", "The region east is responsible for WAL archiving"],
+    ["scale", "tamada node join-command"],
+    ["settings", "which overwrites them here"],
+  ] as const) {
+    await visit(view);
+    await see(page, "Region west: standby");
+    await see(page, text);
+    const problems = page.locator("main :is(.critical, .warning):not([aria-label='Recent events'] *)");
+    assert.equal(await problems.count(), 0, `${view} reports a problem`);
+    const refused = /^(Create a database|Actions: (shop|\d)|Back up now|Test a restore|Scale down)/;
+    assert.equal(await page.getByRole("button", { name: refused }).count(), 0, `${view} offers a refused action`);
+    assert.equal(await page.getByText(/--in-place|target_session_attrs|Current primary/).count(), 0);
+    await (view === "overview" ? lookInAllModes("region-standby") : look(page, `region-standby-${view}`));
+  }
+  await visit("overview");
+  await choose(page, "Actions: db2", "Make leader…");
+  await see(page, "This region stays read-only");
+  await press(page, "Close");
+  responses = {};
+  await card(page, "Region").waitFor({ state: "detached" });
+}
+
+async function checkSecondRepository() {
+  const second = { ...DAMAGED, repository: "s3://far-away/postgres", backups: backups.backups };
+  const label = second.backups.at(-1)?.label;
+  responses = {
+    "/v1/backups/second": [200, second],
+    "/v1/operations": ({ method }) => [
+      200,
+      method === "GET" ? { operations: [{ ...OPERATION, kind: "second-backup-proof" }] } : OPERATION,
+    ],
+  };
+  await visit("backups");
+  await see(page, "Second repository: The last test restore has failed.");
+  await look(page, "backups-first-of-two");
+  const running = card(page, "Test restore (second repository)");
+  assert.equal(await running.count(), 0);
+  await page.getByRole("main").getByRole("link", { name: "Second repository" }).first().click();
+  await running.waitFor();
+  for (const text of [
+    second.repository,
+    "Not restorable",
+    "tamada backup verify --second",
+    "tamada restore --second --to-dir",
+  ])
+    await see(page, text);
+  await lookInAllModes("backups-second");
+  await press(page, "Back up now");
+  await see(page, "tamada backup create --second");
+  await confirm(page, "Back up", "Running");
+  await press(page, "Test a restore");
+  await confirm(page, "Start the test", "Running");
+  await choose(page, `Actions: ${label}`, "Delete…");
+  await see(page, `tamada backup delete --second ${label}`);
+  await page.getByLabel("Type the cluster's name").fill("main");
+  await confirm(page, "Delete", "Running");
+  assert.deepEqual(takeChanges(), [
+    ["POST /v1/operations", { kind: "second-backup", parameters: { full: false, keep: false, note: null } }],
+    ["POST /v1/operations", { kind: "second-backup-proof", parameters: {} }],
+    ["POST /v1/operations", { kind: "second-backup-delete", parameters: { label } }],
+  ]);
+  responses = {};
+  await see(page, "Repository /mnt/backup");
+}
+
+async function checkWitness() {
+  const witnesses = [{ name: "db3", host: "192.0.2.13", site: "c", state: "unreachable" }];
+  const members = CLUSTER.members.slice(0, 2).map((one) => ({ ...one, api_url: `https://${one.host}:8008/patroni` }));
+  const cluster = { ...CLUSTER, members, witnesses };
+  responses = { "/ui/overview": [200, cluster] };
+  await visit("overview");
+  await card(page, "Consensus").getByText("unreachable", { exact: true }).waitFor();
+
+  responses = { "/ui/overview": [503, { error: "The feature is not running." }], "/cluster": [200, cluster] };
+  const second = await context.newPage();
+  await second.goto(agent.url);
+  assert.equal(await second.getByRole("link", { name: "db2" }).getAttribute("href"), "https://192.0.2.12:8008/ui");
+  responses["/cluster"] = [200, CLUSTER];
+  await second.reload();
+  await second
+    .getByText("This agent cannot report the cluster's state: The feature is not running.", { exact: true })
+    .waitFor();
+  await second.close();
 }
 
 async function checkFailover() {
@@ -411,6 +559,10 @@ try {
     checkImports,
     checkSettings,
     checkScale,
+    checkRegions,
+    checkReadOnlyRegion,
+    checkSecondRepository,
+    checkWitness,
     checkFailover,
     checkLinkBack,
     checkThemeAndLogout,

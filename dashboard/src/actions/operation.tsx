@@ -17,6 +17,8 @@ const TITLES: Record<string, string> = {
   "backup-expire": "Removal of expired backups",
   "restore-in-place": "In-place restore",
   "change-topology": "Change of the topology",
+  "region-switch": "Switch to this region",
+  "region-promote": "Promotion of this region",
 };
 const STATES: Record<string, [Tone, string]> = {
   running: ["busy", "Running"],
@@ -36,7 +38,12 @@ const STEP_STATES: Record<string, [Tone, string?]> = {
 };
 
 export const isActive = ({ state }: Operation) => STATES[state]?.[0] === "busy";
-export const titleOf = ({ kind }: Operation) => TITLES[kind] ?? sentence(kind.replaceAll("-", " "), "");
+
+export function titleOf(operation: Operation): string {
+  const kind = operation.kind.replace(/^second-/, "");
+  const title = TITLES[kind] ?? sentence(kind.replaceAll("-", " "), "");
+  return kind === operation.kind ? title : `${title} (second repository)`;
+}
 
 export function OperationState({ operation: { state } }: { operation: Operation }) {
   const [tone, text] = STATES[state] ?? ["info", state];

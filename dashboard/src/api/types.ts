@@ -7,6 +7,7 @@ type Schemas = components["schemas"];
 export type Member = Schemas["ClusterOverview.MemberOverview"];
 /** The overview extends /cluster. TypeScript would use the narrower members of /cluster in array methods. */
 export type Overview = Omit<Schemas["ClusterOverview"], "members"> & { members: Member[] };
+export type ClusterDocument = Schemas["ClusterDocument"];
 export type Pooler = Schemas["ClusterOverview.PoolerOverview"];
 export type Health = Overview["health"];
 export type ClusterEvent = Schemas["ClusterEvent"];
@@ -20,6 +21,8 @@ export type ImportList = Schemas["ImportStatus.ImportList"];
 export type HealthReport = Schemas["HealthReport"];
 export type HealthFinding = HealthReport["findings"][number];
 export type SiteReport = Schemas["SiteReport"];
+/** `unknown` says why the other fields are out of date. */
+export type Region = Schemas["RegionStatus"] & { unknown?: string };
 export type Maintenance = Schemas["MaintenanceStatus"];
 export type Operation = Schemas["OperationDocument"];
 export type ClusterInfo = Schemas["ClusterInfo"];

@@ -5,32 +5,33 @@ import { etcdAnswers } from "../actions/cluster";
 import { ActionForm } from "../actions/form";
 import { startOperation } from "../api/requests";
 import type { Overview } from "../api/types";
+import type { Repository } from "./repository";
 
 const MAX_NOTE_LENGTH = 200;
 
-export function verifyBackup(cluster: Overview): Action {
+export function verifyBackup(cluster: Overview, { options, prefix }: Repository): Action {
   return {
     verb: "Start the test",
     conditions: [etcdAnswers(cluster)],
     interruption: "None. One member restores the latest backup to a temporary server, and checks the data.",
-    command: ["backup", "verify"],
-    request: startOperation("backup-proof", {}),
+    command: ["backup", "verify", ...options],
+    request: startOperation(`${prefix}backup-proof`, {}),
   };
 }
 
-export function deleteBackup(cluster: Overview, label: string): Action {
+export function deleteBackup(cluster: Overview, { options, prefix }: Repository, label: string): Action {
   return {
     verb: "Delete",
     conditions: [etcdAnswers(cluster)],
     interruption: "None. The backup and all backups that depend on it are deleted permanently.",
-    command: ["backup", "delete", label],
+    command: ["backup", "delete", ...options, label],
     destructive: true,
     confirmation: ["the cluster's name", cluster.scope],
-    request: startOperation("backup-delete", { label }),
+    request: startOperation(`${prefix}backup-delete`, { label }),
   };
 }
 
-export function BackupForm() {
+export function BackupForm({ repository: { options, prefix } }: { repository: Repository }) {
   const [type, setType] = useState("");
   const [note, setNote] = useState("");
   const action = (cluster: Overview): Action => ({
@@ -40,8 +41,8 @@ export function BackupForm() {
       [Boolean(cluster.leader), "A member is the leader.", "No member is the leader."],
     ],
     interruption: "None. The backup adds read load to the primary.",
-    command: ["backup", "create", ...(type ? [`--${type}`] : []), ...(note ? ["--note", note] : [])],
-    request: startOperation("backup", { full: type === "full", keep: type === "keep", note: note || null }),
+    command: ["backup", "create", ...options, ...(type ? [`--${type}`] : []), ...(note ? ["--note", note] : [])],
+    request: startOperation(`${prefix}backup`, { full: type === "full", keep: type === "keep", note: note || null }),
   });
   return (
     <ActionForm action={action}>

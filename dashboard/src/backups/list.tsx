@@ -3,21 +3,22 @@
 import { useState } from "preact/hooks";
 import { ActionForm } from "../actions/form";
 import type { Backup } from "../api/types";
-import { useConsole } from "../shell/context";
+import { useConsole, useReadOnlyRegion } from "../shell/context";
 import { Allowed } from "../shell/roles";
 import { bytes, duration } from "../ui/format";
 import { Menu, MenuItem } from "../ui/menu";
 import { Card, Mark, Time } from "../ui/parts";
 import { type Column, Table } from "../ui/table";
 import { deleteBackup } from "./actions";
+import type { Repository } from "./repository";
 import { took } from "./summary";
 
 const SHOWN_AT_FIRST = 8;
 const TYPES: Record<string, string> = { diff: "differential", incr: "incremental" };
 
-function BackupMenu({ label }: { label: string }) {
+function BackupMenu({ repository, label }: { repository: Repository; label: string }) {
   const { open } = useConsole();
-  const form = <ActionForm action={(cluster) => deleteBackup(cluster, label)} />;
+  const form = <ActionForm action={(cluster) => deleteBackup(cluster, repository, label)} />;
   return (
     <Allowed to="admin">
       <Menu label={`Actions: ${label}`}>
@@ -62,10 +63,15 @@ const COLUMNS: Column<Backup>[] = [
   { title: "Database", kind: "number", cell: (backup) => bytes(backup.database_bytes) },
   { title: "Stored", kind: "number", cell: (backup) => bytes(backup.stored_bytes) },
   { title: "Duration", kind: "number", cell: (backup) => duration(took(backup)) },
-  { title: "Actions", kind: "actions", cell: ({ label }) => <BackupMenu label={label} /> },
 ];
 
-export function BackupList({ backups }: { backups: Backup[] }) {
+export function BackupList({ repository, backups }: { repository: Repository; backups: Backup[] }) {
+  const actions: Column<Backup> = {
+    title: "Actions",
+    kind: "actions",
+    cell: ({ label }) => <BackupMenu repository={repository} label={label} />,
+  };
+  const columns = useReadOnlyRegion() ? COLUMNS : [...COLUMNS, actions];
   const [all, setAll] = useState(false);
   const toggle = backups.length > SHOWN_AT_FIRST && (
     <button type="button" onClick={() => setAll(!all)}>
@@ -77,7 +83,7 @@ export function BackupList({ backups }: { backups: Backup[] }) {
       <Table
         label="Backups"
         rows={backups.toReversed().slice(0, all ? undefined : SHOWN_AT_FIRST)}
-        columns={COLUMNS}
+        columns={columns}
         keyOf={({ label }) => label}
         empty="No backup has been taken yet."
       />

@@ -2,8 +2,10 @@
 import { useState } from "preact/hooks";
 import { shellLine } from "../actions/action";
 import type { BackupOverview } from "../api/types";
+import { useConsole, useReadOnlyRegion } from "../shell/context";
 import { Command } from "../ui/copy";
 import { Card, Mark } from "../ui/parts";
+import type { Repository } from "./repository";
 
 /** Returns the value of a datetime-local input, which is in the browser's time zone. */
 function localTime(ms: number): string {
@@ -18,11 +20,21 @@ function isRestorable({ window, recoverable }: BackupOverview, at: number, now: 
   );
 }
 
-/** @param end the end of the last restorable period, which is the initial target. */
-export function Restore({ overview, end, now }: { overview: BackupOverview; end: string; now: number }) {
+interface Props {
+  repository: Repository;
+  overview: BackupOverview;
+  /** The end of the last restorable period, which is the initial target. */
+  end: string;
+  now: number;
+}
+
+export function Restore({ repository: { options }, overview, end, now }: Props) {
+  const { region } = useConsole();
   const [input, setInput] = useState(() => localTime(Date.parse(end)));
   const at = Date.parse(input);
-  const target = isRestorable(overview, at, now) && new Date(at).toISOString().replace(".000Z", "Z");
+  // A read-only region cannot archive the current segment.
+  const latest = useReadOnlyRegion() ? Date.parse(end) : now;
+  const target = isRestorable(overview, at, latest) && new Date(at).toISOString().replace(".000Z", "Z");
   return (
     <Card title="Restore">
       <label>
@@ -44,9 +56,17 @@ export function Restore({ overview, end, now }: { overview: BackupOverview; end:
       {target && (
         <>
           <p>To copy lost data back, start a temporary server next to the cluster. Run this on a node:</p>
-          <Command line={shellLine(["restore", "--to-dir", "/var/tmp/rescue", "--at", target])} />
-          <p>To roll the whole cluster back, which interrupts all clients, run this instead:</p>
-          <Command line={shellLine(["restore", "--in-place", "--at", target])} />
+          <Command line={shellLine(["restore", ...options, "--to-dir", "/var/tmp/rescue", "--at", target])} />
+          {region ? (
+            <p class="quiet">
+              The whole cluster cannot be rolled back while it is linked with the region {region.other}.
+            </p>
+          ) : (
+            <>
+              <p>To roll the whole cluster back, which interrupts all clients, run this instead:</p>
+              <Command line={shellLine(["restore", ...options, "--in-place", "--at", target])} />
+            </>
+          )}
         </>
       )}
     </Card>

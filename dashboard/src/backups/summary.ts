@@ -1,5 +1,5 @@
 // Judges whether the cluster can be restored.
-import type { Backup, BackupOverview, Health } from "../api/types";
+import type { Backup, BackupOverview, Health, Region } from "../api/types";
 
 /** These limits are those of tamada doctor and of the alerts. */
 export const MAX_LAG_SECONDS = 300;
@@ -23,12 +23,18 @@ export function hasDiscardedWal({ archiver, backups }: BackupOverview): boolean 
   return !!archiver?.discarded_at && (!last || Date.parse(archiver.discarded_at) > Date.parse(last.started_at));
 }
 
-/** Returns the most serious problem. */
-export function summarize({ overview, now }: BackupState): [Health, string] {
+/**
+ * Returns the most serious problem.
+ *
+ * @param readOnly a read-only region knows only the contents of the repository.
+ */
+export function summarize({ overview, now }: BackupState, readOnly?: Region): [Health, string] {
   const { problem, read_at, backups, recoverable, archiver, proof, gaps } = overview;
   const last = backups.at(-1);
   if (problem) return ["critical", "The repository cannot be read."];
   if (!read_at) return ["warning", "The agent is reading the repository."];
+  if (readOnly)
+    return ["info", `The region ${readOnly.other} is responsible for WAL archiving, backups and test restores.`];
   if (!last) return ["critical", "The repository has no backup yet."];
   if (!recoverable || hasDiscardedWal(overview))
     return ["critical", "The present state of the cluster cannot be restored, because WAL is missing."];

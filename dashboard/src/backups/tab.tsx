@@ -1,28 +1,31 @@
 // Shows the Backups tab: the backups, the state of WAL archiving and the last test restore.
 
 import { useCallback } from "preact/hooks";
+import { shellLine } from "../actions/action";
 import { ActionForm } from "../actions/form";
 import { ActiveOperations, isActive } from "../actions/operation";
 import { type Loaded, useDocument } from "../api/documents";
 import type { BackupOverview } from "../api/types";
-import { useConsole } from "../shell/context";
+import { useConsole, useReadOnlyRegion } from "../shell/context";
 import { Allowed } from "../shell/roles";
+import { link, type Route } from "../shell/route";
 import { Command } from "../ui/copy";
 import { bytes, duration } from "../ui/format";
-import { Banner, Card, Mark, Page, Pending, Time } from "../ui/parts";
+import { Banner, Card, Mark, Notice, Page, Pending, Time, Views } from "../ui/parts";
 import { BackupForm, verifyBackup } from "./actions";
 import { BackupList } from "./list";
+import { FIRST, type Repository, SECOND } from "./repository";
 import { Restore } from "./restore";
 import { type BackupState, hasDiscardedWal, isOverdue, MAX_LAG_SECONDS, summarize } from "./summary";
 import { Timeline } from "./timeline";
 
 const POLL_MS = 5000;
 
-const KINDS = /^(backup|restore)/;
+const VIEWS = { "": "First repository", second: "Second repository" };
 
-function useBackups(): Loaded<BackupOverview> {
+function useBackups({ path, kinds }: Repository): Loaded<BackupOverview> {
   const { version, operations } = useConsole();
-  const changedAt = operations.findLast((one) => KINDS.test(one.kind) && !isActive(one))?.updated_at;
+  const changedAt = operations.findLast((one) => kinds.test(one.kind) && !isActive(one))?.updated_at;
   // The agent reuses a listing for a minute. It then lacks a new backup, or the new timeline after a failover.
   const nextQuery = useCallback(
     ({ recoverable, read_at }: BackupOverview) => {
@@ -31,35 +34,58 @@ function useBackups(): Loaded<BackupOverview> {
     },
     [changedAt],
   );
-  const { value, error, status } = useDocument<BackupOverview>("/v1/backups", { everyMs: POLL_MS, version, nextQuery });
+  const { value, error, status } = useDocument<BackupOverview>(path, { everyMs: POLL_MS, version, nextQuery });
   // Patroni responds to an unknown path with its status document.
   if (status === 404 || (value && !Array.isArray(value.backups)))
     return {
-      error: "This member runs a release without backups. Upgrade it, or open the dashboard on another member.",
+      error: `This member runs a release without ${path === FIRST.path ? "backups" : "a second repository"}. Upgrade it, or open the dashboard on another member.`,
     };
   return { value, error: error && `This agent cannot report the backups. ${error}` };
 }
 
-export function BackupsTab() {
+export function BackupsTab({ route }: { route: Route }) {
   const { cluster, open } = useConsole();
-  const { value: overview, error } = useBackups();
+  const readOnly = useReadOnlyRegion();
+  const first = useBackups(FIRST);
+  const second = useBackups(SECOND);
+  const hasSecond = Boolean(second.value?.repository);
+  // A bookmark can name a second repository that no longer exists.
+  const isSecond = route.view === "second" && (hasSecond || !second.value);
+  const repository = isSecond ? SECOND : FIRST;
+  const [{ value: overview, error }, other] = isSecond ? [second, first] : [first, second];
+  const views = (hasSecond || isSecond) && <Views route={route} views={VIEWS} href={(view) => link("backups", view)} />;
   if (!overview?.repository)
-    return <Page title="Backups">{overview && !error ? <Unconfigured /> : <Pending error={error} />}</Page>;
+    return (
+      <Page title="Backups" actions={views}>
+        {overview && !error ? <Unconfigured /> : <Pending error={error} />}
+      </Page>
+    );
   const now = Date.parse(cluster.time);
-  const [health, sentence] = error ? (["critical", error] as const) : summarize({ overview, now });
+  const [health, sentence] = error ? (["critical", error] as const) : summarize({ overview, now }, readOnly);
+  const otherState = other.value?.repository && !other.error && summarize({ overview: other.value, now }, readOnly);
   const end = overview.window.at(-1)?.to;
+  const test = <ActionForm action={(now) => verifyBackup(now, repository)} />;
   const actions = (
-    <Allowed to="operator">
-      <button type="button" onClick={() => open("Test a restore", <ActionForm action={verifyBackup} />)}>
-        Test a restore
-      </button>
-      <button type="button" class="primary" onClick={() => open("Back up now", <BackupForm />)}>
-        Back up now
-      </button>
-    </Allowed>
+    <>
+      {views}
+      {!readOnly && (
+        <Allowed to="operator">
+          <button type="button" onClick={() => open("Test a restore", test)}>
+            Test a restore
+          </button>
+          <button
+            type="button"
+            class="primary"
+            onClick={() => open("Back up now", <BackupForm repository={repository} />)}
+          >
+            Back up now
+          </button>
+        </Allowed>
+      )}
+    </>
   );
   return (
-    <Page title="Backups" actions={actions} stale={Boolean(error)}>
+    <Page key={repository.path} title="Backups" actions={actions} stale={Boolean(error)}>
       <Banner health={health} sentence={sentence}>
         {overview.problem && <p>{overview.problem}</p>}
         <p class="quiet">
@@ -72,24 +98,39 @@ export function BackupsTab() {
           )}
         </p>
       </Banner>
-      <ActiveOperations kinds={KINDS} />
+      {otherState && ["warning", "critical"].includes(otherState[0]) && (
+        <Notice health={otherState[0]}>
+          <a href={link("backups", isSecond ? "" : "second")}>{VIEWS[isSecond ? "" : "second"]}</a>: {otherState[1]}
+        </Notice>
+      )}
+      <ActiveOperations kinds={repository.kinds} />
       {end && (
         <Card title="Restorable window">
           <Timeline overview={overview} now={now} />
         </Card>
       )}
-      <div class="columns narrow">
-        <Archiving overview={overview} now={now} />
-        <Proof overview={overview} now={now} />
-        <Schedule overview={overview} now={now} />
-      </div>
-      {overview.read_at && <BackupList backups={overview.backups} />}
-      {end && <Restore overview={overview} end={end} now={now} />}
+      {!readOnly && (
+        <div class="columns narrow">
+          <Archiving overview={overview} now={now} />
+          <Proof repository={repository} overview={overview} now={now} />
+          <Schedule overview={overview} now={now} />
+        </div>
+      )}
+      {overview.read_at && <BackupList repository={repository} backups={overview.backups} />}
+      {end && <Restore repository={repository} overview={overview} end={end} now={now} />}
     </Page>
   );
 }
 
 function Unconfigured() {
+  const readOnly = useReadOnlyRegion();
+  if (readOnly)
+    return (
+      <Banner
+        health="warning"
+        sentence={`This cluster has no backup repository. Set one up in the region ${readOnly.other}.`}
+      />
+    );
   return (
     <>
       <Banner health="warning" sentence="This cluster has no backup repository." />
@@ -143,7 +184,7 @@ function Archiving({ overview, now }: BackupState) {
   );
 }
 
-function Proof({ overview: { proof }, now }: BackupState) {
+function Proof({ repository, overview: { proof }, now }: BackupState & { repository: Repository }) {
   const ago = (at: string) => `${duration(now - Date.parse(at))} ago`;
   return (
     <Card title="Last test restore">
@@ -161,7 +202,7 @@ function Proof({ overview: { proof }, now }: BackupState) {
       ) : (
         <>
           {proof?.last_success_at && <p class="quiet">The last success was {ago(proof.last_success_at)}.</p>}
-          <Command line="tamada backup verify" />
+          <Command line={shellLine(["backup", "verify", ...repository.options])} />
         </>
       )}
     </Card>

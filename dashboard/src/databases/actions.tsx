@@ -4,7 +4,7 @@ import { useState } from "preact/hooks";
 import type { Action, Condition } from "../actions/action";
 import { ActionForm } from "../actions/form";
 import type { Database, Overview } from "../api/types";
-import { useConsole } from "../shell/context";
+import { useConsole, useReadOnlyRegion } from "../shell/context";
 import { Allowed } from "../shell/roles";
 import { Menu, MenuItem } from "../ui/menu";
 
@@ -134,7 +134,7 @@ function AttachForm({ name }: { name: string }) {
 export function DatabaseMenu({ database, rotating, text }: { database: Database; rotating?: boolean; text?: string }) {
   const { open } = useConsole();
   const { name, state, drop_at, applications } = database;
-  if (state === "importing") return null;
+  if (useReadOnlyRegion() || state === "importing") return null;
   const item = (text: string, action: (cluster: Overview) => Action, destructive = false) => (
     <MenuItem
       key={text}

@@ -2,7 +2,7 @@
 
 import { useDocument } from "../api/documents";
 import type { Database, DatabaseDetails } from "../api/types";
-import { useConsole } from "../shell/context";
+import { useConsole, useReadOnlyRegion } from "../shell/context";
 import { Private } from "../shell/login";
 import { Allowed } from "../shell/roles";
 import { link, type Route } from "../shell/route";
@@ -146,20 +146,26 @@ function OneDatabase({ name }: { name: string }) {
 function AllDatabases() {
   const { login, open, refresh } = useConsole();
   const { value, error } = useDatabases();
+  const readOnly = useReadOnlyRegion();
   const actions = login && (
     <>
       <button type="button" onClick={refresh}>
         Refresh
       </button>
-      <Allowed to="admin">
-        <button type="button" class="primary" onClick={() => open("Create a database", <CreateForm />)}>
-          Create a database
-        </button>
-      </Allowed>
+      {!readOnly && (
+        <Allowed to="admin">
+          <button type="button" class="primary" onClick={() => open("Create a database", <CreateForm />)}>
+            Create a database
+          </button>
+        </Allowed>
+      )}
     </>
   );
   return (
     <Page title="Databases" actions={actions}>
+      {readOnly && (
+        <Notice health="info">This region is read-only. Manage the databases in the region {readOnly.other}.</Notice>
+      )}
       <Private reason="The names and the connection strings of the databases are private.">
         <Imports databases={value?.databases} />
         {(error || !value) && <Pending error={error} />}

@@ -112,11 +112,11 @@ function Sites() {
 }
 
 export function HealthTab() {
-  const { members, leader } = useConsole().cluster;
+  const { members, witnesses = [], leader } = useConsole().cluster;
   const names = members.map(({ name }) => name).sort((one, other) => Number(other === leader) - Number(one === leader));
   return (
     <Page title="Health">
-      {members.some(({ site }) => site) && <Sites />}
+      {[...members, ...witnesses].some(({ site }) => site) && <Sites />}
       {names.map((name) => (
         <MemberChecks key={name} member={name} />
       ))}

@@ -5,7 +5,7 @@ import type { Overview, Topology } from "../api/types";
 import { Connect } from "../databases/connect";
 import { useDatabases } from "../databases/tab";
 import { Endpoints } from "../scale/stages";
-import { useConsole } from "../shell/context";
+import { useConsole, useReadOnlyRegion } from "../shell/context";
 import { Private } from "../shell/login";
 import { Allowed } from "../shell/roles";
 import { link } from "../shell/route";
@@ -16,7 +16,7 @@ import { Card, Pending } from "../ui/parts";
 const isPooled = ({ poolers, members }: Overview) => Boolean(poolers) && members.some((one) => one.pooler_port);
 
 /** Returns a libpq URL with all members, which finds the primary after a failover. */
-function urlOf(cluster: Overview): string {
+function urlOf(cluster: Overview, isReadOnly: boolean): string {
   const { members } = cluster;
   const poolers = isPooled(cluster);
   const addresses = members.flatMap(({ host, port, pooler_port }) => {
@@ -24,7 +24,7 @@ function urlOf(cluster: Overview): string {
     return host && used ? [address(host, used)] : [];
   });
   // Every pooler routes to the primary.
-  const choice = poolers ? "" : "target_session_attrs=read-write&";
+  const choice = poolers || isReadOnly ? "" : "target_session_attrs=read-write&";
   const query = addresses.length > 1 ? `?${choice}connect_timeout=3` : "";
   return `postgresql://USER@${addresses.join(",")}/DATABASE${query}`;
 }
@@ -66,14 +66,16 @@ export function ConnectionStrings() {
 
 export function ConnectCard({ topology }: { topology?: Topology }) {
   const { cluster, open } = useConsole();
+  const isReadOnly = Boolean(useReadOnlyRegion());
   const absent = cluster.members.filter(({ host }) => !host).map(({ name }) => name);
   return (
     <Card title="Connect">
       <p>
-        This URL reaches the primary{isPooled(cluster) && " through the poolers"}
+        This URL reaches {isReadOnly ? "a read-only server of this region" : "the primary"}
+        {isPooled(cluster) && " through the poolers"}
         {cluster.members.length > 1 && ", also after a failover"}:
       </p>
-      <Command line={urlOf(cluster)} label="Copy the URL" />
+      <Command line={urlOf(cluster, isReadOnly)} label="Copy the URL" />
       {absent.length > 0 && <p class="quiet">The URL omits the members that are down: {absent.join(", ")}.</p>}
       {topology && <Endpoints topology={topology} />}
       <p class="quiet">

@@ -1,7 +1,7 @@
 // Draws the topology as four layers: routing, pooling, database and consensus.
 import { type ComponentChildren, toChildArray } from "preact";
 import type { Health, Overview, Pooler, Topology } from "../api/types";
-import { useConsole } from "../shell/context";
+import { useConsole, useReadOnlyRegion } from "../shell/context";
 import { link } from "../shell/route";
 import { duration, plural } from "../ui/format";
 import { Mark } from "../ui/parts";
@@ -16,9 +16,10 @@ const PROXY_LATE_MS = 10_000;
 const sortedBy = <T,>(items: T[], name: (item: T) => string) =>
   [...items].sort((one, other) => (name(one) < name(other) ? -1 : 1));
 
-function describeProxy({ age_ms, haproxy }: Proxy): [Health, string] {
+function describeProxy({ age_ms, haproxy }: Proxy, isReadOnly = false): [Health, string] {
   if (age_ms >= PROXY_LATE_MS) return ["warning", `has sent no health check for ${duration(age_ms)}`];
   if (!haproxy) return ["good", "is sending health checks"];
+  if (!haproxy.routes && isReadOnly) return ["info", "routes no writes, because this region is read-only"];
   if (!haproxy.routes) return ["critical", "has no primary to route writes to"];
   return ["good", `routes to the primary, ${plural(haproxy.sessions, "session")}`];
 }
@@ -77,16 +78,38 @@ function Status({ status: [health, text], subject }: { status: [Health, string];
   );
 }
 
+/** A witness appears in no other layer, so its state is shown here. */
+function EtcdNode({ name, etcd }: { name: string; etcd: string }) {
+  const witness = useConsole().cluster.witnesses?.find((one) => one.name === name);
+  return (
+    <li class="node">
+      <h4>
+        {name} <span class="tag">{etcd}</span> {witness && <span class="tag">witness</span>}
+      </h4>
+      {witness && (
+        <>
+          <Status status={[witness.state === "running" ? "good" : "critical", witness.state]} />
+          <p class="quiet">
+            {witness.host}
+            {witness.site && ` in the site ${witness.site}`}
+          </p>
+        </>
+      )}
+    </li>
+  );
+}
+
 export function Diagram({ topology }: { topology?: Topology }) {
   const { cluster } = useConsole();
   const { proxies, poolers, members, etcd_state, membership } = cluster;
+  const isReadOnly = Boolean(useReadOnlyRegion());
   const scale = <a href={link("scale")}>Open Scale</a>;
   // A proxy that has not checked this agent is known only from the topology.
   const unseen = proxies.length > 0 ? [] : (topology?.routing.nodes ?? []);
   const etcdNodes = membership?.nodes ?? cluster.etcd.map((name) => ({ name, etcd: "endpoint" }));
   const pools = poolers ? members : [];
   return (
-    <Edges edges={edgesOf(cluster)}>
+    <Edges edges={edgesOf(cluster).filter(([, , kind]) => kind !== "writes" || !isReadOnly)}>
       <Layer
         title="Routing"
         software="HAProxy"
@@ -105,7 +128,7 @@ export function Diagram({ topology }: { topology?: Topology }) {
         {sortedBy(proxies, ({ haproxy, address }) => haproxy?.node ?? address).map((proxy) => (
           <li key={proxy.address} class="node" data-node={`proxy ${proxy.address}`}>
             <h4>{proxy.haproxy ? `HAProxy on ${proxy.haproxy.node}` : proxy.address}</h4>
-            <Status status={describeProxy(proxy)} />
+            <Status status={describeProxy(proxy, isReadOnly)} />
           </li>
         ))}
       </Layer>
@@ -139,12 +162,7 @@ export function Diagram({ topology }: { topology?: Topology }) {
         }
       >
         {sortedBy(etcdNodes, ({ name }) => name).map(({ name, etcd }) => (
-          <li key={name} class="node">
-            <h4>
-              {name} <span class="tag">{etcd}</span>{" "}
-              {cluster.witnesses?.some((witness) => witness.name === name) && <span class="tag">witness</span>}
-            </h4>
-          </li>
+          <EtcdNode key={name} name={name} etcd={etcd} />
         ))}
       </Layer>
     </Edges>

@@ -3,7 +3,7 @@
 import { MEMBER_ACTIONS, whyNot } from "../actions/cluster";
 import { ActionForm } from "../actions/form";
 import type { Member } from "../api/types";
-import { useConsole } from "../shell/context";
+import { useConsole, useReadOnlyRegion } from "../shell/context";
 import { Allowed } from "../shell/roles";
 import { link } from "../shell/route";
 import { bytes, sentence } from "../ui/format";
@@ -19,11 +19,15 @@ export const isFenced = ({ guard, watchdog }: Member) => /armed|ready/.test(`${g
 function MemberAction({ what, name }: { what: Choice; name: string }) {
   const { cluster, events } = useConsole();
   const member = cluster.members.find((one) => one.name === name);
-  return member ? (
-    <ActionForm action={MEMBER_ACTIONS[what](cluster, member, events)} />
-  ) : (
-    <p>{name} is no longer a member of the cluster.</p>
-  );
+  const readOnly = useReadOnlyRegion();
+  if (!member) return <p>{name} is no longer a member of the cluster.</p>;
+  const action = MEMBER_ACTIONS[what](cluster, member, events);
+  const stopsLeader = what === "Make leader" || (what === "Restart" && name === cluster.leader);
+  const interruption =
+    readOnly && stopsLeader
+      ? `Connections to ${cluster.leader} are closed. This region stays read-only, and writes in ${readOnly.other} are not affected.`
+      : action.interruption;
+  return <ActionForm action={{ ...action, interruption }} />;
 }
 
 function MemberMenu({ name, leads }: { name: string; leads: boolean }) {

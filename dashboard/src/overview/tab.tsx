@@ -4,6 +4,7 @@ import { resume, rollingRestart } from "../actions/cluster";
 import { ActionForm } from "../actions/form";
 import { ActiveOperations, OperationHistory } from "../actions/operation";
 import { HealthNotices } from "../health/reports";
+import { RegionCard } from "../region/card";
 import { useTopology } from "../scale/stages";
 import { useConsole } from "../shell/context";
 import { Allowed } from "../shell/roles";
@@ -58,7 +59,7 @@ const LEGEND = (
 );
 
 export function OverviewTab({ route }: { route: Route }) {
-  const { error } = useConsole();
+  const { error, region } = useConsole();
   const { value: topology } = useTopology(route.view ? undefined : TOPOLOGY_POLL_MS);
   if (route.view === "events") {
     const back = (
@@ -76,6 +77,7 @@ export function OverviewTab({ route }: { route: Route }) {
   return (
     <Page title="Overview" actions={<ClusterActions />} stale={Boolean(error)}>
       <State topology={topology} />
+      {region && <RegionCard region={region} />}
       <HealthNotices />
       <ActiveOperations />
       <Tiles />

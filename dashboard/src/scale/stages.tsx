@@ -1,7 +1,8 @@
 // Names the stages of the topology, and shows the current stage and its addresses.
 import { useDocument } from "../api/documents";
 import type { Topology } from "../api/types";
-import { useConsole } from "../shell/context";
+import { useConsole, useReadOnlyRegion } from "../shell/context";
+import { Facts } from "../ui/parts";
 
 export const STAGES = [
   { name: "Single server", summary: "One PostgreSQL server" },
@@ -33,24 +34,11 @@ export function Stages({ current }: { current: number }) {
 }
 
 export function Endpoints({ topology: { endpoint, pooling, routing } }: { topology: Topology }) {
-  const endpoints = [
+  const endpoints: [string, string?][] = [
     ["HAProxy, read-write", routing.rw_endpoints.join(", ")],
     ["HAProxy, read-only", routing.ro_endpoints.join(", ")],
     ["Pooler", pooling.endpoint],
-    ["Current primary", endpoint],
+    [useReadOnlyRegion() ? "Standby leader" : "Current primary", endpoint],
   ];
-  return (
-    <dl class="facts">
-      {endpoints
-        .filter(([, address]) => address)
-        .map(([name, address]) => (
-          <div key={name}>
-            <dt>{name}</dt>
-            <dd>
-              <code>{address}</code>
-            </dd>
-          </div>
-        ))}
-    </dl>
-  );
+  return <Facts facts={endpoints.map(([name, address]) => [name, address && <code key={name}>{address}</code>])} />;
 }

@@ -3,13 +3,13 @@
 import { isActive, OperationCard, OperationHistory } from "../actions/operation";
 import { useDocument } from "../api/documents";
 import type { JoinCommand, Operation, Topology, TopologyPlan, TopologyPlans } from "../api/types";
-import { useConsole } from "../shell/context";
+import { useConsole, useReadOnlyRegion } from "../shell/context";
 import { Private } from "../shell/login";
 import { Allowed } from "../shell/roles";
 import { Command } from "../ui/copy";
 import { plural } from "../ui/format";
 import { Menu, MenuItem } from "../ui/menu";
-import { Card, Notice, Page, Pending, Time } from "../ui/parts";
+import { Card, Facts, Notice, Page, Pending, Time } from "../ui/parts";
 import { Breakdown, Resources } from "./cost";
 import { Bullets, isReduction, PlanForm, Refusal, RollbackForm } from "./plan";
 import { Endpoints, Stages, useTopology } from "./stages";
@@ -106,30 +106,23 @@ function LastChange({ operation, checkpoint }: { operation: Operation; checkpoin
 }
 
 function Components({ topology: { pooling, routing, replicas, ha, provisioner } }: { topology: Topology }) {
-  const facts = [
+  const facts: [string, string | number | undefined][] = [
     ["Connection pooling", pooling.enabled ? "on" : "off"],
     ["Replicas", replicas.count],
+    ["Witness", ha.witnesses?.join(", ")],
     ["HAProxy", routing.enabled ? `on ${plural(routing.replicas, "node")}` : "off"],
     ["etcd", plural(ha.etcd_nodes, "voting member")],
     ["Automatic failover", ha.automatic_failover && replicas.count > 0 ? "on" : "off"],
     ["Automatic failback", ha.preferred_node ? `to ${ha.preferred_node}` : "off"],
     ["New nodes", provisioner ? "created automatically" : "started by you"],
   ];
-  return (
-    <dl class="facts">
-      {facts.map(([name, value]) => (
-        <div key={name}>
-          <dt>{name}</dt>
-          <dd>{value}</dd>
-        </div>
-      ))}
-    </dl>
-  );
+  return <Facts facts={facts} />;
 }
 
 export function ScaleTab() {
   const { open } = useConsole();
   const { value: topology, error } = useTopology(POLL_MS);
+  const readOnly = useReadOnlyRegion();
   const operation = topology?.operation;
   const isChanging = operation && isActive(operation);
   const offers = useDocument<TopologyPlans>(topology && !isChanging ? "/v1/topology/plans" : undefined, {
@@ -170,7 +163,7 @@ export function ScaleTab() {
         (isChanging ? (
           <OperationCard operation={operation} />
         ) : (
-          <LastChange operation={operation} checkpoint={topology.checkpoint} />
+          <LastChange operation={operation} checkpoint={readOnly ? undefined : topology.checkpoint} />
         ))}
       {topology.pooling.remove_at && (
         <Notice health="warning">
@@ -179,7 +172,16 @@ export function ScaleTab() {
         </Notice>
       )}
       {!isChanging && (offers.error || !offers.value) && <Pending error={offers.error} />}
-      {offers.value && expansions.length === 0 && topology.stage < 3 && <Refusal />}
+      {readOnly && (
+        <>
+          <Notice health="info">
+            This region is read-only, and gets its pooling from {readOnly.other}. To add a node here, print its setup
+            command on a node of this region:
+          </Notice>
+          <Command line="tamada node join-command" />
+        </>
+      )}
+      {!readOnly && offers.value && expansions.length === 0 && topology.stage < 3 && <Refusal />}
       {expansions.length > 0 && (
         <div class="columns narrow">
           {expansions.map((plan, index) => (

@@ -61,7 +61,7 @@ function PendingRestarts() {
 }
 
 export function SettingsTab({ route }: { route: Route }) {
-  const { version } = useConsole();
+  const { version, region } = useConsole();
   const mayEdit = useMay("admin");
   const { value: config, error } = useDocument<Config>("/config", { everyMs: POLL_MS, version });
   return (
@@ -75,6 +75,12 @@ export function SettingsTab({ route }: { route: Route }) {
       ) : (
         <>
           {(error || !config) && <Pending error={error} />}
+          {region?.role === "standby" && (
+            <Notice health="info">
+              Change the settings of PostgreSQL, backups, databases, pooling and tuning in the primary region{" "}
+              {region.other}, which overwrites them here.
+            </Notice>
+          )}
           {!mayEdit && <p class="quiet">Only the role admin can change the settings.</p>}
           {config &&
             (route.view === "json" ? <JsonEditor config={config} /> : <SettingsForm route={route} config={config} />)}

@@ -2,7 +2,7 @@
 import { type ComponentChild, createContext } from "preact";
 import { useContext } from "preact/hooks";
 import type { Login } from "../api/requests";
-import type { ClusterEvent, Operation, Overview } from "../api/types";
+import type { ClusterEvent, Operation, Overview, Region } from "../api/types";
 
 export interface Console {
   cluster: Overview;
@@ -10,6 +10,8 @@ export interface Console {
   error?: string;
   events: ClusterEvent[];
   operations: Operation[];
+  /** Absent unless the cluster is linked with another region. */
+  region?: Region;
   login?: Login;
   setLogin: (login?: Login) => void;
   /** Changes after each cluster event and each action, so that documents are read again. */
@@ -23,4 +25,10 @@ export const ConsoleContext = createContext<Console | undefined>(undefined);
 
 export function useConsole(): Console {
   return useContext(ConsoleContext) as Console;
+}
+
+/** Returns this region if it accepts no writes. The other region then manages the databases and the backups. */
+export function useReadOnlyRegion(): Region | undefined {
+  const { region } = useConsole();
+  return region?.role === "primary" ? undefined : region;
 }

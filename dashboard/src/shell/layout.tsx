@@ -10,6 +10,7 @@ import { HealthTab } from "../health/tab";
 import { MetricsTab } from "../metrics/tab";
 import { OverviewTab } from "../overview/tab";
 import { QueriesTab } from "../queries/tab";
+import { REGION_ROLES, summarizeRegion } from "../region/state";
 import { ScaleTab } from "../scale/tab";
 import { SettingsTab } from "../settings/tab";
 import { sentence } from "../ui/format";
@@ -42,7 +43,7 @@ function isHealthySingleServer({ health, members, pause }: Overview): boolean {
 }
 
 export function Layout() {
-  const { cluster, error, operations, login, setLogin, open, close } = useConsole();
+  const { cluster, error, operations, region, login, setLogin, open, close } = useConsole();
   const route = useRoute();
   const [tab, Content] = TABS.find(([name]) => name === route.tab) ?? OVERVIEW;
   const main = useRef<HTMLElement>(null);
@@ -50,7 +51,13 @@ export function Layout() {
   const running = operations.find(isActive);
   const readsQueries = useMay("operator");
 
-  const title = `${isHealthy ? "" : "⚠ "}${cluster.scope} · ${sentence(tab, "")} · Tamada`;
+  const summary = region && summarizeRegion(region);
+  const regionWarning = summary?.health === "warning" && summary.sentence;
+  const isOverview = tab === "overview" && !route.view;
+
+  // The clusters of both regions have the same name.
+  const place = region ? `${cluster.scope} (${region.name})` : cluster.scope;
+  const title = `${isHealthy && !regionWarning ? "" : "⚠ "}${place} · ${sentence(tab, "")} · Tamada`;
   useEffect(() => {
     document.title = title;
   }, [title]);
@@ -70,6 +77,7 @@ export function Layout() {
           <span>Tamada</span>
         </a>
         <ClusterSwitcher tab={tab} />
+        {region && <span class="tag region">{`Region ${region.name}: ${REGION_ROLES[region.role]}`}</span>}
         <div class="buttons end grow">
           {running && (
             <a class="running" href={link("overview")}>
@@ -95,8 +103,13 @@ export function Layout() {
         </small>
       </nav>
       <main ref={main} tabIndex={-1}>
-        {!isHealthy && (tab !== "overview" || route.view) && (
+        {!isHealthy && !isOverview && (
           <Notice health={error ? "critical" : cluster.health}>{error ?? cluster.sentence}</Notice>
+        )}
+        {regionWarning && !isOverview && (
+          <Notice health="warning">
+            {regionWarning} <a href={link("overview")}>Show the details</a>
+          </Notice>
         )}
         <Content route={route} />
       </main>

@@ -19,7 +19,7 @@ export function Allowed({ to, children }: { to: Role; children: ComponentChildre
 /** Returns the role that may start or cancel the operation. */
 export function roleOfOperation({ kind, parameters }: Pick<Operation, "kind" | "parameters">): Role {
   const hasSettings = Object.keys(Object(parameters).settings ?? {}).length > 0;
-  return /^(rolling-restart|backup|backup-proof)$/.test(kind) && !hasSettings ? "operator" : "admin";
+  return /^(rolling-restart|(second-)?backup(-proof)?)$/.test(kind) && !hasSettings ? "operator" : "admin";
 }
 
 export function roleOfRequest({ path, body }: Request, operations: Operation[]): Role {

@@ -87,6 +87,22 @@ export function Pending({ error }: { error?: string }) {
   );
 }
 
+/** Lists the facts that have a value. */
+export function Facts({ facts }: { facts: [name: string, value: ComponentChildren][] }) {
+  return (
+    <dl class="facts">
+      {facts
+        .filter(([, value]) => value || value === 0)
+        .map(([name, value]) => (
+          <div key={name}>
+            <dt>{name}</dt>
+            <dd>{value}</dd>
+          </div>
+        ))}
+    </dl>
+  );
+}
+
 export function Details({ summary, children }: { summary: string; children: ComponentChildren }) {
   return (
     <details>
