@@ -119,7 +119,7 @@ public final class BackedUpCluster {
     }
 
     /// Starts an S3 server, and sets up encrypted backups to it.
-    public BackedUpCluster withS3() {
+    public BackedUpCluster withS3(String... options) {
         TestS3 server = new TestS3(cluster.directory());
         cluster.atEnd(server::close);
         s3 = server;
@@ -127,6 +127,7 @@ public final class BackedUpCluster {
         List<String> arguments =
                 new ArrayList<>(List.of("backup", "setup", "--to", TestS3.LOCATION));
         arguments.addAll(server.options());
+        arguments.addAll(List.of(options));
         Launched command =
                 launch(
                         Map.of(

@@ -10,6 +10,7 @@ import io.tamada.features.api.FeatureContext;
 import io.tamada.features.api.FeatureThreads;
 import io.tamada.features.backup.archive.ArchiveKeeper;
 import io.tamada.features.backup.archive.SecondArchiveKeeper;
+import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.catalog.RestoreTargets;
 import io.tamada.features.backup.clone.StandbyCloner;
 import io.tamada.features.backup.create.BackupOperation;
@@ -29,7 +30,7 @@ import io.tamada.features.backup.report.ArchiverStatus;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.Repository;
 import io.tamada.features.backup.settings.BackupSettings;
-import io.tamada.features.backup.settings.RepositoryNumber;
+import io.tamada.features.backup.settings.RepositorySettings;
 import io.tamada.features.backup.setup.AutomaticSetup;
 import io.tamada.features.backup.setup.BackupSetupOperation;
 import io.tamada.features.backup.setup.InitialBackupSettings;
@@ -47,7 +48,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -82,14 +85,15 @@ final class BackupFeature
     private boolean hasThreads;
     private boolean hasSecondThreads;
 
-    /// Why this member has not written its configuration of pgBackRest; null if it has.
-    private volatile @Nullable String configurationProblem;
+    /// Why this member has not written its configuration of pgBackRest for a repository.
+    private final Map<RepositoryNumber, String> configurationProblems =
+            new ConcurrentSkipListMap<>();
 
     BackupFeature(FeatureContext context) {
         this.context = context;
         this.services = new BackupServices(context, RepositoryNumber.FIRST);
         this.second = new BackupServices(context, RepositoryNumber.SECOND);
-        this.secondArchive = new SecondArchiveKeeper(second);
+        this.secondArchive = new SecondArchiveKeeper(second, services);
         this.secondMeters = new BackupMeters(second, secondArchive::status);
         this.archive = new ArchiveKeeper(services, secondArchive);
         this.readiness = new ReadinessProbe(services);
@@ -153,27 +157,26 @@ final class BackupFeature
             startThreads();
         }
         if (hasThreads
-                && BackupSettings.of(RepositoryNumber.SECOND.project(snapshot.config()))
-                                .repository()
+                && RepositorySettings.repository(RepositoryNumber.SECOND, snapshot.config())
                         != null) {
             hasSecondThreads = true;
-            startSchedulers(second, secondArchive::isArchiveComplete);
+            startThreadsOf(second, secondArchive::isArchiveComplete);
             secondArchive.start();
         }
     }
 
     private void startThreads() {
         FeatureThreads threads = context.threads();
-
-        threads.repeat("configure", CONFIGURE_INTERVAL, this::configure);
-        startSchedulers(services, archive::isArchiveComplete);
+        startThreadsOf(services, archive::isArchiveComplete);
         var restores = new InPlaceRestoreCleaner(services);
         threads.repeat("restore-cleanup", InPlaceRestoreCleaner.INTERVAL, restores::tick);
         archive.start();
     }
 
-    private void startSchedulers(BackupServices of, BooleanSupplier isArchiveComplete) {
+    private void startThreadsOf(BackupServices of, BooleanSupplier isArchiveComplete) {
         FeatureThreads threads = context.threads();
+        threads.repeat(
+                of.repositoryNumber().named("configure"), CONFIGURE_INTERVAL, () -> configure(of));
         threads.repeat(
                 of.repositoryNumber().named("schedule"),
                 BackupScheduler.INTERVAL,
@@ -185,23 +188,25 @@ final class BackupFeature
     }
 
     /// A standby needs the archive script too, because it can be promoted at any time.
-    private void configure() throws IOException {
-        String problem = null;
+    private void configure(BackupServices of) throws IOException {
+        RepositoryNumber number = of.repositoryNumber();
         try {
-            if (services.settings().repository() != null) {
-                var _ = services.pgBackRest();
-                services.localRepository().recordFollowedRegion();
+            if (of.settings().repository() != null) {
+                var _ = of.pgBackRest();
+                if (number == RepositoryNumber.FIRST) {
+                    of.localRepository().recordFollowedRegion();
+                }
             }
-            if (second.settings().repository() != null) {
-                var _ = second.pgBackRest();
-            }
+            configurationProblems.remove(number);
         } catch (BackupException failure) {
-            problem = failure.reason();
+            if (!failure.reason().equals(configurationProblems.put(number, failure.reason()))) {
+                LOG.warn(
+                        "{}",
+                        of.labeled(
+                                "This member cannot archive WAL or take backups. "
+                                        + failure.reason()));
+            }
         }
-        if (problem != null && !problem.equals(configurationProblem)) {
-            LOG.warn("This member cannot archive WAL or take backups. {}", problem);
-        }
-        configurationProblem = problem;
     }
 
     @Override
@@ -218,10 +223,12 @@ final class BackupFeature
 
     @Override
     public void check(Diagnosis diagnosis) {
-        String problem = configurationProblem;
-        if (problem != null) {
-            diagnosis.fail("backups", "this member could not archive WAL as the primary", problem);
-        }
+        configurationProblems.forEach(
+                (number, problem) ->
+                        diagnosis.fail(
+                                number.subject("backups"),
+                                "this member could not archive WAL as the primary",
+                                problem));
     }
 
     @Override

@@ -21,7 +21,7 @@ import io.tamada.features.backup.newnode.NodeRestoreCommand;
 import io.tamada.features.backup.proof.ProofSettings;
 import io.tamada.features.backup.repository.RepositoryPlacement;
 import io.tamada.features.backup.settings.BackupSettings;
-import io.tamada.features.backup.settings.RepositoryNumber;
+import io.tamada.features.backup.settings.RepositorySettings;
 import io.tamada.features.backup.setup.InitialBackupSettings;
 import io.tamada.features.backup.shared.RestoreTargetSyntax;
 import io.tamada.features.backup.standby.StandbySettings;
@@ -48,7 +48,7 @@ public final class BackupProvider implements FeatureProvider, RestoreTargetSynta
     @Override
     public List<SettingDefinition<?>> settings() {
         List<SettingDefinition<?>> all = new ArrayList<>(BackupSettings.DEFINITIONS);
-        all.addAll(RepositoryNumber.definitions());
+        all.addAll(RepositorySettings.definitions());
         all.addAll(ArchiveSettings.DEFINITIONS);
         all.add(ArchiveQueue.PROCESSES);
         all.add(BlockBackups.ENABLED);

@@ -19,6 +19,7 @@ import io.tamada.features.api.LocalInstance;
 import io.tamada.features.backup.FakeRepository.StoredBackup;
 import io.tamada.features.backup.catalog.Ancestry;
 import io.tamada.features.backup.catalog.BackupEntry;
+import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.catalog.WalSegment;
 import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.owner.OwnerRules;
@@ -27,7 +28,7 @@ import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.PgBackRestProgram;
 import io.tamada.features.backup.repository.Repository;
 import io.tamada.features.backup.settings.BackupSettings;
-import io.tamada.features.backup.settings.RepositoryNumber;
+import io.tamada.features.backup.settings.RepositorySettings;
 import io.tamada.features.operations.ModelRun;
 import io.tamada.features.operations.OperationModel;
 import io.tamada.features.operations.model.DurableOperation;
@@ -217,7 +218,8 @@ public abstract class BackupClusterModel implements OperationModel {
     /// Returns the repository that the dynamic configuration names, or null if it names none.
     public final @Nullable FakeRepository repositoryInUse() {
         Repository configured =
-                BackupSettings.of(repositoryNumber.project(view()).config()).repository();
+                BackupSettings.of(RepositorySettings.project(repositoryNumber, view()).config())
+                        .repository();
         return configured == null ? null : repositoryAt(configured.location());
     }
 

@@ -88,6 +88,14 @@ final class ArchiveEvents {
         }
     }
 
+    /// Reports that the archive has no gap, if one has been reported before.
+    synchronized void complete() {
+        if (!synchronize().gaps().equals(ReportedGaps.NONE)) {
+            events.accept(EventKind.ARCHIVE_RECOVERED, "The WAL archive no longer has a gap.");
+            store(new ArchiveRecord(known.failing(), ReportedGaps.NONE, null));
+        }
+    }
+
     /// Reads the record once, and repeats a failed write, because the next leader relies on it.
     private ArchiveRecord synchronize() {
         if (hasUnstoredChange) {

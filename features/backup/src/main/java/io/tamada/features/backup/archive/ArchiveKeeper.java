@@ -94,7 +94,7 @@ public final class ArchiveKeeper {
         ArchiveSettings settings = ArchiveSettings.of(services.clusterConfig());
         try {
             ArchiveObservation server = session.observe();
-            session.retainForSecond(second.update(server, settings));
+            second.update(server, settings, session);
             isSlotDropped = repository == null && server.slot() == null;
             if (repository == null) {
                 primary = null;

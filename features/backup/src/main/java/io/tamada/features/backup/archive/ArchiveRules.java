@@ -6,12 +6,16 @@ import io.tamada.core.wal.Lsn;
 import io.tamada.features.backup.catalog.Ancestry;
 import io.tamada.features.backup.catalog.BackupEntry;
 import io.tamada.features.backup.catalog.Catalog;
+import io.tamada.features.backup.catalog.RecoveryWindow;
 import io.tamada.features.backup.catalog.Retention;
 import io.tamada.features.backup.catalog.WalSegment;
 import io.tamada.postgres.config.ManagedArchiveCommand;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -112,18 +116,75 @@ final class ArchiveRules {
         if (usable.isEmpty()) {
             return List.of();
         }
-        // Retention removes the WAL after an old kept backup on purpose.
-        Set<String> ended = Retention.endsOfKeptWal(catalog).keySet();
-        BackupEntry oldest =
-                usable.stream()
-                        .filter(it -> !it.isKept() && !ended.contains(it.label()))
-                        .findFirst()
-                        .orElse(usable.getLast());
+        BackupEntry oldest = needingLaterWal(usable, catalog).getFirst();
         return local.stream()
                 .filter(it -> it.number() >= oldest.firstSegment().number())
                 .filter(it -> it.number() < current.number())
                 .filter(it -> it.equals(ancestry.segment(it.number(), it.size())))
                 .filter(it -> !catalog.archive().contains(it))
+                .toList();
+    }
+
+    /// Returns the segments that a backup in the target needs and that only the source has. They
+    /// include those of abandoned timelines, to which a restore can return.
+    static Stream<WalSegment> onlyIn(Catalog source, Catalog target) {
+        if (target.backups().isEmpty() || !source.systemId().equals(target.systemId())) {
+            return Stream.of();
+        }
+        long size = target.segmentSize();
+        List<BackupEntry> backups = needingLaterWal(target.backups(), target);
+        return source.archive().timelines().stream()
+                .flatMap(
+                        timeline ->
+                                source
+                                        .archive()
+                                        .along(new Ancestry(timeline, List.of()), size)
+                                        .stream()
+                                        .flatMap(
+                                                run ->
+                                                        LongStream.rangeClosed(
+                                                                        run.first(), run.last())
+                                                                .boxed())
+                                        .map(number -> new WalSegment(timeline, number, size)))
+                .filter(it -> !target.archive().contains(it))
+                .filter(
+                        it ->
+                                backups.stream()
+                                        .anyMatch(
+                                                backup ->
+                                                        backup.timeline() <= it.timeline()
+                                                                && backup.firstSegment().number()
+                                                                        <= it.number()));
+    }
+
+    /// Retention removes the WAL after an old kept backup on purpose.
+    ///
+    /// @param backups at least one of the catalog, oldest first.
+    private static List<BackupEntry> needingLaterWal(List<BackupEntry> backups, Catalog catalog) {
+        Set<String> ended = Retention.endsOfKeptWal(catalog).keySet();
+        List<BackupEntry> needing =
+                backups.stream().filter(it -> !it.isKept() && !ended.contains(it.label())).toList();
+        return needing.isEmpty() ? List.of(backups.getLast()) : needing;
+    }
+
+    /// Returns the gaps after the oldest backup, including one just before the given segment.
+    static List<ReportedGaps.GapSpan> gapsBefore(long end, Ancestry ancestry, Catalog catalog) {
+        long size = catalog.segmentSize();
+        Map<Long, Long> gaps = new TreeMap<>();
+        RecoveryWindow window = RecoveryWindow.of(catalog, ancestry.timeline());
+        window.gaps().forEach(it -> gaps.put(it.first().number(), it.last().number() + 1));
+        if (catalog.backups().stream().anyMatch(ancestry::includes)) {
+            catalog.archive().along(ancestry, size).stream()
+                    .reduce((_, later) -> later)
+                    .ifPresent(run -> gaps.put(run.last() + 1, end));
+        }
+        return gaps.entrySet().stream()
+                .filter(it -> it.getKey() < end)
+                .map(
+                        it ->
+                                new ReportedGaps.GapSpan(
+                                        ancestry.segment(it.getKey(), size).toString(),
+                                        ancestry.segment(it.getValue(), size).toString()))
                 .toList();
     }
 }

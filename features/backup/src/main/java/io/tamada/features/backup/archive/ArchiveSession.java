@@ -81,6 +81,7 @@ final class ArchiveSession {
     private @Nullable Thread checkpoint;
     private String loggedFailure = "";
     private @Nullable Lsn retainedForSecond;
+    private boolean needsCheckpoint;
 
     ArchiveSession(BackupServices services) {
         this.services = services;
@@ -113,6 +114,11 @@ final class ArchiveSession {
         retainedForSecond = position;
     }
 
+    /// Makes the next advance of the slot free the disk space at once.
+    void checkpointAfterAdvance() {
+        needsCheckpoint = true;
+    }
+
     /// Creates the slot if it is missing, or else advances it.
     ///
     /// @param archived null if the slot must stay where it is.
@@ -132,6 +138,10 @@ final class ArchiveSession {
             changeSlot(
                     "SELECT pg_catalog.pg_replication_slot_advance('%s', '%s')"
                             .formatted(ArchiveSlot.NAME, target));
+            if (needsCheckpoint) {
+                needsCheckpoint = false;
+                requestCheckpoint();
+            }
         }
     }
 

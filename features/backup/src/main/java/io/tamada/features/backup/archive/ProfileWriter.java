@@ -8,6 +8,7 @@ import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.PgBackRest;
 import io.tamada.features.backup.repository.StanzaFiles;
+import io.tamada.features.backup.settings.RepositorySettings;
 import io.tamada.features.backup.sheet.ClusterProfile;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.postgres.settings.InstanceSettings;
@@ -77,7 +78,8 @@ final class ProfileWriter {
                             NodeDirectory.of(server.dataDirectory()).caCertificate());
             return new ClusterProfile(
                     services.localRepository().postgresMajor(),
-                    config.json(),
+                    // A cluster that is rebuilt from this repository keeps its retention period.
+                    RepositorySettings.project(services.repositoryNumber(), config).json(),
                     ClusterProfile.keysOf(Objects.requireNonNullElse(ca, "")),
                     verifiers,
                     services.cluster().lastView().members().stream()

@@ -9,6 +9,7 @@ import io.tamada.features.backup.report.ArchiverStatus;
 import io.tamada.features.backup.repository.Repository;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Decides how much WAL this member retains for the second repository, and runs the
@@ -16,26 +17,31 @@ import org.jspecify.annotations.Nullable;
 public final class SecondArchiveKeeper {
 
     private static final Duration PUSH_INTERVAL = Duration.ofMillis(500);
+    private static final Duration REPAIR_INTERVAL = Duration.ofSeconds(1);
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(10);
 
-    /// A restore, a rewind and an upgrade all restart the server.
+    /// Identifies the time for which one archiver serves. A restore, a rewind and an upgrade all
+    /// restart the server, and so end it.
     private record PrimaryRun(Repository repository, String postmasterStart, int timeline) {}
 
     private record RunningArchiver(PrimaryRun run, SecondArchiver archiver) {}
 
     private final BackupServices services;
+    private final BackupServices firstServices;
 
     private volatile @Nullable RunningArchiver running;
 
-    /// Up to where the leader has last reported the second repository to be complete.
+    /// The position before which the second repository needs no WAL, as the leader last reported.
     private volatile Lsn archivedByLeader = Lsn.ZERO;
 
-    /// @param services those of the second repository.
-    public SecondArchiveKeeper(BackupServices services) {
+    /// @param services the services of the second repository.
+    /// @param firstServices the services of the first repository, from which gaps are filled.
+    public SecondArchiveKeeper(BackupServices services, BackupServices firstServices) {
+        this.firstServices = firstServices;
         this.services = services;
     }
 
-    /// Called once, when the cluster first has a second repository.
+    /// Starts the threads. The feature calls this once, when the cluster gets a second repository.
     public void start() {
         FeatureThreads threads = services.context().threads();
         threads.repeat(
@@ -50,21 +56,27 @@ public final class SecondArchiveKeeper {
                         archiver.push(() -> archiver.equals(current()));
                     }
                 });
+        threads.repeat(
+                "second-repair",
+                REPAIR_INTERVAL,
+                () -> {
+                    SecondArchiver archiver = current();
+                    if (archiver != null) {
+                        archiver.repair(() -> archiver.equals(current()));
+                    }
+                });
     }
 
-    /// Answers from memory. Returns null unless this member runs the primary.
+    /// Returns the state of archiving from memory, or null unless this member runs the primary.
     public @Nullable ArchiverStatus status() {
         SecondArchiver archiver = current();
         return archiver == null ? null : archiver.status();
     }
 
-    /// Whether archiving works, and at most the latest segment is waiting.
+    /// Returns whether this member runs the primary, and the repository is ready for a backup.
     public boolean isArchiveComplete() {
-        ArchiverStatus status = status();
-        return status != null
-                && status.problem() == null
-                && status.archivedLsn() != null
-                && status.pendingSegments() <= 1;
+        SecondArchiver archiver = current();
+        return archiver != null && archiver.isComplete();
     }
 
     private @Nullable PrimaryRun run() {
@@ -89,28 +101,36 @@ public final class SecondArchiveKeeper {
         archivedByLeader = archived == null ? Lsn.ZERO : Lsn.parse(archived);
     }
 
-    /// Returns the position from which the server must retain its WAL, or null for none.
-    @Nullable Lsn update(ArchiveObservation server, ArchiveSettings settings) throws IOException {
+    /// Tells the session which WAL the server must retain for the second repository.
+    void update(ArchiveObservation server, ArchiveSettings settings, ArchiveSession session)
+            throws IOException {
         PrimaryRun run = run();
         if (run != null && !server.isStandby() && run.timeline() == server.timeline()) {
             SecondArchiver archiver = current();
             if (archiver == null) {
-                archiver = new SecondArchiver(services, server.ancestry());
+                archiver = new SecondArchiver(services, firstServices, server.ancestry());
                 running = new RunningArchiver(run, archiver);
             }
-            return archiver.update(server, settings);
+            archiver.update(server, settings, session);
+        } else if (services.settings().repository() == null) {
+            // The same repository may be set up again, and its archiver must then start afresh.
+            running = null;
+            session.retainForSecond(null);
+        } else {
+            Lsn retained =
+                    Lsn.max(
+                            Objects.requireNonNullElse(server.slot(), server.position()),
+                            archivedByLeader);
+            boolean keeps =
+                    ArchiveRules.whyGiveUpSecond(
+                                    server.position().bytesSince(retained),
+                                    settings.maxUnarchivedBytes(),
+                                    server.wal().freeBytes())
+                            == null;
+            session.retainForSecond(keeps ? retained : null);
+            if (!keeps) {
+                session.checkpointAfterAdvance();
+            }
         }
-        Lsn slot = server.slot();
-        if (slot == null || services.settings().repository() == null) {
-            return null;
-        }
-        Lsn retained = Lsn.max(slot, archivedByLeader);
-        return ArchiveRules.whyGiveUpSecond(
-                                server.position().bytesSince(retained),
-                                settings.maxUnarchivedBytes(),
-                                server.wal().freeBytes())
-                        == null
-                ? retained
-                : null;
     }
 }

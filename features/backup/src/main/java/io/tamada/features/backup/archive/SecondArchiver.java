@@ -1,55 +1,51 @@
 package io.tamada.features.backup.archive;
 
 import io.tamada.command.ReadableUnits;
+import io.tamada.core.cluster.EventKind;
 import io.tamada.core.time.Monotonic;
 import io.tamada.core.wal.Lsn;
-import io.tamada.dcs.codec.ClusterConfigCodec;
 import io.tamada.features.backup.archive.ArchiveSession.ArchiveObservation;
 import io.tamada.features.backup.catalog.Ancestry;
 import io.tamada.features.backup.catalog.ArchiveIndex;
 import io.tamada.features.backup.catalog.Catalog;
 import io.tamada.features.backup.catalog.WalSegment;
-import io.tamada.features.backup.member.ArchiveQueue;
 import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.report.ArchiverStatus;
 import io.tamada.features.backup.repository.BackupException;
-import io.tamada.features.backup.repository.PgBackRest;
-import io.tamada.platform.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /// Archives the WAL of one run of a primary to the second repository.
 ///
 /// `archive_command` serves only the first repository. With both in one command, a repository that
 /// hangs would stop the other. The agent therefore reads the segments from `pg_wal`, where the
-/// archive slot retains them. One thread calls [#update] and never waits for the repository, and
-/// another calls [#push].
+/// archive slot retains them. One thread calls [#update] and never waits for a repository. Another
+/// one calls [#push], and a third one [#repair].
 final class SecondArchiver {
 
-    private static final Duration PUSH_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(5);
 
     /// The repository is regarded as hanging if it has not accepted a segment for this long.
     private static final Duration PROGRESS_TIMEOUT = Duration.ofSeconds(30);
 
+    /// After an upgrade, the new version's WAL waits this long for an unreadable first repository.
+    private static final Duration FORMER_VERSION_TIMEOUT = Duration.ofMinutes(2);
+
     private static final long UNKNOWN = -1;
 
     private final BackupServices services;
+    private final BackupServices firstServices;
     private final Ancestry ancestry;
     private final ArchiveEvents events;
+    private final SegmentUploader uploader;
+    private final SecondArchiveRepair repair;
 
     /// The number of the first segment that the repository may lack.
     private volatile long next = UNKNOWN;
@@ -61,14 +57,16 @@ final class SecondArchiver {
     private volatile @Nullable Instant lastArchivedAt;
     private volatile Monotonic progressAt;
 
-    /// What the repository had when this run began.
+    /// The segments that the repository had when this run began.
     private ArchiveIndex present = new ArchiveIndex();
 
+    private @Nullable Monotonic adoptAt;
     private Monotonic retryAt;
     private Monotonic completeAt;
     private Monotonic workedAt;
 
-    SecondArchiver(BackupServices services, Ancestry ancestry) {
+    SecondArchiver(BackupServices services, BackupServices firstServices, Ancestry ancestry) {
+        this.firstServices = firstServices;
         this.services = services;
         this.ancestry = ancestry;
         this.events =
@@ -76,6 +74,8 @@ final class SecondArchiver {
                         services.name(),
                         (kind, text) -> services.event(kind, text, ""),
                         services.record(ArchiveEvents.RECORD, ArchiveEvents.ArchiveRecord.class));
+        this.uploader = new SegmentUploader(services, "copies", List.of());
+        this.repair = new SecondArchiveRepair(services, firstServices, events, ancestry);
         this.progressAt = services.now();
         this.retryAt = progressAt;
         this.completeAt = progressAt;
@@ -86,8 +86,19 @@ final class SecondArchiver {
         return status;
     }
 
-    /// Returns the position from which the server must retain its WAL.
-    Lsn update(ArchiveObservation observed, ArchiveSettings settings) throws IOException {
+    /// Whether archiving works, at most the latest segment is waiting, and no gap is being filled.
+    boolean isComplete() {
+        ArchiverStatus latest = status;
+        return latest != null
+                && latest.problem() == null
+                && latest.archivedLsn() != null
+                && latest.pendingSegments() <= 1
+                && repair.isSettled();
+    }
+
+    /// Tells the session which WAL the server must retain.
+    void update(ArchiveObservation observed, ArchiveSettings settings, ArchiveSession session)
+            throws IOException {
         server = observed;
         long size = observed.wal().segmentSize();
         WalSegment current = observed.currentSegment();
@@ -98,12 +109,19 @@ final class SecondArchiver {
         String reason =
                 ArchiveRules.whyGiveUpSecond(
                         pending * size, settings.maxUnarchivedBytes(), observed.wal().freeBytes());
-        if (reason != null) {
+        ArchiverStatus latest = status;
+        if (reason != null && known == UNKNOWN && (latest == null || latest.problem() == null)) {
+            // The slot may be this far behind only for the first repository.
+            first = current.number();
+            pending = 0;
+        } else if (reason != null) {
             givenUpBefore = current.number();
+            repair.request();
+            session.checkpointAfterAdvance();
             events.discarded(
                     new ReportedGaps.GapSpan(
                             ancestry.segment(first, size).toString(), current.toString()),
-                    "%s has discarded the unarchived WAL before the segment %s (%s), because %s. No restore from this repository can pass the gap. A new backup is taken when archiving works again."
+                    "%s has discarded the unarchived WAL before the segment %s (%s), because %s. No restore from the second repository can pass the gap. When archiving works again, the WAL is copied from the first repository, or a new backup is taken."
                             .formatted(
                                     services.name(),
                                     current,
@@ -114,7 +132,7 @@ final class SecondArchiver {
         }
         Lsn retained = ancestry.segment(first, size).start();
         publish(known == UNKNOWN ? null : retained, pending, size, settings);
-        return retained;
+        session.retainForSecond(retained);
     }
 
     private void publish(
@@ -160,23 +178,29 @@ final class SecondArchiver {
         }
         try {
             if (next == UNKNOWN) {
-                next = begin(observed);
+                next = begin(observed, isCurrent);
                 failure = null;
             }
             long end = observed.currentSegment().number();
-            int processes =
-                    ClusterConfigCodec.values(services.clusterConfig()).get(ArchiveQueue.PROCESSES);
             if (failure != null && Math.max(next, givenUpBefore) >= end) {
                 // Nothing is left with which to find out whether the repository works again.
                 services.ownership().require(services.pgBackRest());
                 failure = null;
             }
-            for (long first = Math.max(next, givenUpBefore);
-                    first < end && isCurrent.getAsBoolean();
-                    first = Math.max(next, givenUpBefore)) {
-                long last = Math.min(end, first + processes);
-                pushAll(observed.wal(), first, last);
+            for (next = Math.max(next, givenUpBefore);
+                    next < end && isCurrent.getAsBoolean();
+                    next = Math.max(next, givenUpBefore)) {
+                long last = Math.min(end, next + uploader.batchSize());
+                List<WalSegment> batch =
+                        LongStream.range(next, last)
+                                .mapToObj(it -> ancestry.segment(it, observed.wal().segmentSize()))
+                                .filter(it -> !present.contains(it))
+                                .toList();
+                boolean isWhole = uploader.upload(batch, observed.wal()::copy);
                 next = last;
+                if (!isWhole) {
+                    repair.request();
+                }
                 failure = null;
                 progressAt = services.now();
                 lastArchivedAt = Instant.now();
@@ -190,82 +214,73 @@ final class SecondArchiver {
         }
     }
 
+    /// Fills the gaps before the segments that [#push] archives, while that works.
+    void repair(BooleanSupplier isCurrent) throws InterruptedException {
+        ArchiveObservation observed = server;
+        ArchiverStatus latest = status;
+        if (observed != null
+                && latest != null
+                && latest.problem() == null
+                && next >= givenUpBefore) {
+            repair.tick(
+                    observed.wal(),
+                    () -> Math.max(next, givenUpBefore),
+                    () -> isCurrent.getAsBoolean() && next >= givenUpBefore);
+        }
+    }
+
     /// Archives the history files, and returns the first segment that a backup needs and that only
     /// this server has. That can be one which the former primary has left.
-    private long begin(ArchiveObservation observed)
+    private long begin(ArchiveObservation observed, BooleanSupplier isCurrent)
             throws BackupException, IOException, InterruptedException {
         Catalog catalog = services.catalogs().require(Duration.ZERO);
         if (!catalog.systemId().equals(services.ownership().systemId())) {
+            completeFormerVersion(catalog, isCurrent);
             services.ownership().adoptVersion();
             catalog = services.catalogs().require(Duration.ZERO);
         }
         WalDirectory wal = observed.wal();
         for (int timeline : ArchiveRules.missingHistories(ancestry, catalog)) {
             if (wal.history(timeline) != null) {
-                var _ =
-                        services.pgBackRest()
-                                .run(
-                                        PUSH_TIMEOUT,
-                                        "archive-push",
-                                        wal.historyFile(timeline).toAbsolutePath().toString());
+                uploader.uploadHistory(timeline, Files.readString(wal.historyFile(timeline)));
             }
         }
         present = catalog.archive();
-        long first =
-                ArchiveRules.missing(wal.segments(), ancestry, observed.currentSegment(), catalog)
-                        .stream()
-                        .mapToLong(WalSegment::number)
-                        .min()
-                        .orElse(observed.currentSegment().number());
-        var runs = present.along(ancestry, wal.segmentSize());
-        if (!catalog.backups().isEmpty() && !runs.isEmpty() && runs.getLast().last() + 1 < first) {
-            reportGap(runs.getLast().last() + 1, first, wal);
-        }
-        return first;
+        return ArchiveRules.missing(wal.segments(), ancestry, observed.currentSegment(), catalog)
+                .stream()
+                .mapToLong(WalSegment::number)
+                .min()
+                .orElse(observed.currentSegment().number());
     }
 
-    private void reportGap(long first, long end, WalDirectory wal) {
-        var gap =
-                new ReportedGaps.GapSpan(
-                        ancestry.segment(first, wal.segmentSize()).toString(),
-                        ancestry.segment(end, wal.segmentSize()).toString());
-        events.found(
-                gap,
-                "The WAL archive lacks the segments from %s on, and %s no longer has them. No restore from this repository can pass the gap. A new backup is taken."
-                        .formatted(ancestry.segment(first, wal.segmentSize()), services.name()));
-    }
-
-    private void pushAll(WalDirectory wal, long first, long end)
+    /// Copies the last WAL before a change of the major version, which only the first repository
+    /// has. pgBackRest accepts it only until the stanza is upgraded.
+    private void completeFormerVersion(Catalog catalog, BooleanSupplier isCurrent)
             throws BackupException, IOException, InterruptedException {
-        PgBackRest guarded = services.pgBackRest();
-        services.ownership().require(guarded);
-        Path copies = Files.createDirectories(guarded.workDirectory().resolve("copies"));
-        List<Callable<String>> pushes = new ArrayList<>();
-        try (ExecutorService threads = Executors.newCachedThreadPool()) {
-            for (long number = first; number < end; number++) {
-                WalSegment segment = ancestry.segment(number, wal.segmentSize());
-                Path copy = copies.resolve(segment.toString());
-                if (present.contains(segment)) {
-                    continue;
-                }
-                if (!wal.copy(segment, copy)) {
-                    reportGap(number, number + 1, wal);
-                } else {
-                    pushes.add(
-                            () ->
-                                    guarded.guardedBy(null)
-                                            .run(PUSH_TIMEOUT, "archive-push", copy.toString()));
-                }
-            }
-            for (Future<String> push : threads.invokeAll(pushes)) {
-                var _ = push.get();
-            }
-        } catch (ExecutionException failed) {
-            throw failed.getCause() instanceof BackupException cause
-                    ? cause
-                    : new BackupException(String.valueOf(failed.getCause()));
-        } finally {
-            DurableFiles.deleteTree(copies);
+        // With the data directory, pgBackRest would expect the version that runs now.
+        var former = new SegmentUploader(services, "copies", List.of("--reset-pg1-path"));
+        BooleanSupplier continues =
+                () -> {
+                    failure = null;
+                    progressAt = services.now();
+                    return isCurrent.getAsBoolean();
+                };
+        String problem =
+                new FirstRepositoryCopy(firstServices, former, continues).run(catalog, _ -> true);
+        if (!isCurrent.getAsBoolean()) {
+            throw new BackupException("This member no longer runs the primary.");
+        } else if (problem == null) {
+            return;
         }
+        String message =
+                "The last WAL of PostgreSQL %d cannot be copied from the first repository. %s"
+                        .formatted(catalog.postgresMajor(), problem);
+        if (adoptAt == null) {
+            adoptAt = services.now().plus(FORMER_VERSION_TIMEOUT);
+        }
+        if (services.now().isBefore(adoptAt)) {
+            throw new BackupException(message);
+        }
+        services.event(EventKind.ARCHIVE_GAP, message, "");
     }
 }

@@ -31,10 +31,12 @@ public final class RestorePlanner {
 
     private RestorePlanner() {}
 
+    /// @param number the repository of the catalog, for the commands that a refusal suggests.
     /// @param currentTimeline the timeline of the primary, or [Catalog#newestTimeline].
     /// @param chosenTimeline the timeline that the user has asked for; null to derive it.
     /// @param marker extends the window to its time if its segment is archived; may be null.
     public static RestoreChoice plan(
+            RepositoryNumber number,
             Catalog catalog,
             RestoreTarget target,
             int currentTimeline,
@@ -90,17 +92,19 @@ public final class RestorePlanner {
         RecoveryWindow window =
                 RecoveryWindow.of(
                         catalog, chosenTimeline == null ? currentTimeline : chosenTimeline);
-        return new RestoreChoice.Unreachable(refusal(target, periods, window));
+        return new RestoreChoice.Unreachable(refusal(number, target, periods, window));
     }
 
     /// Refuses a target before a major upgrade, for the forms of restore that produce a cluster of
     /// the present version.
-    public static RestoreChoice inPresentVersion(RestoreChoice choice, Catalog catalog) {
+    public static RestoreChoice inPresentVersion(
+            RepositoryNumber number, RestoreChoice choice, Catalog catalog) {
         return choice instanceof RestoreChoice.Reachable(RestorePlan plan)
                         && !plan.catalog().equals(catalog)
                 ? new RestoreChoice.Unreachable(
-                        "The target is before the latest change of the major version, when the cluster ran PostgreSQL %d. Restore it with tamada restore --to-dir or with tamada setup --restore-from."
-                                .formatted(plan.catalog().postgresMajor()))
+                        "The target is before the latest change of the major version, when the cluster ran PostgreSQL %d. Restore it with %s --to-dir or with tamada setup --restore-from."
+                                .formatted(
+                                        plan.catalog().postgresMajor(), number.command("restore")))
                 : choice;
     }
 
@@ -179,9 +183,13 @@ public final class RestorePlanner {
     }
 
     private static String refusal(
-            RestoreTarget target, List<String> periods, RecoveryWindow window) {
+            RepositoryNumber number,
+            RestoreTarget target,
+            List<String> periods,
+            RecoveryWindow window) {
         if (target instanceof RestoreTarget.AtBackup(String label)) {
-            return "The repository has no backup %s. See tamada backup list.".formatted(label);
+            return "The repository has no backup %s. See %s."
+                    .formatted(label, number.command("backup list"));
         }
         List<RecoveryWindow.WalGap> gaps = window.gaps();
         StringBuilder text =

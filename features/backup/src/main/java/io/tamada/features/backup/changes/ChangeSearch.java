@@ -5,6 +5,7 @@ import io.tamada.features.backup.catalog.Ancestry;
 import io.tamada.features.backup.catalog.Catalog;
 import io.tamada.features.backup.catalog.RecoveryWindow;
 import io.tamada.features.backup.catalog.RecoveryWindow.RecoveryRange;
+import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.catalog.RestorePlan;
 import io.tamada.features.backup.catalog.RestorePlanner;
 import io.tamada.features.backup.catalog.RestoreTargets;
@@ -160,7 +161,13 @@ public record ChangeSearch(
     private boolean leadsTo(
             DestructiveChange change, Catalog version, int timeline, @Nullable Integer option) {
         Lsn inCommit = new Lsn(change.commit().value() + 1);
-        return RestorePlanner.plan(catalog, change.before(), currentTimeline, option, null)
+        return RestorePlanner.plan(
+                                RepositoryNumber.FIRST,
+                                catalog,
+                                change.before(),
+                                currentTimeline,
+                                option,
+                                null)
                         instanceof RestorePlanner.RestoreChoice.Reachable(RestorePlan plan)
                 && plan.catalog().equals(version)
                 && plan.ancestry().timelineBefore(inCommit)

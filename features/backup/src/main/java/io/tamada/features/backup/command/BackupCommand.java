@@ -10,8 +10,8 @@ import io.tamada.command.HelpGroup;
 import io.tamada.command.NodeOnly;
 import io.tamada.command.OperatorIdentity;
 import io.tamada.command.YesOption;
-import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.dcs.grpc.EtcdConnection;
+import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.create.BackupOperation;
 import io.tamada.features.backup.create.BackupRequest;
 import io.tamada.features.backup.create.DeleteOperation;
@@ -20,8 +20,7 @@ import io.tamada.features.backup.report.BackupOverview;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.Repository;
 import io.tamada.features.backup.repository.RepositoryPlacement;
-import io.tamada.features.backup.settings.BackupSettings;
-import io.tamada.features.backup.settings.RepositoryNumber;
+import io.tamada.features.backup.settings.RepositorySettings;
 import io.tamada.features.backup.setup.SetupRules;
 import io.tamada.features.operations.command.DryRunOption;
 import io.tamada.features.operations.command.NoWaitOption;
@@ -75,24 +74,16 @@ public final class BackupCommand extends DcsCommand {
 
     private static String status(
             BackupOverview overview, ClusterBackups backups, DcsOptions store) {
-        ClusterConfig config = backups.view().config();
-        Repository second =
-                backups.repositoryNumber() == RepositoryNumber.FIRST
-                        ? BackupSettings.of(
-                                        RepositoryNumber.SECOND.project(backups.stored()).config())
-                                .repository()
-                        : null;
-        return backups.repositoryNumber()
-                        .advice(
-                                BackupText.status(
-                                        overview,
-                                        Stream.of(
-                                                        BackupSettings.retentionProblem(config),
-                                                        RepositoryPlacement.problem(
-                                                                backups.repository(),
-                                                                store.agent()))
-                                                .filter(Objects::nonNull)
-                                                .toList()))
+        RepositoryNumber number = backups.repositoryNumber();
+        Repository second = backups.additionalRepository();
+        List<String> warnings =
+                Stream.of(
+                                RepositorySettings.retentionProblem(
+                                        number, backups.stored().config()),
+                                RepositoryPlacement.problem(backups.repository(), store.agent()))
+                        .filter(Objects::nonNull)
+                        .toList();
+        return BackupText.status(number, overview, warnings)
                 + (second == null
                         ? ""
                         : "Second:      %s; see tamada backup status --second\n"
@@ -162,7 +153,8 @@ public final class BackupCommand extends DcsCommand {
                         "--format prints the finished backup, so it cannot be combined with --no-wait");
             }
             var request = new BackupRequest(full, keep, note);
-            PlanResult plan = BackupOperation.plan(request, backups.view());
+            PlanResult plan =
+                    BackupOperation.plan(request, backups.repositoryNumber(), backups.view());
             if (dryRun.shows(this, output, plan)) {
                 return;
             }
@@ -241,7 +233,8 @@ public final class BackupCommand extends DcsCommand {
                                     .toList(),
                             overview));
             var request = new DeleteOperation.DeleteRequest(exact);
-            PlanResult plan = DeleteOperation.plan(request, backups.view());
+            PlanResult plan =
+                    DeleteOperation.plan(request, backups.repositoryNumber(), backups.view());
             if (dryRun.shows(this, plan)) {
                 return;
             } else if (!yes.confirms(this, "Delete these backups permanently?")) {
@@ -266,14 +259,11 @@ public final class BackupCommand extends DcsCommand {
         void run(ClusterBackups backups, DcsOptions store) throws CommandException {
             Repository repository = backups.repository();
             if (repository == null) {
-                print(backups.repositoryNumber().advice("The cluster has no backup repository.\n"));
+                print("The cluster has no %s.\n".formatted(backups.repositoryNumber().noun()));
                 return;
             }
             boolean isSecond = backups.repositoryNumber() == RepositoryNumber.SECOND;
-            if (!isSecond
-                    && BackupSettings.of(RepositoryNumber.SECOND.project(backups.stored()).config())
-                                    .repository()
-                            != null) {
+            if (backups.additionalRepository() != null) {
                 throw new CommandException(
                         1,
                         "The second repository needs the first one. Run tamada backup disable --second first.");
@@ -298,7 +288,10 @@ public final class BackupCommand extends DcsCommand {
                     // The user has replaced the command in the meantime.
                     values.remove(SetupRules.ARCHIVE_COMMAND);
                 }
-                editor.apply(values, OperatorIdentity.name(), "tamada backup disable");
+                editor.apply(
+                        values,
+                        OperatorIdentity.name(),
+                        backups.repositoryNumber().command("backup disable"));
             } catch (BackupException failure) {
                 throw new CommandException(1, failure.reason());
             }

@@ -25,19 +25,17 @@ abstract class BackupSubcommand extends DcsSubcommand {
 
     @Override
     public void run(DcsOptions store) throws CommandException {
-        second.run(
-                repositoryNumber ->
-                        run(
-                                ClusterBackups.connect(
-                                        store,
-                                        namedCluster(),
-                                        repositoryNumber,
-                                        printsDocument() ? _ -> {} : this::print),
-                                store));
+        run(
+                ClusterBackups.connect(
+                        store,
+                        namedCluster(),
+                        second.repositoryNumber(),
+                        printsDocument() ? _ -> {} : this::print),
+                store);
     }
 
     /// Finds a backup by its label in either case, or the newest one by the word `latest`.
-    static BackupDocument find(BackupOverview overview, String label) throws CommandException {
+    BackupDocument find(BackupOverview overview, String label) throws CommandException {
         for (BackupDocument backup : overview.backups().reversed()) {
             if (List.of(backup.label(), "LATEST")
                     .contains(label.strip().toUpperCase(Locale.ROOT))) {
@@ -45,7 +43,7 @@ abstract class BackupSubcommand extends DcsSubcommand {
             }
         }
         throw CommandException.usage(
-                "LABEL: found '%.80s', expected a label that tamada backup list shows"
-                        .formatted(label));
+                "LABEL: found '%.80s', expected a label that %s shows"
+                        .formatted(label, second.repositoryNumber().command("backup list")));
     }
 }

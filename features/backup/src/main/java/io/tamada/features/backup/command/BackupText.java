@@ -2,8 +2,8 @@ package io.tamada.features.backup.command;
 
 import io.tamada.command.ReadableUnits;
 import io.tamada.command.TextTable;
+import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.catalog.RestoreTargets;
-import io.tamada.features.backup.member.LocalRepository;
 import io.tamada.features.backup.report.ArchiverStatus;
 import io.tamada.features.backup.report.BackupDocument;
 import io.tamada.features.backup.report.BackupOverview;
@@ -74,9 +74,9 @@ final class BackupText {
         return text.toString();
     }
 
-    static String status(BackupOverview overview, List<String> warnings) {
+    static String status(RepositoryNumber number, BackupOverview overview, List<String> warnings) {
         if (overview.repository() == null) {
-            return LocalRepository.NOT_CONFIGURED + "\n";
+            return number.notConfigured() + "\n";
         }
         StringBuilder text = new StringBuilder();
         line(
@@ -88,7 +88,7 @@ final class BackupText {
             contents(text, overview);
         }
         line(text, "Archiving", archiver(overview.archiver()));
-        line(text, "Last test", proof(overview.proof()));
+        line(text, "Last test", proof(number, overview.proof()));
         line(
                 text,
                 "Schedule",
@@ -170,9 +170,9 @@ final class BackupText {
         return status.problem() == null ? lag : "FAILING: %s. %s".formatted(lag, status.problem());
     }
 
-    private static String proof(@Nullable ProofResult proof) {
+    private static String proof(RepositoryNumber number, @Nullable ProofResult proof) {
         return proof == null
-                ? "none has finished yet; tamada backup verify runs one"
+                ? "none has finished yet; %s runs one".formatted(number.command("backup verify"))
                 : "%s at %s on %s. %s"
                         .formatted(
                                 proof.succeeded() ? "succeeded" : "FAILED",

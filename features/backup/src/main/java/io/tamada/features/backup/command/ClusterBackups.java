@@ -10,17 +10,16 @@ import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;
 import io.tamada.dcs.PatroniControlStore;
 import io.tamada.dcs.grpc.EtcdConnection;
+import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.create.BackupOperation;
 import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.member.DynamicConfigEditor;
-import io.tamada.features.backup.member.LocalRepository;
-import io.tamada.features.backup.member.SecondOperation;
+import io.tamada.features.backup.member.RepositoryLocks;
 import io.tamada.features.backup.proof.ProofOperation;
 import io.tamada.features.backup.report.ArchiverStatus;
 import io.tamada.features.backup.report.BackupOverview;
 import io.tamada.features.backup.repository.Repository;
-import io.tamada.features.backup.settings.BackupSettings;
-import io.tamada.features.backup.settings.RepositoryNumber;
+import io.tamada.features.backup.settings.RepositorySettings;
 import io.tamada.features.operations.command.NoWaitOption;
 import io.tamada.features.operations.command.OperationClient;
 import io.tamada.features.operations.model.PlanResult;
@@ -28,12 +27,11 @@ import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the backups of a cluster from its members, and runs operations on them, for a command.
@@ -59,16 +57,12 @@ record ClusterBackups(
         DcsSettings settings = store.settings();
         String scope = DcsOptions.scope(cluster, settings);
         return new ClusterBackups(
-                settings,
-                scope,
-                repositoryNumber,
-                DcsOptions.readExisting(settings, scope),
-                text -> out.accept(repositoryNumber.advice(text)));
+                settings, scope, repositoryNumber, DcsOptions.readExisting(settings, scope), out);
     }
 
     /// Returns the cluster with the settings of this repository in the place of the first one's.
     ClusterView view() {
-        return repositoryNumber.project(stored);
+        return RepositorySettings.project(repositoryNumber, stored);
     }
 
     private static Set<String> routineWork(RepositoryNumber repositoryNumber) {
@@ -87,7 +81,14 @@ record ClusterBackups(
 
     /// Returns null if the cluster has no backup repository.
     @Nullable Repository repository() {
-        return BackupSettings.of(view().config()).repository();
+        return RepositorySettings.repository(repositoryNumber, stored.config());
+    }
+
+    /// Returns the second repository if this is the first one, and otherwise null.
+    @Nullable Repository additionalRepository() {
+        return repositoryNumber == RepositoryNumber.FIRST
+                ? RepositorySettings.repository(RepositoryNumber.SECOND, stored.config())
+                : null;
     }
 
     DynamicConfigEditor configEditor(EtcdConnection etcd) {
@@ -137,7 +138,7 @@ record ClusterBackups(
     BackupOverview readableOverview() throws CommandException {
         BackupOverview overview = overview();
         if (overview.repository() == null) {
-            throw new CommandException(1, LocalRepository.NOT_CONFIGURED);
+            throw new CommandException(1, repositoryNumber.notConfigured());
         } else if (overview.problem() != null) {
             throw new CommandException(1, overview.problem());
         }
@@ -153,20 +154,16 @@ record ClusterBackups(
             PlanResult plan,
             NoWaitOption noWait)
             throws CommandException {
-        PlanResult own = SecondOperation.locking(repositoryNumber, plan);
+        PlanResult own = RepositoryLocks.apply(repositoryNumber, plan);
         if (own instanceof PlanResult.Planned planned && noWait.waits()) {
-            client.awaitOthers(
-                    Stream.of(RepositoryNumber.values())
-                            .filter(
-                                    it ->
-                                            it == repositoryNumber
-                                                    || planned.locks()
-                                                            .contains(
-                                                                    it.named(
-                                                                            BackupServices
-                                                                                    .BACKUP_LOCK)))
-                            .flatMap(it -> routineWork(it).stream())
-                            .collect(Collectors.toSet()));
+            Set<String> awaited = new HashSet<>(routineWork(repositoryNumber));
+            RepositoryNumber other = repositoryNumber.other();
+            if (planned.locks().contains(other.named(BackupServices.BACKUP_LOCK))) {
+                // A repository that hangs must not prevent a restore from the other one.
+                cancelFailingWork(client, other, noWait);
+                awaited.addAll(routineWork(other));
+            }
+            client.awaitOthers(awaited);
         }
         return client.run(repositoryNumber.named(kind), parameters, own, noWait);
     }
@@ -178,7 +175,7 @@ record ClusterBackups(
             return client.runQuietly(
                     repositoryNumber.named(kind),
                     parameters,
-                    SecondOperation.locking(repositoryNumber, plan));
+                    RepositoryLocks.apply(repositoryNumber, plan));
         }
     }
 
@@ -186,22 +183,28 @@ record ClusterBackups(
     /// without being able to finish, so it is cancelled as soon as it or archiving fails.
     void runBeforeFailingWork(String kind, Object parameters, PlanResult plan, NoWaitOption noWait)
             throws CommandException {
-        ApiClient api = api();
         try (var client = operations()) {
-            client.awaitOthers(
-                    routineWork(repositoryNumber),
-                    noWait.waits(),
-                    other ->
-                            other.steps().stream().anyMatch(it -> it.failures() > 0)
-                                    || isArchivingFailing(api));
+            cancelFailingWork(client, repositoryNumber, noWait);
         }
         run(kind, parameters, plan, noWait);
     }
 
-    private boolean isArchivingFailing(ApiClient api) {
+    private void cancelFailingWork(
+            OperationClient client, RepositoryNumber number, NoWaitOption noWait)
+            throws CommandException {
+        ApiClient api = api();
+        client.awaitOthers(
+                routineWork(number),
+                noWait.waits(),
+                other ->
+                        other.steps().stream().anyMatch(it -> it.failures() > 0)
+                                || isArchivingFailing(api, number));
+    }
+
+    private boolean isArchivingFailing(ApiClient api, RepositoryNumber number) {
         Member leader = stored.leaderMember();
         return leader != null
-                && api.get(leader, repositoryNumber.path(ArchiverStatus.PATH), ArchiverStatus.class)
+                && api.get(leader, number.path(ArchiverStatus.PATH), ArchiverStatus.class)
                         instanceof ApiResult.Succeeded(var status)
                 && status.problem() != null;
     }

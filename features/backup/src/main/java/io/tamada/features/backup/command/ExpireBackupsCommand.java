@@ -48,7 +48,7 @@ final class ExpireBackupsCommand extends BackupSubcommand {
                 backups.preview(
                         ExpireOperation.KIND,
                         request,
-                        ExpireOperation.plan(request, backups.view()));
+                        ExpireOperation.plan(request, backups.repositoryNumber(), backups.view()));
         String removal = preview.get(ExpireOperation.REMOVAL);
         List<String> labels =
                 List.of(preview.getOrDefault(ExpireOperation.EXPIRED, "").split(" ", -1));
@@ -80,7 +80,7 @@ final class ExpireBackupsCommand extends BackupSubcommand {
         backups.runBeforeFailingWork(
                 ExpireOperation.KIND,
                 request,
-                ExpireOperation.plan(request, backups.view()),
+                ExpireOperation.plan(request, backups.repositoryNumber(), backups.view()),
                 noWait);
     }
 }

@@ -6,13 +6,13 @@ import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.OperatorCommand;
 import io.tamada.command.ReadableUnits;
 import io.tamada.core.member.Member;
+import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.catalog.RestoreTarget;
 import io.tamada.features.backup.inplace.InPlaceRestoreOperation;
 import io.tamada.features.backup.inplace.InPlaceRestoreRequest;
 import io.tamada.features.backup.inplace.InPlaceRules;
 import io.tamada.features.backup.inplace.RestorePreview;
 import io.tamada.features.backup.recovery.RecoveryChoices;
-import io.tamada.features.backup.settings.RepositoryNumber;
 import io.tamada.features.operations.command.DryRunOption;
 import io.tamada.features.operations.command.NoWaitOption;
 import io.tamada.features.operations.model.PlanResult;
@@ -76,7 +76,8 @@ final class InPlaceRestore {
                     "--confirm: found '%.80s', expected the name of the cluster, %s"
                             .formatted(confirmation, backups.scope()));
         }
-        PlanResult plan = InPlaceRestoreOperation.plan(request, backups.view());
+        PlanResult plan =
+                InPlaceRestoreOperation.plan(request, backups.repositoryNumber(), backups.view());
         try (var client = backups.operations()) {
             if (plan instanceof PlanResult.Planned) {
                 command.print(describe(backups.scope(), request, preview(backups, request)));

@@ -12,13 +12,13 @@ import io.tamada.config.mapping.SettingsMapping;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;
 import io.tamada.core.postgres.Upstream;
+import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.catalog.WalMarker;
 import io.tamada.features.backup.report.ArchiverStatus;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.PgBackRestConfig;
 import io.tamada.features.backup.scratch.ArchivedMarker;
 import io.tamada.features.backup.scratch.MemberConfigFile;
-import io.tamada.features.backup.settings.RepositoryNumber;
 import io.tamada.platform.os.Privileges;
 import io.tamada.postgres.server.Sessions;
 import io.tamada.postgres.settings.InstanceSettings;
@@ -70,8 +70,11 @@ record LocalNode(
         if (Files.notExists(configFile)) {
             throw new CommandException(
                     1,
-                    "This member has no backup repository, because %s does not exist. See tamada backup status."
-                            .formatted(configFile));
+                    "This member has no %s, because %s does not exist. See %s."
+                            .formatted(
+                                    repositoryNumber.noun(),
+                                    configFile,
+                                    repositoryNumber.command("backup status")));
         } else if (!Files.isReadable(configFile)) {
             throw new CommandException(
                     1, "Run this command as root, or as the owner of the data directory.");

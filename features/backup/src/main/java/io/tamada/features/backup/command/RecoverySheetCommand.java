@@ -9,7 +9,6 @@ import io.tamada.config.Secret;
 import io.tamada.dcs.grpc.EtcdConnection;
 import io.tamada.dcs.secret.SecretStoreException;
 import io.tamada.features.api.SecretStores;
-import io.tamada.features.backup.member.LocalRepository;
 import io.tamada.features.backup.repository.Repository;
 import io.tamada.features.backup.repository.RepositorySecrets;
 import io.tamada.features.backup.sheet.RecoverySheet;
@@ -49,7 +48,7 @@ final class RecoverySheetCommand extends BackupSubcommand {
     void run(ClusterBackups backups, DcsOptions store) throws CommandException {
         Repository repository = backups.repository();
         if (repository == null) {
-            throw new CommandException(1, LocalRepository.NOT_CONFIGURED);
+            throw new CommandException(1, backups.repositoryNumber().notConfigured());
         }
         AgentSettings agent = store.requireAgent();
         RepositorySecrets secrets = RepositorySecrets.NONE;
@@ -59,25 +58,38 @@ final class RecoverySheetCommand extends BackupSubcommand {
                 if (stored == null) {
                     throw new CommandException(
                             1,
-                            "The secret store has no keys for the repository. Run tamada backup setup again.");
+                            "The secret store has no keys for the repository. Run %s again."
+                                    .formatted(backups.repositoryNumber().command("backup setup")));
                 }
                 secrets = RepositorySecrets.decode(stored);
             } catch (SecretStoreException failure) {
                 throw new CommandException(1, String.valueOf(failure.getMessage()));
             }
         }
-        print(sheet(backups.scope(), repository, secrets, agent).text(showsSecrets));
+        print(sheet(backups, repository, secrets, agent).text(showsSecrets));
+        if (backups.additionalRepository() != null) {
+            print(
+                    "The second repository has a sheet of its own: tamada backup recovery-sheet --second\n");
+        }
     }
 
     /// @param agent null if the command does not run on a node.
     static RecoverySheet sheet(
-            String cluster,
+            ClusterBackups backups,
             Repository repository,
             RepositorySecrets secrets,
             @Nullable AgentSettings agent) {
+        String cluster = backups.scope();
         if (agent == null || !agent.scope().equals(cluster)) {
             return new RecoverySheet(
-                    cluster, repository, secrets, "...", UNKNOWN_VERSION, List.of(), false);
+                    backups.repositoryNumber(),
+                    cluster,
+                    repository,
+                    secrets,
+                    "...",
+                    UNKNOWN_VERSION,
+                    List.of(),
+                    false);
         }
         List<String> options = new ArrayList<>();
         addPort(options, "--port", agent.postgresql().connectAddress().port(), 5432);
@@ -89,6 +101,7 @@ final class RecoverySheetCommand extends BackupSubcommand {
                 NodePoolerSettings.DEFAULT_PORT);
         Secret secret = NodeSecret.inEffect(agent, System.getenv());
         return new RecoverySheet(
+                backups.repositoryNumber(),
                 cluster,
                 repository,
                 secrets,

@@ -40,9 +40,9 @@ public final class RestoreCommand extends DcsCommand {
                                             : "neither form"));
         }
         if (inPlace.isRequested()) {
-            second.run(repositoryNumber -> inPlace.run(this, store, repositoryNumber, target));
+            inPlace.run(this, store, second.repositoryNumber(), target);
         } else {
-            second.run(repositoryNumber -> toDirectory.run(this, store, repositoryNumber, target));
+            toDirectory.run(this, store, second.repositoryNumber(), target);
         }
     }
 }

@@ -129,7 +129,7 @@ final class SetupBackupCommand extends BackupSubcommand {
         List<String> obstacles =
                 new ArrayList<>(SetupRules.obstacles(members, repository, replaceCommand));
         obstacles.addAll(
-                SetupRules.obstaclesOfNumber(
+                SetupRules.obstaclesOfPair(
                         backups.repositoryNumber(),
                         backups.stored().config(),
                         members,
@@ -181,8 +181,7 @@ final class SetupBackupCommand extends BackupSubcommand {
                 noWait);
         print(
                 "\n"
-                        + RecoverySheetCommand.sheet(
-                                        backups.scope(), repository, secrets, store.agent())
+                        + RecoverySheetCommand.sheet(backups, repository, secrets, store.agent())
                                 .text(false));
     }
 

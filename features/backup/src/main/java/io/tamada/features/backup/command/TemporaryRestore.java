@@ -125,7 +125,7 @@ final class TemporaryRestore {
             command.warn("The primary's latest WAL has not reached the repository.");
             marker = null;
         }
-        RestorePlan plan = choose(catalog, marker);
+        RestorePlan plan = choose(node, catalog, marker);
         boolean isPaused = isIntact && directory.isInRecovery();
         var site =
                 RecoverySite.nextTo(
@@ -235,7 +235,7 @@ final class TemporaryRestore {
         }
     }
 
-    private RestorePlan choose(Catalog catalog, @Nullable WalMarker marker)
+    private RestorePlan choose(LocalNode node, Catalog catalog, @Nullable WalMarker marker)
             throws CommandException {
         RestoreTarget wanted = target;
         // The clock of the primary may be behind the clock from which "now" was taken.
@@ -246,7 +246,9 @@ final class TemporaryRestore {
             wanted = new RestoreTarget.AtTime(marker.time());
         }
         int current = marker == null ? catalog.newestTimeline() : marker.segment().timeline();
-        var choice = RestorePlanner.plan(catalog, wanted, current, timeline, marker);
+        var choice =
+                RestorePlanner.plan(
+                        node.repositoryNumber(), catalog, wanted, current, timeline, marker);
         return RestorePlanner.startingFrom(choice, choices.baseBackup())
                 .orElseThrow(CommandException::usage);
     }

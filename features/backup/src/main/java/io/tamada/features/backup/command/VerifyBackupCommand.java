@@ -38,7 +38,7 @@ final class VerifyBackupCommand extends BackupSubcommand {
     @Override
     void run(ClusterBackups backups, DcsOptions store) throws CommandException {
         RecoveryChoices choices = recovery.choices();
-        PlanResult plan = ProofOperation.plan(backups.view());
+        PlanResult plan = ProofOperation.plan(backups.repositoryNumber(), backups.view());
         if (dryRun.shows(this, output, plan)) {
             return;
         }

@@ -2,8 +2,8 @@ package io.tamada.features.backup.create;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.ClusterView;
+import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.member.BackupServices;
-import io.tamada.features.backup.member.LocalRepository;
 import io.tamada.features.backup.settings.BackupSettings;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationKind;
@@ -20,12 +20,13 @@ public record BackupOperation(BackupServices services) implements OperationKind 
 
     public static final String KIND = "backup";
 
-    public static PlanResult plan(BackupRequest request, ClusterView cluster) {
+    public static PlanResult plan(
+            BackupRequest request, RepositoryNumber number, ClusterView cluster) {
         String problem = request.problem();
         if (problem != null) {
             return new PlanResult.InvalidParameters(problem);
         } else if (BackupSettings.of(cluster.config()).repository() == null) {
-            return new PlanResult.NotPossible(LocalRepository.NOT_CONFIGURED);
+            return new PlanResult.NotPossible(number.notConfigured());
         } else if (cluster.leaderMember() == null) {
             return new PlanResult.NotPossible(
                     "A backup is taken of the primary, but the cluster has no leader.");
@@ -39,7 +40,9 @@ public record BackupOperation(BackupServices services) implements OperationKind 
     @Override
     public PlanResult plan(JsonNode parameters, ClusterView cluster) {
         return OperationParameters.plan(
-                parameters, BackupRequest.class, request -> plan(request, cluster));
+                parameters,
+                BackupRequest.class,
+                request -> plan(request, services.repositoryNumber(), cluster));
     }
 
     @Override

@@ -5,10 +5,10 @@ import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.EventKind;
 import io.tamada.features.backup.catalog.Catalog;
 import io.tamada.features.backup.catalog.RecoveryWindow;
+import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.catalog.RestoreTargets;
 import io.tamada.features.backup.catalog.Retention;
 import io.tamada.features.backup.member.BackupServices;
-import io.tamada.features.backup.member.LocalRepository;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.settings.BackupSettings;
 import io.tamada.features.operations.model.DurableOperation;
@@ -35,13 +35,15 @@ public record DeleteOperation(BackupServices services) implements StepAction, Op
     /// The parameters of the operation.
     public record DeleteRequest(@Nullable String label) {}
 
-    public static PlanResult plan(DeleteRequest request, ClusterView cluster) {
+    public static PlanResult plan(
+            DeleteRequest request, RepositoryNumber number, ClusterView cluster) {
         String label = request.label();
         if (label == null || !RestoreTargets.isLabel(label)) {
             return new PlanResult.InvalidParameters(
-                    "label: found other text, expected a label that tamada backup list shows");
+                    "label: found other text, expected a label that %s shows"
+                            .formatted(number.command("backup list")));
         } else if (BackupSettings.of(cluster.config()).repository() == null) {
-            return new PlanResult.NotPossible(LocalRepository.NOT_CONFIGURED);
+            return new PlanResult.NotPossible(number.notConfigured());
         }
         var step =
                 OperationStep.of(ACTION, label, "Delete the backup " + label, Duration.ofHours(6));
@@ -53,7 +55,8 @@ public record DeleteOperation(BackupServices services) implements StepAction, Op
     }
 
     /// Returns why the backup must not be deleted, or null if it may be.
-    static @Nullable String refusal(Catalog catalog, int timeline, String label) {
+    static @Nullable String refusal(
+            RepositoryNumber number, Catalog catalog, int timeline, String label) {
         List<String> deleted = Retention.deleting(catalog, label).expired();
         Catalog afterwards = catalog.without(it -> deleted.contains(it.label()));
         // Until the present version has a backup, those of earlier versions are the last ones.
@@ -66,15 +69,17 @@ public record DeleteOperation(BackupServices services) implements StepAction, Op
                 RecoveryWindow.of(catalog, timeline).reachesEnd()
                         && !RecoveryWindow.of(afterwards, timeline).reachesEnd();
         return losesAll || losesPresent
-                ? "The cluster could not be restored without the backup %s. Run tamada backup create --full first."
-                        .formatted(label)
+                ? "The cluster could not be restored without the backup %s. Run %s --full first."
+                        .formatted(label, number.command("backup create"))
                 : null;
     }
 
     @Override
     public PlanResult plan(JsonNode parameters, ClusterView cluster) {
         return OperationParameters.plan(
-                parameters, DeleteRequest.class, request -> plan(request, cluster));
+                parameters,
+                DeleteRequest.class,
+                request -> plan(request, services.repositoryNumber(), cluster));
     }
 
     @Override
@@ -118,7 +123,11 @@ public record DeleteOperation(BackupServices services) implements StepAction, Op
                 NeededBackups.of(catalog, services.cluster().lastView()).conflict(retention);
         String refusal =
                 conflict == null
-                        ? refusal(catalog, services.currentTimeline(catalog), label)
+                        ? refusal(
+                                services.repositoryNumber(),
+                                catalog,
+                                services.currentTimeline(catalog),
+                                label)
                         : conflict;
         return refusal == null ? StepCheck.execute("Deleting the files.") : StepCheck.fail(refusal);
     }

@@ -5,11 +5,12 @@ import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.EventKind;
 import io.tamada.core.time.Durations;
 import io.tamada.features.backup.catalog.Catalog;
+import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.catalog.Retention;
 import io.tamada.features.backup.member.BackupServices;
-import io.tamada.features.backup.member.LocalRepository;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.settings.BackupSettings;
+import io.tamada.features.backup.settings.RepositorySettings;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationKind;
 import io.tamada.features.operations.model.OperationParameters;
@@ -58,18 +59,19 @@ public record ExpireOperation(BackupServices services) implements StepAction, Op
     private record Expiry(Retention retention, @Nullable String exemption) {}
 
     /// The target of the step is the period, so a later change of the setting has no effect on it.
-    public static PlanResult plan(ExpireRequest request, ClusterView cluster) {
+    public static PlanResult plan(
+            ExpireRequest request, RepositoryNumber number, ClusterView cluster) {
         BackupSettings settings = BackupSettings.of(cluster.config());
         String text = request.retention();
         Duration period = text == null ? settings.retention() : Durations.parse(text);
-        String unconfirmed = BackupSettings.retentionProblem(cluster.config());
+        String unconfirmed = RepositorySettings.retentionProblem(number, cluster.config());
         if (period == null
                 || (text != null && !period.isZero() && RetentionSetting.isAmbiguous(text))) {
             return new PlanResult.InvalidParameters(
                     "retention: found '%.80s', expected 0 or a duration with one of the units d, h, min and s, such as 3d"
                             .formatted(text));
         } else if (settings.repository() == null) {
-            return new PlanResult.NotPossible(LocalRepository.NOT_CONFIGURED);
+            return new PlanResult.NotPossible(number.notConfigured());
         } else if (text == null && unconfirmed != null) {
             return new PlanResult.NotPossible(
                     unconfirmed + "\nTo apply a period only once, name it with --retention.");
@@ -89,7 +91,9 @@ public record ExpireOperation(BackupServices services) implements StepAction, Op
     @Override
     public PlanResult plan(JsonNode parameters, ClusterView cluster) {
         return OperationParameters.plan(
-                parameters, ExpireRequest.class, request -> plan(request, cluster));
+                parameters,
+                ExpireRequest.class,
+                request -> plan(request, services.repositoryNumber(), cluster));
     }
 
     @Override

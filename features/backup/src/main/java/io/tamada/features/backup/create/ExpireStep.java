@@ -6,6 +6,7 @@ import io.tamada.features.backup.catalog.Retention;
 import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.settings.BackupSettings;
+import io.tamada.features.backup.settings.RepositorySettings;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.StepAction;
@@ -34,7 +35,9 @@ record ExpireStep(BackupServices services) implements StepAction {
     @Override
     public StepCheck check(DurableOperation operation, OperationStep step)
             throws InterruptedException {
-        String problem = BackupSettings.retentionProblem(services.clusterConfig());
+        String problem =
+                RepositorySettings.retentionProblem(
+                        services.repositoryNumber(), services.clusterConfig());
         if (problem != null) {
             return StepCheck.skip(problem);
         }
@@ -74,7 +77,7 @@ record ExpireStep(BackupServices services) implements StepAction {
                         Instant.now().minus(BackupSettings.of(config).retention()));
         Retention retention =
                 NeededBackups.of(catalog, services.cluster().lastView()).exemptFrom(due);
-        return BackupSettings.retentionProblem(config) != null
+        return RepositorySettings.retentionProblem(services.repositoryNumber(), config) != null
                         || (retention.expired().isEmpty() && retention.walEnds().isEmpty())
                 ? null
                 : Removal.find(services.pgBackRest(), retention);

@@ -97,7 +97,11 @@ final class AgentRestoreSite implements RestoreSite {
         WalMarker marker = hasPrimary ? wal.archiveUpToNow() : null;
         Catalog catalog = services.catalogs().require(Duration.ofSeconds(5));
         RestorePlan plan =
-                request.plan(catalog, services.currentTimeline(catalog), marker)
+                request.plan(
+                                services.repositoryNumber(),
+                                catalog,
+                                services.currentTimeline(catalog),
+                                marker)
                         .orElseThrow(BackupException::new);
         String full = whyNoSpace(plan.backup());
         if (full != null) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;
 import io.tamada.features.api.ClusterAccess;
+import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.create.BackupRequest;
 import io.tamada.features.backup.create.TakeBackupStep;
 import io.tamada.features.backup.member.BackupServices;
@@ -36,6 +37,7 @@ public final class InPlaceRestoreOperation implements OperationKind {
     /// Limits each step during which the cluster has no primary.
     private static final Duration OUTAGE_TIMEOUT = Duration.ofMinutes(10);
 
+    private final RepositoryNumber number;
     private final Map<String, StepAction> actions;
 
     public InPlaceRestoreOperation(BackupServices services) {
@@ -43,7 +45,8 @@ public final class InPlaceRestoreOperation implements OperationKind {
     }
 
     InPlaceRestoreOperation(BackupServices services, RestoreSite site) {
-        actions = new HashMap<>(new InPlaceSteps(services.cluster(), site).actions());
+        number = services.repositoryNumber();
+        actions = new HashMap<>(new InPlaceSteps(services.cluster(), number, site).actions());
         actions.put(TakeBackupStep.ACTION, optionalBackup(services));
     }
 
@@ -61,14 +64,18 @@ public final class InPlaceRestoreOperation implements OperationKind {
                         (operation, step) ->
                                 step.failures() > 0 || !cluster.isPrimaryLeader()
                                         ? StepCheck.skip(
-                                                "No backup was taken. Run tamada backup create. "
-                                                        + step.error())
+                                                "No backup was taken. Run %s. %s"
+                                                        .formatted(
+                                                                services.repositoryNumber()
+                                                                        .command("backup create"),
+                                                                step.error()))
                                         : backup.check(operation, step));
     }
 
-    public static PlanResult plan(InPlaceRestoreRequest request, ClusterView cluster) {
+    public static PlanResult plan(
+            InPlaceRestoreRequest request, RepositoryNumber number, ClusterView cluster) {
         String problem = request.problem();
-        String obstacle = InPlaceRules.obstacle(cluster);
+        String obstacle = InPlaceRules.obstacle(number, cluster);
         Member member = InPlaceRules.restoringMember(cluster);
         if (problem != null) {
             return new PlanResult.InvalidParameters(problem);
@@ -129,7 +136,7 @@ public final class InPlaceRestoreOperation implements OperationKind {
     @Override
     public PlanResult plan(JsonNode parameters, ClusterView cluster) {
         return OperationParameters.plan(
-                parameters, InPlaceRestoreRequest.class, request -> plan(request, cluster));
+                parameters, InPlaceRestoreRequest.class, request -> plan(request, number, cluster));
     }
 
     @Override
@@ -144,6 +151,6 @@ public final class InPlaceRestoreOperation implements OperationKind {
 
     @Override
     public String summary(DurableOperation operation) {
-        return InPlaceSteps.summary(operation);
+        return InPlaceSteps.summary(number, operation);
     }
 }

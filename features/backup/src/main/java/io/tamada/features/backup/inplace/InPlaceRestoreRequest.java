@@ -1,6 +1,7 @@
 package io.tamada.features.backup.inplace;
 
 import io.tamada.features.backup.catalog.Catalog;
+import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.catalog.RestorePlanner;
 import io.tamada.features.backup.catalog.RestoreTarget;
 import io.tamada.features.backup.catalog.RestoreTargets;
@@ -29,10 +30,14 @@ public record InPlaceRestoreRequest(
 
     /// Chooses the backup for a valid request. See [RestorePlanner#plan].
     RestorePlanner.RestoreChoice plan(
-            Catalog catalog, int currentTimeline, @Nullable WalMarker marker) {
-        var choice = RestorePlanner.plan(catalog, target(), currentTimeline, timeline, marker);
+            RepositoryNumber number,
+            Catalog catalog,
+            int currentTimeline,
+            @Nullable WalMarker marker) {
+        var choice =
+                RestorePlanner.plan(number, catalog, target(), currentTimeline, timeline, marker);
         return RestorePlanner.startingFrom(
-                RestorePlanner.inPresentVersion(choice, catalog), baseBackup);
+                RestorePlanner.inPresentVersion(number, choice, catalog), baseBackup);
     }
 
     /// Returns what is wrong with the request, or null if it is valid.

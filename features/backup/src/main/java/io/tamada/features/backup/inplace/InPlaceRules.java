@@ -8,7 +8,7 @@ import io.tamada.core.member.MemberRole;
 import io.tamada.core.member.MemberState;
 import io.tamada.core.wal.Timeline;
 import io.tamada.features.backup.catalog.Catalog;
-import io.tamada.features.backup.member.LocalRepository;
+import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.settings.BackupSettings;
 import io.tamada.platform.dependency.ClusterResource;
 import io.tamada.platform.dependency.Dependencies;
@@ -23,10 +23,10 @@ public final class InPlaceRules {
     private InPlaceRules() {}
 
     /// Returns why no member can restore the cluster now, or null if there is no such reason.
-    static @Nullable String obstacle(ClusterView view) {
+    static @Nullable String obstacle(RepositoryNumber number, ClusterView view) {
         ClusterConfig config = view.config();
         if (config == null || BackupSettings.of(config).repository() == null) {
-            return LocalRepository.NOT_CONFIGURED;
+            return number.notConfigured();
         } else if (config.standbyCluster()) {
             return "A standby cluster cannot be restored in place, because it follows another cluster.";
         } else if (config.pause()) {

@@ -9,6 +9,7 @@ import io.tamada.core.member.MemberName;
 import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
 import io.tamada.features.api.ClusterAccess;
+import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationParameters;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// backup. If that member has gone, another one checks the step, and fails or undoes it.
 ///
 /// No step before `switch-timeline` changes the data of any member.
-record InPlaceSteps(ClusterAccess cluster, RestoreSite site) {
+record InPlaceSteps(ClusterAccess cluster, RepositoryNumber number, RestoreSite site) {
 
     static final String BEGIN = "begin";
     static final String PREPARE = "prepare-copy";
@@ -113,7 +114,7 @@ record InPlaceSteps(ClusterAccess cluster, RestoreSite site) {
         } else if (!hasPrimary(operation) && !InPlaceRules.isStranded(view)) {
             return "A member with the data of the previous restore has returned.";
         }
-        String obstacle = InPlaceRules.obstacle(view);
+        String obstacle = InPlaceRules.obstacle(number, view);
         return obstacle == null ? site.obstacle(view) : obstacle;
     }
 
@@ -285,7 +286,7 @@ record InPlaceSteps(ClusterAccess cluster, RestoreSite site) {
         if (site.hasFiles(operation.id())) {
             site.install(operation.id());
         } else {
-            site.event(EventKind.RESTORE_COMPLETED, summary(operation), operation.actor());
+            site.event(EventKind.RESTORE_COMPLETED, summary(number, operation), operation.actor());
         }
     }
 
@@ -332,15 +333,18 @@ record InPlaceSteps(ClusterAccess cluster, RestoreSite site) {
                 : StepCheck.execute(message).noting(Map.of(key, "reported"));
     }
 
-    static String summary(DurableOperation operation) {
+    static String summary(RepositoryNumber number, DurableOperation operation) {
         Map<String, String> notes = operation.notes();
         String restored =
                 "The cluster was restored to %s, and continues on timeline %s."
                         .formatted(request(operation).shown(), notes.get(TIMELINE));
         return hasPrimary(operation)
                 ? restored
-                        + " To return to the state before the restore, run: tamada restore --in-place --at %s --timeline %s"
-                                .formatted(notes.get(FORMER_END), notes.get(FORMER_TIMELINE))
+                        + " To return to the state before the restore, run: %s --in-place --at %s --timeline %s"
+                                .formatted(
+                                        number.command("restore"),
+                                        notes.get(FORMER_END),
+                                        notes.get(FORMER_TIMELINE))
                 : restored;
     }
 

@@ -53,8 +53,11 @@ record PresentWal(BackupServices services) {
         while (!catalog.archive().contains(marker.segment())) {
             if (services.now().isAtOrAfter(deadline)) {
                 throw new BackupException(
-                        "The primary has not archived the WAL segment %s within %d s. Run tamada backup status."
-                                .formatted(marker.segment(), ARCHIVE_TIMEOUT.toSeconds()));
+                        "The primary has not archived the WAL segment %s within %d s. Run %s."
+                                .formatted(
+                                        marker.segment(),
+                                        ARCHIVE_TIMEOUT.toSeconds(),
+                                        services.repositoryNumber().command("backup status")));
             }
             Thread.sleep(POLL_INTERVAL);
             catalog = services.catalogs().require(Duration.ZERO);
@@ -62,7 +65,8 @@ record PresentWal(BackupServices services) {
         if (!reaches(
                 catalog, marker.segment().timeline(), new Lsn(marker.position().value() - 1))) {
             throw new BackupException(
-                    "The present state could not be restored again, because the archive has a gap after the latest backup. Run tamada backup create first.");
+                    "The present state could not be restored again, because the archive has a gap after the latest backup. Run %s first."
+                            .formatted(services.repositoryNumber().command("backup create")));
         }
         return marker;
     }
@@ -140,9 +144,14 @@ record PresentWal(BackupServices services) {
                 services.catalogs().require(Duration.ZERO), end.timeline(), end.lastRecord());
     }
 
-    private static boolean reaches(Catalog catalog, int timeline, Lsn position) {
+    private boolean reaches(Catalog catalog, int timeline, Lsn position) {
         return RestorePlanner.plan(
-                        catalog, new RestoreTarget.AtLsn(position), timeline, timeline, null)
+                        services.repositoryNumber(),
+                        catalog,
+                        new RestoreTarget.AtLsn(position),
+                        timeline,
+                        timeline,
+                        null)
                 instanceof RestorePlanner.RestoreChoice.Reachable;
     }
 

@@ -42,7 +42,7 @@ public record RestorePreview(
         int timeline = services.currentTimeline(catalog);
         WalMarker marker =
                 services.cluster().isPrimaryLeader() ? expectedMarker(catalog, timeline) : null;
-        return switch (request.plan(catalog, timeline, marker)) {
+        return switch (request.plan(services.repositoryNumber(), catalog, timeline, marker)) {
             case RestorePlanner.RestoreChoice.Unreachable(String reason) ->
                     new RestorePreview(reason, null, null, 0, 0);
             case RestorePlanner.RestoreChoice.Reachable(RestorePlan plan) -> {

@@ -17,13 +17,14 @@ import io.tamada.features.api.LocalInstance;
 import io.tamada.features.backup.catalog.Ancestry;
 import io.tamada.features.backup.catalog.ArchivedPosition;
 import io.tamada.features.backup.catalog.Catalog;
+import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.owner.OwnerRules;
 import io.tamada.features.backup.report.ArchiverStatus;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.PgBackRest;
 import io.tamada.features.backup.repository.PgBackRestProgram;
 import io.tamada.features.backup.settings.BackupSettings;
-import io.tamada.features.backup.settings.RepositoryNumber;
+import io.tamada.features.backup.settings.RepositorySettings;
 import io.tamada.features.backup.shared.UpgradeBackups;
 import io.tamada.features.operations.OperationsFeature;
 import io.tamada.platform.files.DurableFiles;
@@ -133,7 +134,7 @@ public class BackupServices {
         ClusterConfig stored = context.clusterConfig();
         Projection known = projection;
         if (known == null || !known.stored().equals(stored)) {
-            ClusterConfig projected = repositoryNumber.project(stored);
+            ClusterConfig projected = RepositorySettings.project(repositoryNumber, stored);
             known = new Projection(stored, projected, BackupSettings.of(projected));
             projection = known;
         }
@@ -311,15 +312,19 @@ public class BackupServices {
         }
     }
 
+    /// Begins a message about the second repository with its name.
+    public String labeled(String message) {
+        return repositoryNumber == RepositoryNumber.FIRST
+                ? message
+                : "Second repository: " + message;
+    }
+
     /// Logs an event, and adds it to the cluster's events.
     ///
     /// @param message one line without a secret.
     /// @param actor who has requested the work; empty if nobody has.
     public void event(EventKind kind, String message, String actor) {
-        String text =
-                repositoryNumber == RepositoryNumber.FIRST
-                        ? message
-                        : "Second repository: " + repositoryNumber.advice(message);
+        String text = labeled(message);
         if (kind.severity().equals("info")) {
             LOG.info("{}", text);
         } else {

@@ -7,6 +7,7 @@ import io.tamada.dcs.codec.ClusterConfigCodec;
 import io.tamada.dcs.secret.SecretStoreException;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.api.SecretStores;
+import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.PgBackRest;
 import io.tamada.features.backup.repository.PgBackRestConfig;
@@ -14,7 +15,6 @@ import io.tamada.features.backup.repository.PgBackRestProgram;
 import io.tamada.features.backup.repository.Repository;
 import io.tamada.features.backup.repository.RepositoryPlacement;
 import io.tamada.features.backup.repository.RepositorySecrets;
-import io.tamada.features.backup.settings.RepositoryNumber;
 import io.tamada.features.regions.shared.RegionLink;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.postgres.config.ManagedArchiveCommand;
@@ -28,9 +28,6 @@ import org.slf4j.LoggerFactory;
 
 /// Keeps this member's configuration of pgBackRest in line with the dynamic configuration.
 public final class LocalRepository {
-
-    public static final String NOT_CONFIGURED =
-            "The cluster has no backup repository. Run tamada backup setup.";
 
     /// Deriving a key from a wrong cluster secret takes seconds, so it is not repeated at once.
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(15);
@@ -58,7 +55,7 @@ public final class LocalRepository {
     /// writes the configuration file and the archive script.
     synchronized PgBackRest current(@Nullable Repository repository) throws BackupException {
         if (repository == null) {
-            throw new BackupException(NOT_CONFIGURED);
+            throw new BackupException(services.repositoryNumber().notConfigured());
         }
         boolean isFirst = services.repositoryNumber() == RepositoryNumber.FIRST;
         Path script = context.stateDirectory().resolve(ManagedArchiveCommand.SCRIPT);
@@ -97,7 +94,10 @@ public final class LocalRepository {
             String misplaced = RepositoryPlacement.problem(repository, context.settings());
             if (misplaced != null) {
                 LoggerFactory.getLogger(LocalRepository.class)
-                        .warn("Move the backups with tamada backup setup. {}", misplaced);
+                        .warn(
+                                "Move the backups with {}. {}",
+                                services.repositoryNumber().command("backup setup"),
+                                misplaced);
             }
             return fresh;
         } catch (IOException failure) {
@@ -169,8 +169,10 @@ public final class LocalRepository {
             String stored = SecretStores.ofAgent(context).get(repository.credentials());
             if (stored == null) {
                 throw new BackupException(
-                        "The secret store has no keys for the repository %s. Run tamada backup setup again with the keys and the passphrase."
-                                .formatted(repository.location()));
+                        "The secret store has no keys for the repository %s. Run %s again with the keys and the passphrase."
+                                .formatted(
+                                        repository.location(),
+                                        services.repositoryNumber().command("backup setup")));
             }
             return RepositorySecrets.decode(stored);
         } catch (SecretStoreException failure) {

@@ -2,6 +2,7 @@ package io.tamada.features.backup.member;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.features.backup.catalog.Catalog;
+import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.owner.OwnerRecord;
 import io.tamada.features.backup.owner.OwnerRules;
 import io.tamada.features.backup.owner.OwnerTokens;
@@ -9,8 +10,9 @@ import io.tamada.features.backup.report.ProofResult;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.CatalogReader;
 import io.tamada.features.backup.repository.PgBackRest;
+import io.tamada.features.backup.repository.Repository;
 import io.tamada.features.backup.repository.StanzaFiles;
-import io.tamada.features.backup.settings.RepositoryNumber;
+import io.tamada.features.backup.settings.RepositorySettings;
 import io.tamada.features.regions.shared.RegionLink;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -64,7 +66,17 @@ public final class RepositoryOwnership {
         }
         String location = location(pgBackRest);
         OwnerTokens known = tokens.synchronize();
-        String exclusion = record == null ? null : OwnerRules.exclusion(record, known, location);
+        boolean isInherited =
+                record != null
+                        && pgBackRest.config().repository().equals(services.settings().repository())
+                        && services.cluster().isPrimaryLeader()
+                        && OwnerRules.precedesLink(
+                                RegionLink.of(services.clusterConfig()), record, known);
+        String exclusion =
+                record == null || isInherited
+                        ? null
+                        : OwnerRules.exclusion(
+                                services.repositoryNumber(), record, known, location);
         if (exclusion != null) {
             return exclusion;
         }
@@ -79,14 +91,35 @@ public final class RepositoryOwnership {
             return null;
         }
         Catalog catalog = new CatalogReader(pgBackRest).read();
-        return OwnerRules.refusal(catalog, services.applicant(hasWritten), location);
+        return OwnerRules.refusal(
+                services.repositoryNumber(), catalog, services.applicant(hasWritten), location);
     }
 
     /// Returns why this cluster cannot replace the owner of the repository, or null if it can.
     public @Nullable String takeoverRefusal(PgBackRest pgBackRest)
             throws BackupException, InterruptedException {
         Catalog catalog = new CatalogReader(pgBackRest).read();
-        return OwnerRules.takeoverRefusal(catalog, services.applicant(false), location(pgBackRest));
+        return OwnerRules.takeoverRefusal(
+                services.repositoryNumber(),
+                catalog,
+                services.applicant(false),
+                location(pgBackRest));
+    }
+
+    /// Returns a refusal if the repository has a current token of the cluster's other repository. A
+    /// takeover would then stop the archiving to that one.
+    public @Nullable String aliasRefusal(PgBackRest pgBackRest)
+            throws BackupException, InterruptedException {
+        RepositoryNumber number = services.repositoryNumber().other();
+        Repository other =
+                RepositorySettings.repository(number, services.context().clusterConfig());
+        OwnerRecord record = other == null ? null : read(pgBackRest);
+        return other != null
+                        && record != null
+                        && tokens.sharedFor(number).at(other.location()).contains(record.token())
+                ? "%s is another name for %s, the other repository of the cluster, or is a recent copy of it. Choose an empty location."
+                        .formatted(location(pgBackRest), other.location())
+                : null;
     }
 
     /// Whether the repository names this cluster as its owner.

@@ -2,7 +2,8 @@ package io.tamada.features.backup.member;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.ClusterView;
-import io.tamada.features.backup.settings.RepositoryNumber;
+import io.tamada.features.backup.catalog.RepositoryNumber;
+import io.tamada.features.backup.settings.RepositorySettings;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationKind;
 import io.tamada.features.operations.model.OperationStep;
@@ -10,28 +11,12 @@ import io.tamada.features.operations.model.PlanResult;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.rest.api.AccessRole;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.Map;
-import java.util.Set;
 
 /// An operation on the second repository.
 ///
 /// @param kind the operation of the first repository, created with the services of the second.
 public record SecondOperation(OperationKind kind) implements OperationKind {
-
-    /// Gives a plan the lock of its repository. An operation that stops the servers needs both.
-    public static PlanResult locking(RepositoryNumber repositoryNumber, PlanResult plan) {
-        if (!(plan instanceof PlanResult.Planned(var steps, var locks, var warnings))) {
-            return plan;
-        }
-        Set<String> own =
-                new HashSet<>(locks.contains(PlanResult.Planned.SERVERS_LOCK) ? locks : Set.of());
-        locks.stream()
-                .filter(it -> !it.equals(PlanResult.Planned.SERVERS_LOCK))
-                .map(repositoryNumber::named)
-                .forEach(own::add);
-        return new PlanResult.Planned(steps, own, warnings);
-    }
 
     @Override
     public String name() {
@@ -45,9 +30,10 @@ public record SecondOperation(OperationKind kind) implements OperationKind {
 
     @Override
     public PlanResult plan(JsonNode parameters, ClusterView cluster) {
-        return locking(
+        return RepositoryLocks.apply(
                 RepositoryNumber.SECOND,
-                kind.plan(parameters, RepositoryNumber.SECOND.project(cluster)));
+                kind.plan(
+                        parameters, RepositorySettings.project(RepositoryNumber.SECOND, cluster)));
     }
 
     @Override
@@ -62,6 +48,6 @@ public record SecondOperation(OperationKind kind) implements OperationKind {
 
     @Override
     public String summary(DurableOperation operation) {
-        return RepositoryNumber.SECOND.advice(kind.summary(operation));
+        return kind.summary(operation);
     }
 }

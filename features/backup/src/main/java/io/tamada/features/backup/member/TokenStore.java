@@ -1,6 +1,7 @@
 package io.tamada.features.backup.member;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.owner.OwnerTokens;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.platform.files.DurableFiles;
@@ -30,8 +31,7 @@ public final class TokenStore {
 
     /// Brings etcd and this member up to date with each other, and returns the result.
     public synchronized OwnerTokens synchronize() throws BackupException {
-        OwnerTokens shared =
-                Objects.requireNonNullElse(find(RECORD, OwnerTokens.class), OwnerTokens.NONE);
+        OwnerTokens shared = sharedFor(services.repositoryNumber());
         OwnerTokens local = local();
         OwnerTokens merged = shared.merge(local);
         if (!merged.equals(local)) {
@@ -51,6 +51,19 @@ public final class TokenStore {
         share(next);
         writeLocal(next);
         return next.at(location).getLast();
+    }
+
+    /// Returns the tokens that etcd has for either repository.
+    OwnerTokens sharedFor(RepositoryNumber number) throws BackupException {
+        try {
+            return Objects.requireNonNullElse(
+                    BackupServices.record(
+                                    services.cluster(), number.named(RECORD), OwnerTokens.class)
+                            .find(),
+                    OwnerTokens.NONE);
+        } catch (UnavailableException failure) {
+            throw new BackupException(failure.getMessage());
+        }
     }
 
     <T> @Nullable T find(String record, Class<T> type) throws BackupException {

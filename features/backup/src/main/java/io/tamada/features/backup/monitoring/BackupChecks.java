@@ -7,12 +7,14 @@ import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.member.Member;
 import io.tamada.features.api.Diagnosis;
 import io.tamada.features.api.DoctorContext;
+import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.proof.ProofSettings;
 import io.tamada.features.backup.report.BackupOverview;
 import io.tamada.features.backup.report.MemberReadiness;
+import io.tamada.features.backup.repository.Repository;
 import io.tamada.features.backup.repository.RepositoryPlacement;
 import io.tamada.features.backup.settings.BackupSettings;
-import io.tamada.features.backup.settings.RepositoryNumber;
+import io.tamada.features.backup.settings.RepositorySettings;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -47,7 +49,8 @@ public final class BackupChecks {
                         .collect(Collectors.toSet());
         // A member whose failure is already reported would add a timeout or a duplicate line.
         Predicate<Member> hasFailed = member -> failed.contains(member.name().value());
-        BackupFindings findings = new BackupFindings(diagnosis, Instant.now());
+        BackupFindings findings =
+                new BackupFindings(RepositoryNumber.FIRST, diagnosis, Instant.now());
         if (BackupSettings.of(config).repository() == null) {
             findings.withoutRepository(
                     parameters(config, cluster.localAgent()),
@@ -59,69 +62,26 @@ public final class BackupChecks {
                             : null);
             return;
         }
-        String misplaced =
-                RepositoryPlacement.problem(
-                        BackupSettings.of(config).repository(), cluster.localAgent());
-        if (misplaced != null) {
-            diagnosis.warn(
-                    "backup repository",
-                    misplaced,
-                    "run tamada backup setup with another location");
-        }
-        String unconfirmed = BackupSettings.retentionProblem(config);
-        if (unconfirmed != null) {
-            diagnosis.warn(
-                    "backup retention",
-                    unconfirmed,
-                    "correct or confirm the period, or the repository fills up");
-        }
         List<Member> members = new ArrayList<>(cluster.view().members());
         members.sort(
                 Comparator.<Member, Boolean>comparing(hasFailed::test)
                         .thenComparing(member -> !member.equals(leader)));
-        findings.overview(
-                overview(api, members, RepositoryNumber.FIRST),
-                ProofSettings.of(config).interval());
-        checkSecond(RepositoryNumber.SECOND.project(config), api, members, diagnosis);
+        for (RepositoryNumber number : RepositoryNumber.values()) {
+            Repository repository = RepositorySettings.repository(number, config);
+            if (repository != null) {
+                var own = new BackupFindings(number, diagnosis, Instant.now());
+                own.settings(
+                        RepositoryPlacement.problem(repository, cluster.localAgent()),
+                        RepositorySettings.retentionProblem(number, config));
+                own.overview(overview(api, members, number), ProofSettings.of(config).interval());
+            }
+        }
         for (Member member : cluster.view().members()) {
             if (!hasFailed.test(member)) {
                 findings.member(
                         member.name().value(), member.equals(leader), readiness(api, member));
             }
         }
-    }
-
-    private static void checkSecond(
-            ClusterConfig config, ApiClient api, List<Member> members, Diagnosis diagnosis) {
-        RepositoryNumber repositoryNumber = RepositoryNumber.SECOND;
-        if (BackupSettings.of(config).repository() == null) {
-            return;
-        }
-        var own = new Diagnosis();
-        new BackupFindings(own, Instant.now())
-                .overview(
-                        overview(api, members, repositoryNumber),
-                        ProofSettings.of(config).interval());
-        String unconfirmed = BackupSettings.retentionProblem(config);
-        if (unconfirmed != null) {
-            own.warn(
-                    "backup retention",
-                    unconfirmed.replace("tamada.backup.", RepositoryNumber.SECOND_SECTION + "."),
-                    "correct or confirm the period, or the repository fills up");
-        }
-        own.findings()
-                .forEach(
-                        it ->
-                                diagnosis.add(
-                                        new Diagnosis.DoctorFinding(
-                                                it.grade(),
-                                                it.about() + " (second)",
-                                                it.text(),
-                                                repositoryNumber
-                                                        .advice(it.hint())
-                                                        .replace(
-                                                                "the PostgreSQL log",
-                                                                "the agent's log"))));
     }
 
     /// The node's configuration file overrides the dynamic configuration.

@@ -4,6 +4,7 @@ import io.tamada.command.ApiClient;
 import io.tamada.command.ApiResult;
 import io.tamada.command.ReadableUnits;
 import io.tamada.features.api.Diagnosis;
+import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.catalog.RestoreTargets;
 import io.tamada.features.backup.report.ArchiverStatus;
 import io.tamada.features.backup.report.BackupDocument;
@@ -33,12 +34,12 @@ final class BackupFindings {
     private static final String ARCHIVE = "WAL archive";
     private static final String PROOF = "test restore";
 
-    private static final String NEW_BACKUP = "run tamada backup create when archiving works";
-
+    private final RepositoryNumber number;
     private final Diagnosis diagnosis;
     private final Instant now;
 
-    BackupFindings(Diagnosis diagnosis, Instant now) {
+    BackupFindings(RepositoryNumber number, Diagnosis diagnosis, Instant now) {
+        this.number = number;
         this.diagnosis = diagnosis;
         this.now = now;
     }
@@ -133,25 +134,42 @@ final class BackupFindings {
         }
     }
 
+    /// @param misplaced why the location is unsafe; null if it is not.
+    /// @param unconfirmed why the retention period has no effect; null if it has.
+    void settings(@Nullable String misplaced, @Nullable String unconfirmed) {
+        if (misplaced != null) {
+            diagnosis.warn(
+                    number.subject(REPOSITORY),
+                    misplaced,
+                    "run %s with another location".formatted(number.command("backup setup")));
+        }
+        if (unconfirmed != null) {
+            diagnosis.warn(
+                    number.subject("backup retention"),
+                    unconfirmed,
+                    "correct or confirm the period, or the repository fills up");
+        }
+    }
+
     /// @param overview null if no member has reported it.
     void overview(@Nullable BackupOverview overview, Duration proofInterval) {
         if (overview == null || overview.repository() == null) {
-            unchecked(BACKUPS, "no member has reported the repository");
+            unchecked(number.subject(BACKUPS), "no member has reported the repository");
             return;
         }
         if (overview.problem() != null) {
             diagnosis.fail(
-                    REPOSITORY,
+                    number.subject(REPOSITORY),
                     clause(overview.problem()),
                     "check that %s is reachable from every node".formatted(overview.repository()));
         } else if (!overview.current()) {
             diagnosis.warn(
-                    REPOSITORY,
+                    number.subject(REPOSITORY),
                     overview.repository()
                             + " is slow or not responding, so its backups were not checked",
-                    "run tamada backup status, which waits longer");
+                    "run %s, which waits longer".formatted(number.command("backup status")));
         } else {
-            diagnosis.ok(REPOSITORY, overview.repository() + " is readable");
+            diagnosis.ok(number.subject(REPOSITORY), overview.repository() + " is readable");
             backups(overview);
             window(overview);
         }
@@ -162,9 +180,9 @@ final class BackupFindings {
     private void backups(BackupOverview overview) {
         if (overview.backups().isEmpty()) {
             diagnosis.fail(
-                    BACKUPS,
+                    number.subject(BACKUPS),
                     "the repository has no backup",
-                    "check with tamada operation list whether one is running, or " + NEW_BACKUP);
+                    "check with tamada operation list whether one is running, or " + newBackup());
             return;
         }
         BackupDocument last = overview.backups().getLast();
@@ -178,17 +196,18 @@ final class BackupFindings {
         if (due != null
                 && now.isAfter(due.plus(BACKUP_TOLERANCE).plus(fullDuration.multipliedBy(2)))) {
             diagnosis.warn(
-                    BACKUPS,
+                    number.subject(BACKUPS),
                     "a backup is overdue by %s, and the last one finished %s ago"
                             .formatted(age(due), age(last.finishedAt())),
                     "find the cause with tamada operation list");
         } else {
             diagnosis.ok(
-                    BACKUPS, "the last backup finished %s ago".formatted(age(last.finishedAt())));
+                    number.subject(BACKUPS),
+                    "the last backup finished %s ago".formatted(age(last.finishedAt())));
         }
         if (last.fallbackReason() != null) {
             diagnosis.warn(
-                    BACKUPS,
+                    number.subject(BACKUPS),
                     "the last backup was read from the primary instead of a standby: "
                             + clause(last.fallbackReason()),
                     "check that the port tamada.backup.standby_port is free on the standbys and reachable from the leader, and run tamada backup create");
@@ -201,10 +220,11 @@ final class BackupFindings {
                 .ifPresent(
                         backup ->
                                 diagnosis.fail(
-                                        BACKUPS,
+                                        number.subject(BACKUPS),
                                         "the backup %s has found pages with invalid checksums, so the database is damaged"
                                                 .formatted(backup.label()),
-                                        "run pg_amcheck on every member, and after the repair run tamada backup create --full"));
+                                        "run pg_amcheck on every member, and after the repair run %s --full"
+                                                .formatted(number.command("backup create"))));
     }
 
     private void window(BackupOverview overview) {
@@ -213,26 +233,28 @@ final class BackupFindings {
         }
         if (!overview.recoverable()) {
             diagnosis.fail(
-                    ARCHIVE, "no backup can be recovered to the end of the archive", NEW_BACKUP);
+                    number.subject(ARCHIVE),
+                    "no backup can be recovered to the end of the archive",
+                    newBackup());
         }
         if (!overview.gaps().isEmpty()) {
             BackupOverview.MissingWal gap = overview.gaps().getLast();
             diagnosis.warn(
-                    ARCHIVE,
+                    number.subject(ARCHIVE),
                     "the segments from %s to %s are missing (gap %d of %<d), so the time from %s to the next backup cannot be restored"
                             .formatted(
                                     gap.firstSegment(),
                                     gap.lastSegment(),
                                     overview.gaps().size(),
                                     RestoreTargets.shown(gap.after())),
-                    "tamada backup status shows the restorable periods");
+                    number.command("backup status") + " shows the restorable periods");
         }
     }
 
     private void archiver(BackupOverview overview) {
         ArchiverStatus archiver = overview.archiver();
         if (archiver == null) {
-            unchecked(ARCHIVE, "no primary has reported the state of archiving");
+            unchecked(number.subject(ARCHIVE), "no primary has reported the state of archiving");
             return;
         }
         Duration lag = Duration.ofSeconds(archiver.lagSeconds());
@@ -244,39 +266,47 @@ final class BackupFindings {
                                 ReadableUnits.duration(lag));
         if (archiver.problem() != null) {
             diagnosis.fail(
-                    ARCHIVE,
+                    number.subject(ARCHIVE),
                     "archiving is failing, and %s: %s"
                             .formatted(pending, clause(archiver.problem())),
-                    "see the PostgreSQL log on " + archiver.member());
+                    "see the %s log on %s"
+                            .formatted(
+                                    number == RepositoryNumber.FIRST ? "PostgreSQL" : "agent's",
+                                    archiver.member()));
         } else if (lag.compareTo(MAX_ARCHIVE_LAG) > 0) {
             diagnosis.warn(
-                    ARCHIVE, pending, "check the speed of the repository and of the network");
+                    number.subject(ARCHIVE),
+                    pending,
+                    "check the speed of the repository and of the network");
         } else {
-            diagnosis.ok(ARCHIVE, archiver.member() + " is archiving WAL");
+            diagnosis.ok(number.subject(ARCHIVE), archiver.member() + " is archiving WAL");
         }
         List<BackupDocument> backups = overview.backups();
         if (hasDiscardedWal(archiver, backups.isEmpty() ? null : backups.getLast().startedAt())) {
             diagnosis.fail(
-                    ARCHIVE,
+                    number.subject(ARCHIVE),
                     "unarchived WAL was discarded %s ago to protect the disk, and no later backup is known"
                             .formatted(age(Objects.requireNonNull(archiver.discardedAt()))),
-                    NEW_BACKUP);
+                    newBackup());
         }
     }
 
     private void proof(BackupOverview overview, Duration proofInterval) {
         ProofResult proof = overview.proof();
-        String verify = "run tamada backup verify";
+        String verify = "run " + number.command("backup verify");
         if (proof == null) {
             if (!overview.backups().isEmpty()) {
-                diagnosis.warn(PROOF, "no backup has been tested by a restore yet", verify);
+                diagnosis.warn(
+                        number.subject(PROOF),
+                        "no backup has been tested by a restore yet",
+                        verify);
             }
             return;
         }
         Instant due = proofDueAt(proofInterval, proof, null);
         if (!proof.succeeded()) {
             diagnosis.fail(
-                    PROOF,
+                    number.subject(PROOF),
                     "the test restore on %s failed %s ago: %s"
                             .formatted(
                                     proof.member(),
@@ -284,13 +314,18 @@ final class BackupFindings {
                                     clause(proof.message())),
                     "remove the cause, and " + verify);
         } else if (due != null && now.isAfter(due.plus(PROOF_TOLERANCE))) {
-            diagnosis.warn(PROOF, "a test restore is overdue by " + age(due), verify);
+            diagnosis.warn(
+                    number.subject(PROOF), "a test restore is overdue by " + age(due), verify);
         } else {
             diagnosis.ok(
-                    PROOF,
+                    number.subject(PROOF),
                     "the test restore on %s succeeded %s ago"
                             .formatted(proof.member(), age(proof.finishedAt())));
         }
+    }
+
+    private String newBackup() {
+        return "run %s when archiving works".formatted(number.command("backup create"));
     }
 
     private void unchecked(String about, String reason) {

@@ -2,9 +2,9 @@ package io.tamada.features.backup.monitoring;
 
 import io.tamada.core.time.Monotonic;
 import io.tamada.features.api.ClusterAccess;
+import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.report.ProofResult;
-import io.tamada.features.backup.settings.RepositoryNumber;
 import io.tamada.rest.api.UnavailableException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

@@ -11,6 +11,7 @@ import io.tamada.config.AgentSettings;
 import io.tamada.core.wal.Lsn;
 import io.tamada.features.backup.catalog.BackupEntry;
 import io.tamada.features.backup.catalog.Catalog;
+import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.catalog.RestorePlan;
 import io.tamada.features.backup.catalog.RestorePlanner;
 import io.tamada.features.backup.catalog.RestoreTarget;
@@ -77,7 +78,13 @@ record NodeRestore(
 
         RestorePlan plan(Catalog catalog) throws CommandException {
             var choice =
-                    RestorePlanner.plan(catalog, target, catalog.newestTimeline(), timeline, null);
+                    RestorePlanner.plan(
+                            RepositoryNumber.FIRST,
+                            catalog,
+                            target,
+                            catalog.newestTimeline(),
+                            timeline,
+                            null);
             return RestorePlanner.startingFrom(choice, choices.baseBackup())
                     .orElseThrow(CommandException::usage);
         }

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.config.SettingTrees;
 import io.tamada.features.api.SetupExtension.ProvidedData;
-import io.tamada.features.backup.settings.RepositoryNumber;
+import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.setup.SetupRules;
 import io.tamada.features.regions.shared.RegionLink;
 import io.tamada.postgres.config.ManagedArchiveCommand;

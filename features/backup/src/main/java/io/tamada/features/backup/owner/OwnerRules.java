@@ -3,6 +3,7 @@ package io.tamada.features.backup.owner;
 import io.tamada.core.wal.Lsn;
 import io.tamada.features.backup.catalog.Ancestry;
 import io.tamada.features.backup.catalog.Catalog;
+import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.catalog.WalSegment;
 import io.tamada.features.regions.shared.RegionLink;
 import java.util.List;
@@ -20,24 +21,27 @@ public final class OwnerRules {
     public record Applicant(
             String systemId, Ancestry ancestry, Lsn position, boolean hasWrittenBefore) {}
 
-    private static final String ADVICE =
-            " Two clusters must never write to one repository. Run tamada backup setup with another repository or, if the other cluster is permanently stopped, with --take-over.";
-
     private OwnerRules() {}
+
+    private static String advice(RepositoryNumber number) {
+        return " Two clusters must never write to one repository. Run %s with another repository or, if the other cluster is permanently stopped, with --take-over."
+                .formatted(number.command("backup setup"));
+    }
 
     /// Returns why the record excludes a cluster that does not [own][OwnerTokens#own] it. Returns
     /// null if the repository is a moved or copied one of this cluster, so that the WAL decides.
     public static @Nullable String exclusion(
-            OwnerRecord record, OwnerTokens tokens, String location) {
+            RepositoryNumber number, OwnerRecord record, OwnerTokens tokens, String location) {
         return record.clusterId().equals(tokens.clusterId()) && !record.location().equals(location)
                 ? null
                 : "The repository %s belongs to another cluster, whose member %s last used it at %s.%s"
-                        .formatted(location, record.writer(), record.writtenAt(), ADVICE);
+                        .formatted(location, record.writer(), record.writtenAt(), advice(number));
     }
 
     /// Returns why the cluster may not acquire a repository that no record excludes it from, or
     /// null if it may.
-    public static @Nullable String refusal(Catalog catalog, Applicant cluster, String location) {
+    public static @Nullable String refusal(
+            RepositoryNumber number, Catalog catalog, Applicant cluster, String location) {
         int newest = catalog.newestTimeline();
         String conflict = conflict(catalog, cluster);
         String reason;
@@ -58,19 +62,19 @@ public final class OwnerRules {
             reason = "this cluster has never written to it";
         }
         return "The repository %s was written by another cluster: %s.%s"
-                .formatted(location, reason, ADVICE);
+                .formatted(location, reason, advice(number));
     }
 
     /// Returns why not even a takeover is possible, or null if it is. The WAL of an earlier major
     /// version cannot conflict, because it is continued in a new directory.
     public static @Nullable String takeoverRefusal(
-            Catalog catalog, Applicant cluster, String location) {
+            RepositoryNumber number, Catalog catalog, Applicant cluster, String location) {
         String conflict =
                 catalog.systemId().equals(cluster.systemId()) ? conflict(catalog, cluster) : null;
         return conflict == null
                 ? null
-                : "This cluster cannot take over the repository %s: %s. A restore would return the data of the other cluster. Run tamada backup setup with another repository."
-                        .formatted(location, conflict);
+                : "This cluster cannot take over the repository %s: %s. A restore would return the data of the other cluster. Run %s with another repository."
+                        .formatted(location, conflict, number.command("backup setup"));
     }
 
     /// Returns why the cluster's timeline would not be the newest one in the archive, or why two
@@ -122,5 +126,17 @@ public final class OwnerRules {
                 && link.primary().equals(link.name())
                 && record.region().equals(link.identityOf(link.other()))
                 && record.regionTerm() < link.term();
+    }
+
+    /// Whether a promoted region may inherit a repository that has been unreachable since before
+    /// the regions were linked, so that its record names neither of them. The WAL then decides. A
+    /// region that has had the repository does not take it back from another cluster.
+    public static boolean precedesLink(
+            @Nullable RegionLink link, OwnerRecord record, OwnerTokens tokens) {
+        return link != null
+                && link.primary().equals(link.name())
+                && link.term() > 1
+                && !record.region().startsWith(link.identityOf(""))
+                && tokens.at(record.location()).isEmpty();
     }
 }

@@ -2,8 +2,8 @@ package io.tamada.features.backup.proof;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.ClusterView;
+import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.member.BackupServices;
-import io.tamada.features.backup.member.LocalRepository;
 import io.tamada.features.backup.recovery.RecoveryChoices;
 import io.tamada.features.backup.settings.BackupSettings;
 import io.tamada.features.operations.model.DurableOperation;
@@ -42,6 +42,7 @@ public final class ProofOperation implements OperationKind {
         }
     }
 
+    private final RepositoryNumber number;
     private final Map<String, StepAction> actions;
 
     public ProofOperation(BackupServices services) {
@@ -49,6 +50,7 @@ public final class ProofOperation implements OperationKind {
     }
 
     ProofOperation(BackupServices services, ProofSite site) {
+        this.number = services.repositoryNumber();
         actions =
                 Map.of(
                         ProofMarkerStep.ACTION,
@@ -59,9 +61,9 @@ public final class ProofOperation implements OperationKind {
                         new RecordProofStep(services));
     }
 
-    public static PlanResult plan(ClusterView cluster) {
+    public static PlanResult plan(RepositoryNumber number, ClusterView cluster) {
         if (BackupSettings.of(cluster.config()).repository() == null) {
-            return new PlanResult.NotPossible(LocalRepository.NOT_CONFIGURED);
+            return new PlanResult.NotPossible(number.notConfigured());
         } else if (cluster.leaderMember() == null) {
             return new PlanResult.NotPossible(
                     "A test restore writes a marker on the primary, but the cluster has no leader.");
@@ -96,7 +98,7 @@ public final class ProofOperation implements OperationKind {
                 request -> {
                     String problem = request.choices().problem("base_backup", "settings");
                     return problem == null
-                            ? plan(cluster)
+                            ? plan(number, cluster)
                             : new PlanResult.InvalidParameters(problem);
                 });
     }

@@ -6,6 +6,7 @@ import io.tamada.core.wal.Lsn;
 import io.tamada.features.backup.catalog.Ancestry;
 import io.tamada.features.backup.catalog.BackupEntry;
 import io.tamada.features.backup.catalog.Catalog;
+import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.catalog.RestorePlan;
 import io.tamada.features.backup.catalog.RestorePlanner;
 import io.tamada.features.backup.catalog.RestoreTarget;
@@ -27,6 +28,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,8 +41,14 @@ final class ProofRun {
     /// The greatest length of each part of the file that explains a failure.
     private static final int MAX_DETAIL_BYTES = 1 << 20;
 
-    /// The agent has one scratch directory, which the scheduler must not remove during a proof.
-    private static final ReentrantLock DIRECTORY_LOCK = new ReentrantLock();
+    /// Each repository has one scratch directory, which its scheduler must not remove during a
+    /// proof.
+    private static final Map<RepositoryNumber, ReentrantLock> DIRECTORY_LOCKS =
+            Map.of(
+                    RepositoryNumber.FIRST,
+                    new ReentrantLock(),
+                    RepositoryNumber.SECOND,
+                    new ReentrantLock());
 
     private final BackupServices services;
     private final Map<String, String> notes;
@@ -55,6 +63,10 @@ final class ProofRun {
         this.choices = choices;
     }
 
+    private static ReentrantLock directoryLock(BackupServices services) {
+        return Objects.requireNonNull(DIRECTORY_LOCKS.get(services.repositoryNumber()));
+    }
+
     /// Members on one machine may share the configured directory.
     private static ScratchDirectory directory(BackupServices services) {
         AgentSettings settings = services.context().settings();
@@ -63,18 +75,19 @@ final class ProofRun {
         return new ScratchDirectory(
                 configured == null
                         ? services.localRepository().directory().resolve("proof")
-                        : Path.of(configured, "proof-" + member));
+                        : Path.of(
+                                configured, services.repositoryNumber().named("proof-") + member));
     }
 
     /// Returns false if a proof is running, or if the files could not be removed.
     static boolean removeLeftovers(BackupServices services) {
-        if (!DIRECTORY_LOCK.tryLock()) {
+        if (!directoryLock(services).tryLock()) {
             return false;
         }
         try {
             return remove(directory(services));
         } finally {
-            DIRECTORY_LOCK.unlock();
+            directoryLock(services).unlock();
         }
     }
 
@@ -93,13 +106,15 @@ final class ProofRun {
             throws BackupException, InterruptedException {
         Catalog catalog = services.catalogs().require(Duration.ZERO);
         RestorePlan any =
-                RestorePlanner.startingFrom(choose(catalog, marker, timeline), choices.baseBackup())
+                RestorePlanner.startingFrom(
+                                choose(services.repositoryNumber(), catalog, marker, timeline),
+                                choices.baseBackup())
                         .orElseThrow(BackupException::new);
         // An earlier backup must not hide that this one is damaged.
         RestorePlan plan = any.only(any.backup());
         notes.put(ProofWorkStep.BACKUP, plan.backup().label());
         Path details = services.localRepository().directory().resolve("proof.log");
-        DIRECTORY_LOCK.lockInterruptibly();
+        directoryLock(services).lockInterruptibly();
         try {
             boolean _ = details.toFile().delete();
             directory.remove();
@@ -115,17 +130,24 @@ final class ProofRun {
             try {
                 boolean _ = remove(directory);
             } finally {
-                DIRECTORY_LOCK.unlock();
+                directoryLock(services).unlock();
             }
         }
     }
 
     /// Chooses the newest backup from which the marker can be reached.
-    static RestorePlanner.RestoreChoice.Reachable choose(Catalog catalog, Lsn marker, int timeline)
+    static RestorePlanner.RestoreChoice.Reachable choose(
+            RepositoryNumber number, Catalog catalog, Lsn marker, int timeline)
             throws BackupException {
         if (RestorePlanner.inPresentVersion(
+                        number,
                         RestorePlanner.plan(
-                                catalog, new RestoreTarget.AtLsn(marker), timeline, null, null),
+                                number,
+                                catalog,
+                                new RestoreTarget.AtLsn(marker),
+                                timeline,
+                                null,
+                                null),
                         catalog)
                 instanceof RestorePlanner.RestoreChoice.Reachable reachable) {
             return reachable;

@@ -1,12 +1,12 @@
 package io.tamada.features.backup.proof;
 
+import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.catalog.RestorePlan;
 import io.tamada.features.backup.catalog.WalMarker;
 import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.scratch.ArchivedMarker;
 import io.tamada.features.backup.scratch.DiskSpaceWatch;
-import io.tamada.features.backup.settings.RepositoryNumber;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlSession;
 import java.time.Duration;

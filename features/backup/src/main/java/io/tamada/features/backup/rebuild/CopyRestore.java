@@ -2,6 +2,7 @@ package io.tamada.features.backup.rebuild;
 
 import io.tamada.features.backup.catalog.ArchivedPosition;
 import io.tamada.features.backup.catalog.Catalog;
+import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.catalog.RestorePlan;
 import io.tamada.features.backup.catalog.RestorePlanner;
 import io.tamada.features.backup.catalog.RestoreTarget;
@@ -51,9 +52,11 @@ public record CopyRestore(InstanceSettings member, Path data, Path log) {
                 marker = null;
             }
             int timeline = marker == null ? catalog.newestTimeline() : marker.segment().timeline();
-            var choice = RestorePlanner.plan(catalog, target, timeline, null, marker);
+            var choice =
+                    RestorePlanner.plan(
+                            RepositoryNumber.FIRST, catalog, target, timeline, null, marker);
             RestorePlan plan =
-                    RestorePlanner.inPresentVersion(choice, catalog)
+                    RestorePlanner.inPresentVersion(RepositoryNumber.FIRST, choice, catalog)
                             .orElseThrow(BackupException::new);
             var site =
                     RecoverySite.nextTo(

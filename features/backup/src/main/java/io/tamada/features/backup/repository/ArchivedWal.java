@@ -8,8 +8,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.security.DigestInputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.zip.GZIPInputStream;
@@ -36,6 +41,38 @@ public final class ArchivedWal {
     /// damaged, and throws if the repository is unreachable.
     public boolean read(WalSegment segment, WalReader reader)
             throws BackupException, InterruptedException {
+        return fetch(segment, (in, _) -> reader.read(segment, in));
+    }
+
+    /// Writes a segment to a file, and verifies its checksum. The result is like that of [#read].
+    public boolean copy(WalSegment segment, Path target)
+            throws BackupException, InterruptedException {
+        return fetch(
+                segment,
+                (in, checksum) -> {
+                    var digest = new DigestInputStream(in, sha1());
+                    Files.copy(digest, target, StandardCopyOption.REPLACE_EXISTING);
+                    return HexFormat.of()
+                            .formatHex(digest.getMessageDigest().digest())
+                            .equals(checksum);
+                });
+    }
+
+    private static MessageDigest sha1() {
+        try {
+            return MessageDigest.getInstance("SHA-1");
+        } catch (NoSuchAlgorithmException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+    }
+
+    private interface SegmentReader {
+        /// @param checksum the SHA-1 of the segment, which pgBackRest has put into the file name.
+        boolean read(InputStream in, String checksum) throws IOException;
+    }
+
+    private boolean fetch(WalSegment segment, SegmentReader reader)
+            throws BackupException, InterruptedException {
         String name = segment.toString();
         String parent = directory + "/" + name.substring(0, 16);
         if (!parent.equals(listed)) {
@@ -48,7 +85,7 @@ public final class ArchivedWal {
                     return pgBackRest.run(
                             FETCH_TIMEOUT,
                             List.of("repo-get", parent + "/" + file),
-                            fetched -> read(fetched, file, segment, reader));
+                            fetched -> read(fetched, file, reader));
                 } catch (BackupException failure) {
                     if (!failure.isDamagedFile()) {
                         throw failure;
@@ -59,14 +96,14 @@ public final class ArchivedWal {
         return false;
     }
 
-    private static boolean read(Path fetched, String name, WalSegment segment, WalReader reader)
+    private static boolean read(Path fetched, String name, SegmentReader reader)
             throws IOException {
         try (InputStream stored = Files.newInputStream(fetched);
                 InputStream in =
                         name.endsWith(".zst")
                                 ? new ZstdInputStream(stored)
                                 : name.endsWith(".gz") ? new GZIPInputStream(stored) : stored) {
-            return reader.read(segment, in);
+            return reader.read(in, name.split("[-.]", -1)[1]);
         } catch (ZipException | EOFException _) {
             return false;
         }

@@ -1,6 +1,7 @@
 package io.tamada.features.backup.scratch;
 
 import io.tamada.core.wal.Lsn;
+import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.catalog.WalMarker;
 import io.tamada.features.backup.member.WalMarkers;
 import io.tamada.features.backup.report.ArchiverStatus;
@@ -28,6 +29,7 @@ public final class ArchivedMarker {
             Supplier<@Nullable ArchiverStatus> archiver)
             throws SqlFailure, BackupException, InterruptedException {
         return write(
+                RepositoryNumber.SECOND,
                 primary,
                 name,
                 timeout,
@@ -49,6 +51,7 @@ public final class ArchivedMarker {
             throws SqlFailure, BackupException, InterruptedException {
 
         return write(
+                RepositoryNumber.FIRST,
                 primary,
                 name,
                 timeout,
@@ -60,15 +63,22 @@ public final class ArchivedMarker {
     }
 
     private static WalMarker write(
-            SqlSession primary, String name, Duration timeout, PendingCheck check)
+            RepositoryNumber number,
+            SqlSession primary,
+            String name,
+            Duration timeout,
+            PendingCheck check)
             throws SqlFailure, BackupException, InterruptedException {
         WalMarker marker = WalMarkers.write(primary, name);
         long begun = System.nanoTime();
         while (check.isPending(marker)) {
             if (System.nanoTime() - begun > timeout.toNanos()) {
                 throw new BackupException(
-                        "The primary has not archived the WAL segment %s within %d s. See tamada backup status."
-                                .formatted(marker.segment(), timeout.toSeconds()));
+                        "The primary has not archived the WAL segment %s within %d s. See %s."
+                                .formatted(
+                                        marker.segment(),
+                                        timeout.toSeconds(),
+                                        number.command("backup status")));
             }
             Thread.sleep(POLL_INTERVAL);
         }

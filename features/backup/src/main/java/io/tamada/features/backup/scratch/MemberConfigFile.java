@@ -1,10 +1,10 @@
 package io.tamada.features.backup.scratch;
 
+import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.repository.IdentityVariables;
 import io.tamada.features.backup.repository.PgBackRestConfig;
 import io.tamada.features.backup.repository.Repository;
 import io.tamada.features.backup.repository.RepositorySecrets;
-import io.tamada.features.backup.settings.RepositoryNumber;
 import io.tamada.postgres.settings.InstanceSettings;
 import java.nio.file.Path;
 import java.util.HashMap;

@@ -231,7 +231,7 @@ public record BackupSettings(
         return RETENTION_RULE.problem(values(config));
     }
 
-    private static SettingValues values(@Nullable ClusterConfig config) {
+    static SettingValues values(@Nullable ClusterConfig config) {
         return ClusterConfigCodec.values(
                 Objects.requireNonNullElse(config, ClusterConfig.DEFAULTS));
     }

@@ -4,13 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberRole;
+import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.create.BackupRequest;
 import io.tamada.features.backup.create.TakeBackupStep;
 import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.report.ArchiverStatus;
 import io.tamada.features.backup.report.MemberReadiness;
 import io.tamada.features.backup.repository.BackupException;
-import io.tamada.features.backup.settings.RepositoryNumber;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationKind;
 import io.tamada.features.operations.model.OperationParameters;
@@ -119,7 +119,7 @@ public record BackupSetupOperation(BackupServices services) implements Operation
                             SetupRules.obstacles(
                                     members, request.target(), request.replaceArchiveCommand()));
             obstacles.addAll(
-                    SetupRules.obstaclesOfNumber(
+                    SetupRules.obstaclesOfPair(
                             services.repositoryNumber(),
                             services.context().clusterConfig(),
                             members,

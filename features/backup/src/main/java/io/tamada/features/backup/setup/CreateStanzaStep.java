@@ -99,6 +99,10 @@ record CreateStanzaStep(BackupServices services, RepositoryOwnership ownership)
 
     private @Nullable String refusal(PgBackRest pgBackRest, DurableOperation operation)
             throws BackupException, InterruptedException {
+        String alias = ownership.aliasRefusal(pgBackRest);
+        if (alias != null) {
+            return alias;
+        }
         return takesOver(operation)
                 ? ownership.takeoverRefusal(pgBackRest)
                 : ownership.refusal(pgBackRest);

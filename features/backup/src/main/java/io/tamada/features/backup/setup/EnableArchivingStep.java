@@ -3,11 +3,11 @@ package io.tamada.features.backup.setup;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.dcs.PatroniControlStore;
+import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.member.DynamicConfigEditor;
 import io.tamada.features.backup.member.RepositoryOwnership;
 import io.tamada.features.backup.repository.BackupException;
-import io.tamada.features.backup.settings.RepositoryNumber;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.StepAction;
@@ -47,7 +47,10 @@ record EnableArchivingStep(BackupServices services) implements StepAction {
             services.record(PREVIOUS, PreviousValues.class)
                     .write(new PreviousValues(operation.id(), present(wanted)));
         }
-        editor().apply(wanted, operation.actor(), "tamada backup setup");
+        editor().apply(
+                        wanted,
+                        operation.actor(),
+                        services.repositoryNumber().command("backup setup"));
     }
 
     @Override
@@ -63,7 +66,10 @@ record EnableArchivingStep(BackupServices services) implements StepAction {
                                             editor().apply(
                                                             previous,
                                                             operation.actor(),
-                                                            "the undo of tamada backup setup"));
+                                                            "the undo of "
+                                                                    + services.repositoryNumber()
+                                                                            .command(
+                                                                                    "backup setup")));
                 });
     }
 

@@ -2,9 +2,9 @@ package io.tamada.features.backup.setup;
 
 import io.tamada.dcs.secret.SecretStore;
 import io.tamada.dcs.secret.SecretStoreException;
+import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.repository.Repository;
 import io.tamada.features.backup.repository.RepositorySecrets;
-import io.tamada.features.backup.settings.RepositoryNumber;
 import org.jspecify.annotations.Nullable;
 
 /// Puts the secrets of a repository into the secret store.

@@ -3,10 +3,11 @@ package io.tamada.features.backup.setup;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.report.MemberReadiness;
 import io.tamada.features.backup.repository.Repository;
 import io.tamada.features.backup.settings.BackupSettings;
-import io.tamada.features.backup.settings.RepositoryNumber;
+import io.tamada.features.backup.settings.RepositorySettings;
 import io.tamada.platform.settings.SettingDefinition;
 import io.tamada.postgres.config.ManagedArchiveCommand;
 import io.tamada.rest.api.ApiJson;
@@ -89,10 +90,10 @@ public final class SetupRules {
         return values;
     }
 
-    /// Returns what prevents the setup of this repository besides the [#obstacles].
+    /// Returns what prevents the setup of one of two repositories, besides the [#obstacles].
     ///
     /// @param config not projected.
-    public static List<String> obstaclesOfNumber(
+    public static List<String> obstaclesOfPair(
             RepositoryNumber repositoryNumber,
             @Nullable ClusterConfig config,
             List<MemberReadiness> members,
@@ -100,13 +101,29 @@ public final class SetupRules {
         List<String> earlier =
                 names(members, it -> it.problem() == null && it.pgbackrestMinor() == null);
         return Stream.of(
-                        repositoryNumber.conflict(config, repository.location()),
+                        conflict(repositoryNumber, config, repository),
                         repositoryNumber == RepositoryNumber.FIRST || earlier.isEmpty()
                                 ? null
                                 : "A release of Tamada without a second repository runs on %s. Upgrade it."
                                         .formatted(String.join(", ", earlier)))
                 .filter(Objects::nonNull)
                 .toList();
+    }
+
+    /// Returns why the other repository excludes this one, or null. Two servers can have a bucket
+    /// of the same name. [CreateStanzaStep] recognizes another name for the same storage.
+    static @Nullable String conflict(
+            RepositoryNumber number, @Nullable ClusterConfig config, Repository wanted) {
+        Repository other = RepositorySettings.repository(number.other(), config);
+        if (other == null) {
+            return number == RepositoryNumber.SECOND
+                    ? "A second repository needs a first one. Set that up without --second."
+                    : null;
+        }
+        return other.location().equals(wanted.location())
+                        && other.endpoint().equals(wanted.endpoint())
+                ? "%s is already the other repository of the cluster.".formatted(wanted.location())
+                : null;
     }
 
     /// Returns [#repositorySettings], and the parameters for archiving that are not set yet.

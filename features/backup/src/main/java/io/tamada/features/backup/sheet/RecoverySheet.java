@@ -1,6 +1,7 @@
 package io.tamada.features.backup.sheet;
 
 import io.tamada.command.ShellWord;
+import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.repository.Repository;
 import io.tamada.features.backup.repository.RepositorySecrets;
 import io.tamada.features.backup.repository.StorageType;
@@ -17,6 +18,7 @@ import java.util.stream.Collectors;
 /// @param isContainer whether the nodes are containers, which variables configure.
 /// @param secret the cluster secret; empty if the cluster has none.
 public record RecoverySheet(
+        RepositoryNumber number,
         String cluster,
         Repository repository,
         RepositorySecrets secrets,
@@ -115,7 +117,8 @@ public record RecoverySheet(
                         .formatted(isContainer ? "omit that command" : "use --backup-to none"));
         if (!showsSecrets) {
             lines.add(
-                    "To print this sheet with the secrets filled in, run: tamada backup recovery-sheet --show-secrets");
+                    "To print this sheet with the secrets filled in, run: %s --show-secrets"
+                            .formatted(number.command("backup recovery-sheet")));
         }
         return String.join("\n", lines) + "\n";
     }

@@ -9,6 +9,7 @@ import io.tamada.features.backup.catalog.Ancestry;
 import io.tamada.features.backup.catalog.ArchiveIndex;
 import io.tamada.features.backup.catalog.BackupEntry;
 import io.tamada.features.backup.catalog.Catalog;
+import io.tamada.features.backup.catalog.CatalogSketch;
 import io.tamada.features.backup.catalog.WalSegment;
 import io.tamada.features.backup.catalog.WalTimes;
 import io.tamada.postgres.config.ManagedArchiveCommand;
@@ -185,5 +186,51 @@ class ArchiveRulesTest {
         assertThat(ArchiveRules.whyGiveUpSecond(2 * gigabyte, gigabyte, 9 * gigabyte))
                 .contains("max_unarchived_wal");
         assertThat(ArchiveRules.whyGiveUpSecond(32L << 20, 1, 0)).isNull();
+    }
+
+    private static List<String> onlyIn(CatalogSketch source, CatalogSketch target) {
+        return ArchiveRules.onlyIn(source.build(), target.build())
+                .map(it -> it.timeline() + "/" + it.number())
+                .toList();
+    }
+
+    @Test
+    void theSecondRepositoryGetsWhatItsBackupsNeedFromTheFirst() {
+        var first = new CatalogSketch().wal(1, 1, 9).rollback(1, 2, 6, 20).wal(2, 6, 7);
+        assertThat(
+                        onlyIn(
+                                first,
+                                new CatalogSketch()
+                                        .backup("A", 1, 4)
+                                        .wal(1, 4, 4)
+                                        .wal(1, 6, 7)
+                                        .wal(2, 7, 7)))
+                .as("a gap, the end of the abandoned timeline, and the start of the new one")
+                .containsExactly("1/5", "1/8", "1/9", "2/6");
+        assertThat(
+                        onlyIn(
+                                first,
+                                new CatalogSketch()
+                                        .backup("K!", 1, 2)
+                                        .wal(1, 2, 2)
+                                        .backup("B", 2, 7)
+                                        .wal(2, 7, 7)))
+                .as("WAL that has expired after a kept backup")
+                .isEmpty();
+        assertThat(onlyIn(first, new CatalogSketch())).as("no backup").isEmpty();
+        assertThat(onlyIn(first, new CatalogSketch().system("8").backup("A", 1, 4)))
+                .as("another major version")
+                .isEmpty();
+    }
+
+    @Test
+    void aGapAtTheEndOfTheArchiveIsFoundToo() {
+        Catalog catalog = new CatalogSketch().backup("A", 1, 2).wal(1, 2, 3).wal(1, 5, 6).build();
+        Ancestry ancestry = catalog.ancestry(1);
+        assertThat(ArchiveRules.gapsBefore(4, ancestry, catalog)).isEmpty();
+        assertThat(ArchiveRules.gapsBefore(7, ancestry, catalog)).hasSize(1);
+        assertThat(ArchiveRules.gapsBefore(9, ancestry, catalog))
+                .extracting(it -> it.first().substring(23) + "-" + it.next().substring(23))
+                .containsExactly("4-5", "7-9");
     }
 }

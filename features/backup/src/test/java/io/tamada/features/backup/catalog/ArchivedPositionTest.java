@@ -1,5 +1,6 @@
 package io.tamada.features.backup.catalog;
 
+import static io.tamada.features.backup.catalog.RepositoryNumber.FIRST;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.wal.Lsn;
@@ -57,13 +58,14 @@ class ArchivedPositionTest {
         Catalog catalog = archive().build();
         var refusal =
                 (RestorePlanner.RestoreChoice.Unreachable)
-                        RestorePlanner.plan(catalog, new RestoreTarget.Latest(), 2, null, null);
+                        RestorePlanner.plan(
+                                FIRST, catalog, new RestoreTarget.Latest(), 2, null, null);
         String named =
                 refusal.reason().replaceFirst(".*The target (.*) restores everything.*", "$1");
         RestoreTarget target = Objects.requireNonNull(RestoreTargets.parseAbsolute(named));
 
         assertThat(target).isEqualTo(new RestoreTarget.AtTime(CatalogSketch.minute(5)));
-        assertThat(RestorePlanner.plan(catalog, target, 2, null, null))
+        assertThat(RestorePlanner.plan(FIRST, catalog, target, 2, null, null))
                 .isInstanceOf(RestorePlanner.RestoreChoice.Reachable.class);
     }
 }

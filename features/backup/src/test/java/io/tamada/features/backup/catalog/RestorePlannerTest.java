@@ -2,6 +2,7 @@ package io.tamada.features.backup.catalog;
 
 import static io.tamada.features.backup.catalog.CatalogSketch.minute;
 import static io.tamada.features.backup.catalog.CatalogSketch.within;
+import static io.tamada.features.backup.catalog.RepositoryNumber.FIRST;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -16,7 +17,7 @@ class RestorePlannerTest {
 
     /// Returns `LABEL along TIMELINE`, or the refusal.
     private static String plan(Catalog catalog, int timeline, RestoreTarget target) {
-        return text(RestorePlanner.plan(catalog, target, timeline, null, null));
+        return text(RestorePlanner.plan(FIRST, catalog, target, timeline, null, null));
     }
 
     private static String text(RestorePlanner.RestoreChoice choice) {
@@ -62,9 +63,9 @@ class RestorePlannerTest {
     void anArchivedMarkerExtendsTheWindowToItsTime() {
         Catalog catalog = new CatalogSketch().wal(1, 1, 20).backup("A", 1, 2).build();
 
-        assertThat(text(RestorePlanner.plan(catalog, at(21), 1, null, marker(20))))
+        assertThat(text(RestorePlanner.plan(FIRST, catalog, at(21), 1, null, marker(20))))
                 .isEqualTo("A along 1");
-        assertThat(text(RestorePlanner.plan(catalog, at(21), 1, null, marker(21))))
+        assertThat(text(RestorePlanner.plan(FIRST, catalog, at(21), 1, null, marker(21))))
                 .contains("outside");
     }
 
@@ -88,7 +89,8 @@ class RestorePlannerTest {
 
         assertThat(plan(catalog, 3, at(11))).isEqualTo("A along 3");
         assertThat(RecoveryWindow.of(catalog, 3).gaps()).isEmpty();
-        assertThat(text(RestorePlanner.plan(catalog, at(8), 3, 2, null))).isEqualTo("A_1 along 2");
+        assertThat(text(RestorePlanner.plan(FIRST, catalog, at(8), 3, 2, null)))
+                .isEqualTo("A_1 along 2");
     }
 
     @Test
@@ -176,7 +178,7 @@ class RestorePlannerTest {
                         .backup("C", 1, 8)
                         .backup("D", 1, 12)
                         .build();
-        var choice = RestorePlanner.plan(catalog, at(10), 1, null, null);
+        var choice = RestorePlanner.plan(FIRST, catalog, at(10), 1, null, null);
 
         assertThat(((RestorePlanner.RestoreChoice.Reachable) choice).plan().backups())
                 .extracting(BackupEntry::label)

@@ -1,6 +1,7 @@
 package io.tamada.features.backup.catalog;
 
 import static io.tamada.features.backup.catalog.CatalogSketch.minute;
+import static io.tamada.features.backup.catalog.RepositoryNumber.FIRST;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -147,9 +148,10 @@ class RetentionTest {
             Catalog after = before.without(backup -> expired.contains(backup.label()));
             for (int time = start; time <= now; time++) {
                 var target = new RestoreTarget.AtTime(minute(time));
-                assertThat(RestorePlanner.plan(after, target, timeline, null, null))
+                assertThat(RestorePlanner.plan(FIRST, after, target, timeline, null, null))
                         .as("round %d, minute %d", round, time)
-                        .hasSameClassAs(RestorePlanner.plan(before, target, timeline, null, null));
+                        .hasSameClassAs(
+                                RestorePlanner.plan(FIRST, before, target, timeline, null, null));
             }
         }
     }

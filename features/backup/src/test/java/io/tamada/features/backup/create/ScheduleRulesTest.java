@@ -8,6 +8,7 @@ import io.tamada.dcs.codec.ClusterConfigCodec;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.features.backup.catalog.Catalog;
 import io.tamada.features.backup.catalog.CatalogSketch;
+import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.settings.BackupSettings;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -97,8 +98,9 @@ class ScheduleRulesTest {
     void theOnlyBackupThatReachesThePresentCannotBeDeleted() {
         Catalog catalog = sketch.wal(1, 7, 12).backup("B", 1, 8).backup("B_1", 1, 10).build();
 
-        assertThat(DeleteOperation.refusal(catalog, 1, "A")).isNull();
-        assertThat(DeleteOperation.refusal(catalog, 1, "B_1")).isNull();
-        assertThat(DeleteOperation.refusal(catalog, 1, "B")).contains("could not be restored");
+        assertThat(DeleteOperation.refusal(RepositoryNumber.FIRST, catalog, 1, "A")).isNull();
+        assertThat(DeleteOperation.refusal(RepositoryNumber.FIRST, catalog, 1, "B_1")).isNull();
+        assertThat(DeleteOperation.refusal(RepositoryNumber.FIRST, catalog, 1, "B"))
+                .contains("could not be restored");
     }
 }

@@ -12,6 +12,7 @@ import io.tamada.features.backup.FakeRepository;
 import io.tamada.features.backup.MemoryDirectory;
 import io.tamada.features.backup.catalog.Catalog;
 import io.tamada.features.backup.catalog.CatalogSketch;
+import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.operations.ModelRun;
 import io.tamada.features.operations.ModelScenario;
 import io.tamada.features.operations.OperationContract;
@@ -197,7 +198,7 @@ class InPlaceRestoreOperationModelTest extends OperationContract<RestoreModel> {
                                 view.withMembers(List.of(view.members().getFirst(), patroni))))
                 .allMatch(
                         it ->
-                                InPlaceRestoreOperation.plan(REQUEST, it)
+                                InPlaceRestoreOperation.plan(REQUEST, RepositoryNumber.FIRST, it)
                                         instanceof PlanResult.NotPossible);
         assertThat(
                         List.of(
@@ -207,7 +208,7 @@ class InPlaceRestoreOperationModelTest extends OperationContract<RestoreModel> {
                                 new InPlaceRestoreRequest("0/3000028", 0, null, null)))
                 .allMatch(
                         it ->
-                                InPlaceRestoreOperation.plan(it, view)
+                                InPlaceRestoreOperation.plan(it, RepositoryNumber.FIRST, view)
                                         instanceof PlanResult.InvalidParameters);
     }
 

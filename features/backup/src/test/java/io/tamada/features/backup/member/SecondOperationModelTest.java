@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.features.backup.BackupClusterModel;
 import io.tamada.features.backup.FakeRepository;
 import io.tamada.features.backup.MemoryDirectory;
+import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.create.BackupOperation;
 import io.tamada.features.backup.create.BackupRequest;
 import io.tamada.features.backup.create.TakeBackupStep;
-import io.tamada.features.backup.settings.RepositoryNumber;
 import io.tamada.features.operations.ModelRun;
 import io.tamada.features.operations.OperationContract;
 import io.tamada.features.operations.model.PlanResult;
@@ -63,7 +63,6 @@ class SecondOperationModelTest extends OperationContract<BackupClusterModel> {
 
     private static Set<String> locks(Set<String> ofFirst) {
         var plan = new PlanResult.Planned(List.of(TakeBackupStep.planned("")), ofFirst, List.of());
-        return ((PlanResult.Planned) SecondOperation.locking(RepositoryNumber.SECOND, plan))
-                .locks();
+        return ((PlanResult.Planned) RepositoryLocks.apply(RepositoryNumber.SECOND, plan)).locks();
     }
 }

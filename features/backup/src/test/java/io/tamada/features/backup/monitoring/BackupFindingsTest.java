@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.command.ApiResult;
 import io.tamada.features.api.Diagnosis;
+import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.report.BackupOverview;
 import io.tamada.features.backup.report.MemberReadiness;
 import io.tamada.postgres.config.ManagedArchiveCommand;
@@ -43,7 +44,8 @@ class BackupFindingsTest {
             """;
 
     private final Diagnosis diagnosis = new Diagnosis();
-    private final BackupFindings findings = new BackupFindings(diagnosis, NOW);
+    private final BackupFindings findings =
+            new BackupFindings(RepositoryNumber.FIRST, diagnosis, NOW);
 
     private static BackupOverview overview(String pointer, String value) {
         JsonNode document = ApiJson.parse(HEALTHY);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.features.backup.catalog.Ancestry;
 import io.tamada.features.backup.catalog.Catalog;
 import io.tamada.features.backup.catalog.CatalogSketch;
+import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.regions.shared.RegionLink;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -56,11 +57,14 @@ class OwnerRulesTest {
                         hasWritten);
 
         if (refusal == null) {
-            assertThat(OwnerRules.refusal(ARCHIVE, cluster, "/r")).isNull();
+            assertThat(OwnerRules.refusal(RepositoryNumber.FIRST, ARCHIVE, cluster, "/r")).isNull();
         } else {
-            assertThat(OwnerRules.refusal(ARCHIVE, cluster, "/r")).contains(refusal, "--take-over");
+            assertThat(OwnerRules.refusal(RepositoryNumber.FIRST, ARCHIVE, cluster, "/r"))
+                    .contains(refusal, "--take-over");
         }
-        assertThat(OwnerRules.takeoverRefusal(ARCHIVE, cluster, "/r") == null)
+        assertThat(
+                        OwnerRules.takeoverRefusal(RepositoryNumber.FIRST, ARCHIVE, cluster, "/r")
+                                == null)
                 .isEqualTo(canTakeOver);
     }
 
@@ -70,7 +74,10 @@ class OwnerRulesTest {
                 new OwnerRules.Applicant(
                         "7", new Ancestry(4, List.of()), CatalogSketch.within(3), false);
 
-        assertThat(OwnerRules.refusal(new CatalogSketch().build(), cluster, "/r")).isNull();
+        assertThat(
+                        OwnerRules.refusal(
+                                RepositoryNumber.FIRST, new CatalogSketch().build(), cluster, "/r"))
+                .isNull();
     }
 
     private static OwnerTokens renewed(
@@ -96,7 +103,8 @@ class OwnerRulesTest {
         assertThat(clone.own(next)).isFalse();
         assertThat(renewed(clone, "/r", "c", 1).own(next)).isFalse();
         assertThat(renewed(clone, "/other", "c", 50).own(next)).isFalse();
-        assertThat(OwnerRules.exclusion(next, clone, "/r")).contains("db1", "today", "--take-over");
+        assertThat(OwnerRules.exclusion(RepositoryNumber.FIRST, next, clone, "/r"))
+                .contains("db1", "today", "--take-over");
     }
 
     @Test
@@ -106,7 +114,8 @@ class OwnerRulesTest {
 
         assertThat(owner.at("/r")).hasSize(8);
         assertThat(owner.own(record(early))).isTrue();
-        assertThat(OwnerRules.exclusion(record(early), owner, "/moved")).isNull();
+        assertThat(OwnerRules.exclusion(RepositoryNumber.FIRST, record(early), owner, "/moved"))
+                .isNull();
         assertThat(renewed(owner.issue("/other", "b", true), "/other", "b", 50).own(record(owner)))
                 .isTrue();
         assertThat(owner.own(record(early.issue("/r", "c", true)))).isFalse();
@@ -143,6 +152,23 @@ class OwnerRulesTest {
                 .isFalse();
         assertThat(OwnerRules.passesTo(west, ofRegion("other/east", 2))).isFalse();
         assertThat(OwnerRules.passesTo(west, ofRegion("", 0))).isFalse();
+    }
+
+    @Test
+    void aPromotedRegionInheritsARepositoryThatHasNotSeenTheLink() {
+        var west = new RegionLink("link", "west", "east", List.of(), 2, "west", "", false);
+        OwnerTokens none = OwnerTokens.NONE;
+        assertThat(OwnerRules.precedesLink(west, ofRegion("", 0), none)).isTrue();
+        assertThat(OwnerRules.precedesLink(west, ofRegion("removed/east", 4), none)).isTrue();
+        assertThat(OwnerRules.precedesLink(west, ofRegion("link/east", 3), none)).isFalse();
+        assertThat(OwnerRules.precedesLink(west.withPrimary("east"), ofRegion("", 0), none))
+                .isFalse();
+        assertThat(OwnerRules.precedesLink(west.withTerm(1), ofRegion("", 0), none))
+                .as("never promoted")
+                .isFalse();
+        assertThat(OwnerRules.precedesLink(west, ofRegion("", 0), none.issue("/r", "b", false)))
+                .as("another cluster has taken it over")
+                .isFalse();
     }
 
     private static OwnerRecord ofRegion(String region, int term) {

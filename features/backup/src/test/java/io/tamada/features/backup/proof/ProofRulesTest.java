@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tamada.core.wal.Lsn;
 import io.tamada.features.backup.catalog.CatalogSketch;
+import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.repository.BackupException;
 import java.time.Duration;
 import java.time.Instant;
@@ -95,11 +96,19 @@ class ProofRulesTest {
                         .wal(2, 7, 9);
         Lsn marker = CatalogSketch.within(9);
 
-        assertThatThrownBy(() -> ProofRun.choose(sketch.build(), marker, 2))
+        assertThatThrownBy(() -> ProofRun.choose(RepositoryNumber.FIRST, sketch.build(), marker, 2))
                 .hasMessageContaining("backup B", "000000020000000000000006 is missing");
-        assertThatThrownBy(() -> ProofRun.choose(sketch.build(), marker, 3))
+        assertThatThrownBy(() -> ProofRun.choose(RepositoryNumber.FIRST, sketch.build(), marker, 3))
                 .hasMessageContaining("no backup from which the timeline 3");
-        assertThat(ProofRun.choose(sketch.wal(2, 6, 6).build(), marker, 2).plan().backup().label())
+        assertThat(
+                        ProofRun.choose(
+                                        RepositoryNumber.FIRST,
+                                        sketch.wal(2, 6, 6).build(),
+                                        marker,
+                                        2)
+                                .plan()
+                                .backup()
+                                .label())
                 .isEqualTo("B");
     }
 }

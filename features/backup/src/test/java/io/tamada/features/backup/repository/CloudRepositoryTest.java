@@ -3,6 +3,7 @@ package io.tamada.features.backup.repository;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.report.MemberReadiness;
 import io.tamada.features.backup.scratch.MemberConfigFile;
 import io.tamada.features.backup.setup.BackupSetupRequest;
@@ -162,6 +163,7 @@ class CloudRepositoryTest {
     void theSheetOfAContainerNamesTheIdentityInsteadOfKeys() {
         var sheet =
                 new RecoverySheet(
+                        RepositoryNumber.FIRST,
                         "main",
                         repository("s3://bucket", "web-id"),
                         RepositorySecrets.NONE,

@@ -1,5 +1,6 @@
 package io.tamada.features.backup.scratch;
 
+import static io.tamada.features.backup.catalog.RepositoryNumber.FIRST;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -53,6 +54,7 @@ class ScratchFilesTest {
                         0);
         var choice =
                 RestorePlanner.plan(
+                        FIRST,
                         catalog,
                         new RestoreTarget.AtTime(CatalogSketch.minute(minute)),
                         2,

@@ -3,6 +3,8 @@ package io.tamada.features.backup.setup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.report.MemberReadiness;
 import io.tamada.features.backup.repository.Repository;
 import io.tamada.postgres.config.ManagedArchiveCommand;
@@ -58,5 +60,30 @@ class SetupRulesTest {
                 .isEqualTo("'/it'\\''s 100%%p/backup/pgbackrest-archive' %p");
         assertThat(ManagedArchiveCommand.resolve("cp %p \"$PWD.tamada\"", Path.of("/a")))
                 .isEqualTo("cp %p \"$PWD.tamada\"");
+    }
+
+    @Test
+    void theTwoRepositoriesMustDiffer() {
+        ClusterConfig both =
+                ClusterConfig.DEFAULTS.withJson(
+                        """
+            {"tamada": {"backup": {"repository": "s3://pg/main", "s3_endpoint": "near.example.org",
+             "second": {"repository": "/mnt/far"}}}}
+            """);
+        Repository near = bucketAt("near.example.org");
+        Repository far = bucketAt("far.example.org");
+        assertThat(SetupRules.conflict(RepositoryNumber.SECOND, both, near)).contains("already");
+        assertThat(SetupRules.conflict(RepositoryNumber.SECOND, both, far)).isNull();
+        assertThat(SetupRules.conflict(RepositoryNumber.FIRST, both, near)).isNull();
+        assertThat(
+                        SetupRules.conflict(
+                                RepositoryNumber.FIRST, both, Repository.directory("/mnt/far/")))
+                .contains("already");
+        assertThat(SetupRules.conflict(RepositoryNumber.SECOND, ClusterConfig.DEFAULTS, far))
+                .contains("needs a first");
+    }
+
+    private static Repository bucketAt(String endpoint) {
+        return new Repository("s3://pg/main", endpoint, Repository.DEFAULT_REGION, "path", "", "");
     }
 }

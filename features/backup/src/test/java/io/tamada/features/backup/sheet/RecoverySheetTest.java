@@ -2,6 +2,7 @@ package io.tamada.features.backup.sheet;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.repository.Repository;
 import io.tamada.features.backup.repository.RepositorySecrets;
 import java.util.List;
@@ -11,6 +12,7 @@ class RecoverySheetTest {
 
     private static RecoverySheet sheet(boolean isContainer) {
         return new RecoverySheet(
+                RepositoryNumber.FIRST,
                 "my shop",
                 new Repository(
                         "s3://backups/pg",

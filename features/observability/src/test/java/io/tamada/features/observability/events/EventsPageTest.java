@@ -116,7 +116,8 @@ class EventsPageTest {
                     "An operator has deleted a backup. Backups that expire cause no event.";
             case ARCHIVE_FAILING ->
                     "The primary cannot archive WAL. Commits continue, and the WAL accumulates on its disk.";
-            case ARCHIVE_RECOVERED -> "The primary archives WAL again.";
+            case ARCHIVE_RECOVERED ->
+                    "The primary archives WAL again, or has filled the gaps of the second repository.";
             case ARCHIVE_GAP ->
                     "WAL is missing from the archive, or was discarded to keep the disk from filling up. The time from the gap to the next backup cannot be restored.";
             case PROOF_SUCCEEDED ->
