@@ -2,10 +2,13 @@ package io.tamada.chaos.simulation;
 
 import io.tamada.core.cluster.ClusterStatus;
 import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.cluster.FailoverRequest;
 import io.tamada.core.cluster.RecordedSites;
+import io.tamada.core.failover.PeerReport;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberTags;
 import io.tamada.core.port.ClusterStore;
+import io.tamada.core.port.PeerProbe;
 import io.tamada.core.port.TimeSource;
 import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
@@ -55,6 +58,17 @@ final class Mutants {
                                             view.members().stream()
                                                     .map(it -> it.withSite(it.name().value()))
                                                     .toList());
+                    case REQUESTED_SITE_UNREAD -> Mutants::withoutRequestedSite;
+                    case LAST_SITE_FORGOTTEN ->
+                            view ->
+                                    view.withStatus(
+                                            view.status()
+                                                    .withSites(
+                                                            new RecordedSites(
+                                                                    null,
+                                                                    view.status()
+                                                                            .sites()
+                                                                            .holders())));
                     default -> null;
                 };
         if (change == null
@@ -115,6 +129,46 @@ final class Mutants {
                             }
                             return last.get(name);
                         });
+    }
+
+    private static ClusterView withoutRequestedSite(ClusterView view) {
+        FailoverRequest request = view.failover();
+        return request == null
+                ? view
+                : view.withFailover(
+                        new FailoverRequest(
+                                request.leader(),
+                                request.candidate(),
+                                request.scheduledAt(),
+                                request.scheduledEpochMillis(),
+                                request.revision(),
+                                new FailoverRequest.FailoverOptions(
+                                        request.options().stop(),
+                                        request.options().allowSlotLoss(),
+                                        request.options().formerPrimaryOff())));
+    }
+
+    static PeerProbe peers(SimWorld world, Node node, PeerProbe real) {
+        if (world.mutation() != Mutation.SITE_BEFORE_POSITION || !world.sites().isPreferred(node)) {
+            return real;
+        }
+        return (members, timeout) ->
+                real.query(members, timeout).stream()
+                        .map(
+                                report ->
+                                        report instanceof PeerReport.Answered peer
+                                                        && !world.sites()
+                                                                .isPreferred(
+                                                                        world.node(peer.name()))
+                                                ? new PeerReport.Answered(
+                                                        peer.name(),
+                                                        peer.runsAsPrimary(),
+                                                        peer.timeline(),
+                                                        new Lsn(1),
+                                                        peer.tags(),
+                                                        peer.watchdogFailed())
+                                                : report)
+                        .toList();
     }
 
     private interface ViewChange {

@@ -56,6 +56,18 @@ enum Mutation {
     /// Every standby is believed to be in another site than the leader.
     NEIGHBOR_TAKEN_FOR_REMOTE,
 
+    /// A standby in a better site disregards the WAL position of those in worse sites.
+    SITE_BEFORE_POSITION,
+
+    /// The site that a switchover names has no effect.
+    REQUESTED_SITE_UNREAD,
+
+    /// The setting `tamada.sites.preferred` has no effect.
+    PREFERRED_SITES_UNREAD,
+
+    /// The site of the last leader is forgotten with its key.
+    LAST_SITE_FORGOTTEN,
+
     /// A restarted agent does not know that its standby has pledged.
     PLEDGE_FORGOTTEN,
     /// A standby ends its pledge without closing the proposal in etcd.
@@ -82,7 +94,7 @@ enum Mutation {
     LEADER_KEY_RENEWED_BLINDLY;
 
     boolean needsSites() {
-        return symptoms().contains(Kind.COMMIT_IN_ONE_SITE);
+        return this == SITE_BEFORE_POSITION || symptoms().contains(Kind.COMMIT_IN_ONE_SITE);
     }
 
     boolean needsFastFailover() {
@@ -168,7 +180,10 @@ enum Mutation {
                     SYNC_NOT_COMPARED,
                     CONFIG_NOT_COMPARED ->
                     List.of(Kind.TAKEOVER_WITHOUT_PLEDGES);
-            case NAMES_LOOSENED_BEFORE_THE_WRITE -> List.of(Kind.TRANSACTION_LOST);
+            case NAMES_LOOSENED_BEFORE_THE_WRITE, SITE_BEFORE_POSITION ->
+                    List.of(Kind.TRANSACTION_LOST);
+            case REQUESTED_SITE_UNREAD, PREFERRED_SITES_UNREAD, LAST_SITE_FORGOTTEN ->
+                    List.of(Kind.LEADER_IN_WORSE_SITE);
             case LEADER_KEY_REPLACED -> List.of(Kind.TERM_REUSED);
             case DEPOSED_PRIMARY_FOLLOWED -> List.of(Kind.DEPOSED_PRIMARY_COMMITS);
             case SYNC_NOT_REPLACED -> List.of(Kind.DEPOSED_PRIMARY_ELIGIBLE);

@@ -126,7 +126,7 @@ final class SimAgent {
                         new HaLoop.LoopPorts(
                                 store,
                                 postgres,
-                                new SimPeers(world, node, this),
+                                Mutants.peers(world, node, new SimPeers(world, node, this)),
                                 fencing,
                                 new DcsOutagePorts(
                                         new SimFailsafe(world, node, this),

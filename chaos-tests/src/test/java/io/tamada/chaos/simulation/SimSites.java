@@ -59,10 +59,16 @@ final class SimSites {
         return world.nodes().stream().filter(it -> Objects.equals(of(it), of(node))).toList();
     }
 
+    boolean isPreferred(Node node) {
+        return preferred.equals(of(node));
+    }
+
     SiteSettings settings() {
         return new SiteSettings(
                 world.mutation() != Mutation.LOCAL_COMMITS_SUFFICE,
-                preferred.isEmpty() ? List.of() : List.of(preferred));
+                preferred.isEmpty() || world.mutation() == Mutation.PREFERRED_SITES_UNREAD
+                        ? List.of()
+                        : List.of(preferred));
     }
 
     private void note(SimEtcd.Change change) {

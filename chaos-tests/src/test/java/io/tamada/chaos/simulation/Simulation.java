@@ -105,10 +105,21 @@ final class Simulation {
 
     /// The same, with events that the script schedules before the run begins.
     static Result runScripted(long seed, UnaryOperator<Options> change, Consumer<SimWorld> script) {
+        return runScripted(seed, change, Mutation.NONE, script);
+    }
+
+    static Result runScripted(
+            long seed,
+            UnaryOperator<Options> change,
+            Mutation mutation,
+            Consumer<SimWorld> script) {
         SplittableRandom random = new SplittableRandom(seed);
         Simulation simulation =
                 new Simulation(
-                        seed, change.apply(Options.draw(random.split())), random, Manner.USUAL);
+                        seed,
+                        change.apply(Options.draw(random.split())),
+                        random,
+                        Manner.USUAL.mistaken(mutation));
         script.accept(simulation.world);
         return simulation.run();
     }

@@ -6,11 +6,11 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -88,7 +88,7 @@ final class SimulationTest {
     }
 
     @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+    @MethodSource("mistakesThatFaultsShow")
     @Tag("slow")
     void aMistakeIsFound(Mutation mutation) throws InterruptedException {
         Simulation.Manner manner = Simulation.Manner.with(mutation);
@@ -109,6 +109,16 @@ final class SimulationTest {
         assertThat(found)
                 .as("what the checkers say of %s", mutation)
                 .containsAnyElementsOf(mutation.symptoms());
+    }
+
+    /// `SiteSimulationTest` finds the others, which show only in an undisturbed switchover.
+    static Stream<Mutation> mistakesThatFaultsShow() {
+        return Stream.of(Mutation.values())
+                .filter(
+                        it ->
+                                it != Mutation.NONE
+                                        && !it.symptoms()
+                                                .contains(Violation.Kind.LEADER_IN_WORSE_SITE));
     }
 
     private static boolean shows(Simulation.Result result, Mutation mutation) {

@@ -3,12 +3,16 @@ package io.tamada.chaos.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.decision.RuleId;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Clusters whose members are in several sites.
@@ -16,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class SiteSimulationTest {
 
     private static final long SEEDS = 100;
+    private static final long SCRIPTED_SEEDS = 30;
     private static final long SECOND = 1_000_000_000;
 
     @ParameterizedTest
@@ -38,55 +43,107 @@ final class SiteSimulationTest {
 
     /// The standbys have the same position after a switchover, so the sites decide.
     @Test
-    void aSwitchoverEndsInTheRequestedSite() {
-        List<Boolean> arrived = new ArrayList<>();
-        boolean hasDeferred = false;
-        for (long seed = 1; seed <= 12; seed++) {
-            Simulation.Result result =
-                    Simulation.runScripted(
-                            seed,
-                            options -> options.withSites().quiet(),
-                            world ->
-                                    world.scheduler()
-                                            .after(
-                                                    300 * SECOND,
-                                                    () -> switchSites(world, arrived)));
+    @Tag("slow")
+    void aSwitchoverEndsInTheBestSite() {
+        List<Simulation.Result> results = switchovers(Mutation.NONE).toList();
+
+        for (Simulation.Result result : results) {
             assertThat(result.violation()).as(() -> SimMain.describe(result)).isNull();
-            hasDeferred |= result.report().rules.containsKey(RuleId.RACE_PREFERS_SITE);
         }
-        assertThat(arrived).hasSizeGreaterThan(3).containsOnly(true);
-        assertThat(hasDeferred).isTrue();
+        assertThat(results).anyMatch(it -> it.report().rules.containsKey(RuleId.RACE_PREFERS_SITE));
     }
 
-    private static void switchSites(SimWorld world, List<Boolean> arrived) {
+    @ParameterizedTest
+    @EnumSource(names = {"REQUESTED_SITE_UNREAD", "PREFERRED_SITES_UNREAD", "LAST_SITE_FORGOTTEN"})
+    @Tag("slow")
+    void aMistakeInThePreferenceIsFound(Mutation mutation) {
+        assertThat(
+                        switchovers(mutation)
+                                .map(Simulation.Result::violation)
+                                .filter(Objects::nonNull)
+                                .findFirst())
+                .get()
+                .extracting(Violation::kind)
+                .isEqualTo(Violation.Kind.LEADER_IN_WORSE_SITE);
+    }
+
+    private static Stream<Simulation.Result> switchovers(Mutation mutation) {
+        return LongStream.rangeClosed(1, SCRIPTED_SEEDS)
+                .mapToObj(
+                        seed ->
+                                Simulation.runScripted(
+                                        seed,
+                                        options -> options.withSites().quiet(),
+                                        mutation,
+                                        world -> {
+                                            if (world.options().cluster().tagging()
+                                                    == Tagging.NONE) {
+                                                world.scheduler()
+                                                        .after(
+                                                                200 * SECOND,
+                                                                () -> switchOver(world, true));
+                                                world.scheduler()
+                                                        .after(
+                                                                400 * SECOND,
+                                                                () -> switchOver(world, false));
+                                            }
+                                        }));
+    }
+
+    /// Requests a switchover, and checks later that the site of the new primary is the best one.
+    private static void switchOver(SimWorld world, boolean namesSite) {
+        SimSites sites = world.sites();
         Node primary = primary(world);
-        List<Node> local = world.sites().around(primary);
-        boolean isSynchronous = world.settings().synchronous().isOn();
-        world.nodes().stream()
-                .filter(
-                        it ->
-                                !local.contains(it)
-                                        && world.sites().of(it) != null
-                                        && world.options().cluster().tagging() == Tagging.NONE)
-                .filter(
-                        it ->
-                                !isSynchronous
-                                        || primary.instance().synchronous().waitsFor(it.instance()))
-                .reduce((_, last) -> last)
-                .ifPresent(
-                        target -> {
-                            world.report().fault(FaultKind.ANOTHER_LEADER_ASKED);
-                            world.request(
-                                    "{\"leader\":\"%s\",\"site\":\"%s\",\"tamada\":{\"abort_transactions\":true}}"
-                                            .formatted(primary.name(), world.sites().of(target)));
-                            world.scheduler()
-                                    .after(
-                                            120 * SECOND,
-                                            () ->
-                                                    arrived.add(
-                                                            world.sites()
-                                                                    .around(target)
-                                                                    .contains(primary(world))));
+        List<Node> eligible =
+                world.nodes().stream()
+                        .filter(
+                                it ->
+                                        it != primary
+                                                && (!world.settings().synchronous().isOn()
+                                                        || primary.instance()
+                                                                .synchronous()
+                                                                .waitsFor(it.instance())))
+                        .toList();
+        String requested =
+                namesSite
+                        ? eligible.stream()
+                                .map(sites::of)
+                                .filter(Objects::nonNull)
+                                .reduce((_, last) -> last)
+                                .orElse(null)
+                        : null;
+        List<Predicate<Node>> preferences =
+                List.of(
+                        it -> requested != null && requested.equals(sites.of(it)),
+                        sites::isPreferred,
+                        it -> sites.of(it) != null && sites.around(primary).contains(it));
+        List<Node> best =
+                preferences.stream()
+                        .map(it -> eligible.stream().filter(it).toList())
+                        .filter(it -> !it.isEmpty())
+                        .findFirst()
+                        .orElse(List.of());
+        if (best.isEmpty()) {
+            return;
+        }
+        world.report().fault(FaultKind.ANOTHER_LEADER_ASKED);
+        world.request(
+                "{\"leader\":\"%s\",%s\"tamada\":{\"abort_transactions\":true}}"
+                        .formatted(
+                                primary.name(),
+                                requested == null ? "" : "\"site\":\"%s\",".formatted(requested)));
+        world.scheduler()
+                .after(
+                        120 * SECOND,
+                        () -> {
+                            if (!best.contains(primary(world))) {
+                                world.violation(
+                                        Violation.Kind.LEADER_IN_WORSE_SITE,
+                                        "%s leads instead of one of %s"
+                                                .formatted(
+                                                        primary(world).name(),
+                                                        best.stream().map(Node::name).toList()));
+                            }
                         });
     }
 

@@ -39,6 +39,8 @@ record Violation(long atNanos, Kind kind, String details) {
         CONFIRMED_WITHOUT_HAVING_IT("I2"),
         /// A strictly synchronous commit was acknowledged while only one site had it.
         COMMIT_IN_ONE_SITE("I2"),
+        /// An undisturbed switchover ended in a worse site than that of an eligible standby.
+        LEADER_IN_WORSE_SITE("a preference"),
 
         /// An exception came out of the loop.
         LOOP_FAILED("a bug"),
