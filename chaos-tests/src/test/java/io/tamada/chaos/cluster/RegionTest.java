@@ -11,6 +11,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -27,6 +29,7 @@ class RegionTest {
 
     private static final List<Integer> EAST = List.of(1, 2, 3);
     private static final List<Integer> WEST = List.of(4, 5);
+    private static final Duration DELAY = Duration.ofMillis(40);
 
     @SuppressWarnings("NullAway.Init")
     private MachineLab lab;
@@ -56,6 +59,8 @@ class RegionTest {
     void thePrimaryMovesThereAndBackAndSurvivesTheLossOfItsRegion() throws IOException {
         createRegions();
         followsAFailover();
+        aCancelledSwitchResumesTheWrites();
+        aSwitchSurvivesTheFailureOfItsRunner();
 
         switchTo(4, EAST.getFirst());
         switchTo(1, WEST.getFirst());
@@ -63,6 +68,7 @@ class RegionTest {
 
         loseEast();
         bringEastBack();
+        removeEast();
     }
 
     private void createRegions() throws IOException {
@@ -76,7 +82,7 @@ class RegionTest {
         lab.tamada(1, "db create shop");
         lab.tamada(1, "db psql shop -- -Xc 'CREATE TABLE sale (id uuid)'");
         for (int node : WEST) {
-            lab.delay(node, EAST, Duration.ofMillis(40));
+            lab.delay(node, EAST, DELAY);
         }
 
         String line =
@@ -120,6 +126,8 @@ class RegionTest {
         for (String refused :
                 List.of(
                         "rotate api --yes",
+                        "upgrade check --to 17",
+                        "cluster demote --force --host 192.0.2.14 --port 5432",
                         "cluster region switch --yes",
                         "cluster region add north")) {
             assertThatThrownBy(() -> lab.tamada(1, refused)).hasMessageContaining("west");
@@ -140,6 +148,95 @@ class RegionTest {
         lab.await("the rows in west", () -> rowsOn(4).containsAll(rows));
         boot(List.of(1));
         lab.await("n1 to stream", () -> lab.responds(1, "replica"));
+    }
+
+    /// Starts a switch that cannot finish, because no WAL arrives, and returns its ID.
+    private String beginStalledSwitch() {
+        awaitStreaming(4);
+        for (int node : WEST) {
+            lab.run(
+                    node,
+                    "for n in 1 2 3; do iptables -I INPUT -s 192.0.2.1$n -p tcp --sport 5432 -j DROP; done");
+        }
+        Matcher id =
+                Pattern.compile("\\b\\p{XDigit}{8}\\b")
+                        .matcher(lab.tamada(4, "cluster region switch --yes --no-wait"));
+        assertThat(id.find()).isTrue();
+        lab.await(
+                "east to step down",
+                () ->
+                        lab.get(1, "v1/region").contains("\"role\":\"stepping_down")
+                                && lab.primary() == 0);
+        return id.group();
+    }
+
+    private void letWalArrive() {
+        for (int node : WEST) {
+            lab.run(
+                    node,
+                    "for n in 1 2 3; do iptables -D INPUT -s 192.0.2.1$n -p tcp --sport 5432 -j DROP; done");
+        }
+    }
+
+    private void aCancelledSwitchResumesTheWrites() {
+        String id = beginStalledSwitch();
+        long nanos = System.nanoTime();
+        lab.tamada(4, "operation cancel --yes " + id);
+        application.awaitCommitAfter(System.nanoTime());
+        System.out.printf(
+                "commits resumed %.1f s after the cancellation%n",
+                (System.nanoTime() - nanos) / 1e9);
+        assertPrimaryIn(1);
+        letWalArrive();
+        assertNoRowIsLost();
+    }
+
+    /// The switch may be completed or undone, depending on the time that the node needs to start.
+    private void aSwitchSurvivesTheFailureOfItsRunner() throws IOException {
+        String id = beginStalledSwitch();
+        var _ = lab.powerOff(4);
+        letWalArrive();
+        assertThat(lab.primary()).isZero();
+        lab.powerOn(4);
+        lab.run(4, "iptables -F");
+        lab.delay(4, EAST, DELAY);
+        lab.startAgent(4);
+
+        application.awaitCommitAfter(System.nanoTime());
+        boolean hasSwitched =
+                lab.tamada(4, "operation wait %s || true".formatted(id))
+                        .contains("no commit was lost");
+        assertPrimaryIn(hasSwitched ? 4 : 1);
+        assertNoRowIsLost();
+        if (hasSwitched) {
+            switchTo(1, 4);
+        }
+    }
+
+    private void assertNoRowIsLost() {
+        List<String> rows = application.rows().toList();
+        assertThat(rowsOn(lab.primary())).containsAll(rows);
+    }
+
+    /// East becomes an independent cluster, which must not write to the repository of west.
+    private void removeEast() {
+        lab.tamada(4, "cluster region remove --yes");
+        lab.await(
+                "the slot to be dropped",
+                () ->
+                        !query(lab.primary(), "TABLE pg_replication_slots")
+                                .contains("tamada_region"));
+        application.setRunning(false);
+        lab.tamada(1, "cluster region remove --yes");
+        assertPrimaryIn(4);
+        lab.tamada(1, "cluster promote --force");
+        lab.await(
+                "a primary in east",
+                () -> EAST.stream().anyMatch(it -> lab.responds(it, "primary")));
+
+        assertThatThrownBy(() -> lab.tamada(1, "backup create"))
+                .hasMessageContaining("another cluster");
+        assertThat(lab.tamada(4, "backup verify")).contains("has succeeded");
     }
 
     private void switchTo(int node, int formerNode) {

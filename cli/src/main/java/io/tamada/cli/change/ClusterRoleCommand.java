@@ -7,11 +7,12 @@ import io.tamada.command.GroupedAs;
 import io.tamada.command.MemberApi;
 import io.tamada.command.TimeArgument;
 import io.tamada.command.WatchOptions;
-import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberRole;
 import io.tamada.core.member.MemberState;
+import io.tamada.platform.dependency.ClusterResource;
+import io.tamada.platform.dependency.Dependencies;
 import io.tamada.rest.api.ApiJson;
 import java.time.Duration;
 import java.util.Collections;
@@ -121,11 +122,12 @@ public abstract class ClusterRoleCommand extends ControlCommand {
     void change(DcsOptions store, @Nullable Map<String, ?> standby)
             throws DcsOptions.CommandException {
         ClusterContext place = place(store, clusterArgument.name);
-        ClusterConfig config = place.view().config();
-        if (config != null && ApiJson.parse(config.json()).at("/tamada/region").has("id")) {
-            throw new DcsOptions.CommandException(
-                    1,
-                    "The cluster is linked with another region, which must not stay writable. Use tamada cluster region switch or tamada cluster region promote.");
+        String conflict =
+                Dependencies.of(place.view())
+                        .conflict(
+                                ClusterResource.ROLE, "The cluster cannot be %sed".formatted(verb));
+        if (conflict != null) {
+            throw new DcsOptions.CommandException(1, conflict);
         }
         Member leader = place.leader();
         if (leader == null) {

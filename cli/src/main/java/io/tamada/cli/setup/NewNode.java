@@ -81,10 +81,11 @@ record NewNode(NodeService service, ProgressList progress, Obstacles obstacles) 
                                 ? null
                                 : server.data(),
                         existing != null && existing.facts().used());
-        boolean isOriginal = plan.isFirst() && !options.isStandbyRegion();
-        steps.prompt(plan.data(), isOriginal, plan.takesOver());
+        steps.prompt(plan.data(), plan.isOriginal(), plan.takesOver());
         progress.begin(
-                isOriginal ? "Checking this machine" : "Checking this machine and the cluster");
+                plan.isOriginal()
+                        ? "Checking this machine"
+                        : "Checking this machine and the cluster");
         MachineCheck.tools(plan);
         steps.checkPrograms(found);
         if (existing != null) {
@@ -101,7 +102,7 @@ record NewNode(NodeService service, ProgressList progress, Obstacles obstacles) 
         try (CaCertificate ca = CaCertificate.derive(plan.secret(), plan.cluster())) {
             // The first node of a standby region is checked against the cluster that it follows.
             RunningCluster cluster =
-                    isOriginal
+                    plan.isOriginal()
                             ? null
                             : RunningCluster.find(
                                     options.standbyOf == null

@@ -41,9 +41,14 @@ record NodePlan(
         return others.isEmpty();
     }
 
+    /// Whether this is the first node of a cluster that does not follow another region.
+    boolean isOriginal() {
+        return isFirst() && !options.isStandbyRegion();
+    }
+
     /// Whether this node takes over the server that runs on this machine.
     boolean takesOver() {
-        return isFirst() && takenOver && !options.isStandbyRegion();
+        return isOriginal() && takenOver;
     }
 
     String superuser() {

@@ -162,9 +162,7 @@ public final class SetupCommand extends OperatorCommand {
                         .forEach(this::printLine);
                 return;
             }
-            var outcome =
-                    steps.finish(
-                            !noStart, plan.isFirst() && !options.isStandbyRegion(), node.config());
+            var outcome = steps.finish(!noStart, plan.isOriginal(), node.config());
             outcome.notes().forEach(this::printLine);
             var closing =
                     new ClosingText(

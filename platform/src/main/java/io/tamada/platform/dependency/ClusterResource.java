@@ -14,8 +14,12 @@ public record ClusterResource(ResourceKind kind, String name) {
     /// The cluster secret and the CA.
     public static final ClusterResource SECRET = new ClusterResource(ResourceKind.SECRET, "");
 
+    /// Whether the cluster is a standby cluster, which a promotion or a demotion changes.
+    public static final ClusterResource ROLE = new ClusterResource(ResourceKind.ROLE, "");
+
     public enum ResourceKind {
         DATA,
+        ROLE,
         MEMBER,
         DATA_DIRECTORY,
         BACKUP,

@@ -1,5 +1,6 @@
 package io.tamada.platform.settings;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterPoolingSettings;
 import io.tamada.core.cluster.SynchronousMode;
@@ -807,6 +808,15 @@ public final class ClusterSettings {
     private static SettingDefinition<String> callback(String name, String event) {
         return CATALOG.declare(CALLBACKS.key() + "." + name, SettingType.TEXT)
                 .describedAs("Specifies the command that runs after " + event + ".");
+    }
+
+    /// Returns the key to which a slot must be added so that it takes effect.
+    public static String slotKeyOf(JsonNode config) {
+        return SLOT_KEYS.stream()
+                .map(SettingDefinition::key)
+                .filter(key -> !config.path(key).isEmpty())
+                .findFirst()
+                .orElse(SLOTS.key());
     }
 
     private static SettingDefinition<Void> olderSlots(String name) {

@@ -95,7 +95,12 @@ public record JoinTokenStore(FeatureContext context, ClusterAccess cluster) {
     }
 
     private EtcdRecord<TokenSeed> seedOf(String subject) {
-        Bytes key = Bytes.utf8(cluster.keys().joinTokens.text() + SlotName.of(subject));
+        // Without the slash, the region west would share its key with the node region-west.
+        String name =
+                subject.startsWith(JoinToken.ofRegion(""))
+                        ? "region/" + SlotName.of(subject)
+                        : SlotName.of(subject);
+        Bytes key = Bytes.utf8(cluster.keys().joinTokens.text() + name);
         return new EtcdRecord<>(cluster, key, TokenSeed.class);
     }
 }

@@ -6,23 +6,31 @@ import io.tamada.features.regions.shared.RegionLink;
 import io.tamada.platform.dependency.ClusterResource;
 import io.tamada.platform.dependency.Dependency;
 import io.tamada.platform.dependency.DependencySource;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
-/// Declares the credentials with which the two regions authenticate each other, and the data,
-/// which the standby region could not follow back in time.
+/// Declares the credentials with which the two regions authenticate each other, the data, which
+/// the standby region could not follow back in time, and the role, which only the link may change.
 public final class RegionDependencies implements DependencySource {
 
     @Override
     public List<Dependency> dependencies(ClusterView view) {
-        String tie = RegionLink.whyTied(view.config());
-        return tie == null
-                ? List.of()
-                : Stream.concat(
-                                Stream.of(ClusterResource.SECRET, ClusterResource.DATA),
-                                Stream.of(RotatedAccount.values())
-                                        .map(it -> ClusterResource.password(it.label())))
-                        .map(resource -> new Dependency(resource, "it " + tie))
-                        .toList();
+        RegionLink link = RegionLink.of(view.config());
+        if (link == null) {
+            return List.of();
+        }
+        String tie = "it " + RegionLink.whyTied(view.config());
+        List<Dependency> all = new ArrayList<>();
+        all.add(new Dependency(ClusterResource.SECRET, tie));
+        all.add(new Dependency(ClusterResource.DATA, tie));
+        for (RotatedAccount account : RotatedAccount.values()) {
+            all.add(new Dependency(ClusterResource.password(account.label()), tie));
+        }
+        all.add(
+                new Dependency(
+                        ClusterResource.ROLE,
+                        "it is linked with the region %s, because only one of them may accept writes. Use tamada cluster region switch or tamada cluster region promote"
+                                .formatted(link.other())));
+        return all;
     }
 }

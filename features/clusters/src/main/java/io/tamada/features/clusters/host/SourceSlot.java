@@ -1,12 +1,12 @@
 package io.tamada.features.clusters.host;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.SlotSettings;
 import io.tamada.features.clusters.inventory.ClusterInfo;
 import io.tamada.features.clusters.inventory.ClusterInventory;
 import io.tamada.features.operations.model.StepCheck;
+import io.tamada.platform.settings.ClusterSettings;
 import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
 
@@ -30,10 +30,8 @@ public final class SourceSlot {
         return patch;
     }
 
-    /// Only one of the two names takes effect.
     private static String section(ClusterConfig source) {
-        JsonNode json = ApiJson.parse(source.json());
-        return json.has("permanent_slots") && !json.has("slots") ? "permanent_slots" : "slots";
+        return ClusterSettings.slotKeyOf(ApiJson.parse(source.json()));
     }
 
     /// Removes a released slot if this machine has a node of its source. The members of the source

@@ -96,6 +96,19 @@ class FollowerRulesTest {
                 .contains("has followers");
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            value = {
+                "{'permanent_slots': {}} | slots",
+                "{'permanent_slots': {'a': {}}, 'slots': {'b': {}}} | permanent_slots",
+                "{'permanent_replication_slots': {'a': {}}} | permanent_replication_slots"
+            })
+    void theSlotIsAddedUnderTheKeyThatTakesEffect(String source, String key) {
+        assertThat(SourceSlot.addition(config(source), SLOT).path(key).has(SLOT)).isTrue();
+    }
+
     @Test
     void aCopyTakesNothingThatRefersToTheArchiveTheSlotsOrTheAddressesOfItsSource() {
         ClusterConfig source =

@@ -179,7 +179,7 @@ public record SwitchOperation(LocalRegion region) implements OperationKind {
     private StepMove resume(DurableOperation operation) throws UnavailableException {
         int term = RegionSteps.term(operation);
         RegionLink own = region.config().requireLink();
-        if (own.primary().equals(own.name())) {
+        if (own.mayAcceptWrites()) {
             return StepMove.done("This region has been promoted by force.");
         }
         RegionState other = region.exchange();

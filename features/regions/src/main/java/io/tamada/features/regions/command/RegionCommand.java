@@ -8,6 +8,7 @@ import io.tamada.command.DocumentFormatOption;
 import io.tamada.command.GroupedAs;
 import io.tamada.command.WatchOptions;
 import io.tamada.command.YesOption;
+import io.tamada.config.DcsSettings;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;
 import io.tamada.features.api.Diagnosis;
@@ -68,6 +69,26 @@ public final class RegionCommand extends DcsCommand {
                                 : diagnosis.text()));
     }
 
+    /// Shows, confirms and runs an operation that makes this region the primary one.
+    abstract static class RoleChange extends DcsSubcommand {
+
+        @Mixin private YesOption yes = new YesOption();
+        @Mixin private DryRunOption dryRun = new DryRunOption();
+        @Mixin private NoWaitOption noWait = new NoWaitOption();
+
+        void run(DcsSettings settings, String kind, PlanResult plan, String question)
+                throws CommandException {
+            if (dryRun.shows(this, plan)) {
+                return;
+            }
+            try (var client = new OperationClient(settings, null, this::print)) {
+                var _ = client.present(plan);
+                yes.require(this, question);
+                client.run(kind, Map.of(), plan, noWait);
+            }
+        }
+    }
+
     @RevealsPassword
     @Command(
             name = "add",
@@ -118,11 +139,7 @@ public final class RegionCommand extends DcsCommand {
             },
             footerHeading = "%nExamples:%n",
             footer = {"  tamada cluster region switch"})
-    static final class SwitchRegion extends DcsSubcommand {
-
-        @Mixin private YesOption yes = new YesOption();
-        @Mixin private DryRunOption dryRun = new DryRunOption();
-        @Mixin private NoWaitOption noWait = new NoWaitOption();
+    static final class SwitchRegion extends RoleChange {
 
         @Override
         public void run(DcsOptions store) throws CommandException {
@@ -134,16 +151,12 @@ public final class RegionCommand extends DcsCommand {
                         1,
                         problem
                                 + "\nA switch needs both regions. If the other one is lost, run tamada cluster region promote.");
-            } else if (dryRun.shows(this, plan)) {
-                return;
             }
-            try (var client = new OperationClient(store.settings(), null, this::print)) {
-                var _ = client.present(plan);
-                yes.require(
-                        this,
-                        "All sessions of the other region's primary will be closed. Switch to this region?");
-                client.run(SwitchOperation.KIND, Map.of(), plan, noWait);
-            }
+            run(
+                    store.settings(),
+                    SwitchOperation.KIND,
+                    plan,
+                    "All sessions of the other region's primary will be closed. Switch to this region?");
         }
     }
 
@@ -158,11 +171,7 @@ public final class RegionCommand extends DcsCommand {
                 "  tamada cluster region promote --dry-run",
                 "  tamada cluster region promote"
             })
-    static final class PromoteRegion extends DcsSubcommand {
-
-        @Mixin private YesOption yes = new YesOption();
-        @Mixin private DryRunOption dryRun = new DryRunOption();
-        @Mixin private NoWaitOption noWait = new NoWaitOption();
+    static final class PromoteRegion extends RoleChange {
 
         @Override
         public void run(DcsOptions store) throws CommandException {
@@ -181,14 +190,11 @@ public final class RegionCommand extends DcsCommand {
                                                 .lines()
                                                 .toList());
             }
-            if (dryRun.shows(this, plan)) {
-                return;
-            }
-            try (var client = new OperationClient(store.settings(), null, this::print)) {
-                var _ = client.present(plan);
-                yes.require(this, "Promote this region, and accept that loss?");
-                client.run(PromoteOperation.KIND, Map.of(), plan, noWait);
-            }
+            run(
+                    store.settings(),
+                    PromoteOperation.KIND,
+                    plan,
+                    "Promote this region, and accept that loss?");
         }
     }
 

@@ -190,7 +190,10 @@ public final class LocalRegion {
     ///
     /// @throws ProblemException if the other region refuses the request.
     public RegionState exchange() throws UnavailableException {
-        RegionState own = state();
+        return exchange(state());
+    }
+
+    RegionState exchange(RegionState own) throws UnavailableException {
         RegionState other = send(own.link(), RegionState.PATH, own, MemberClient.QUERY_TIMEOUT);
         if (own.role() == RegionRole.STANDBY) {
             host.importSecrets(other.secrets());

@@ -12,6 +12,7 @@ import io.tamada.dcs.codec.ClusterConfigCodec;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.features.regions.shared.RegionLink;
 import io.tamada.features.regions.shared.RegionRole;
+import io.tamada.platform.settings.ClusterSettings;
 import io.tamada.postgres.config.ManagedArchiveCommand;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.ProblemException;
@@ -48,8 +49,6 @@ public record RegionConfig(ObjectNode json) {
     private static final List<String> OF_ONE_REGION =
             List.of(
                     "pause",
-                    "slots",
-                    "permanent_slots",
                     "tamada.pause_reason",
                     "tamada.pause_until",
                     "tamada.virtual_ip",
@@ -90,8 +89,8 @@ public record RegionConfig(ObjectNode json) {
     /// slot, because the other one may still need the last WAL.
     public void setLink(RegionLink link) {
         set(
-                slotSection() + "." + SLOT,
-                link.primary().equals(link.name())
+                ClusterSettings.slotKeyOf(json) + "." + SLOT,
+                link.mayAcceptWrites()
                         ? ApiJson.MAPPER.createObjectNode().put("type", "physical")
                         : MissingNode.getInstance());
         ObjectNode section = ApiJson.MAPPER.valueToTree(link);
@@ -158,12 +157,7 @@ public record RegionConfig(ObjectNode json) {
 
     void removeLink() {
         set(RegionLink.SECTION, MissingNode.getInstance());
-        set(slotSection() + "." + SLOT, MissingNode.getInstance());
-    }
-
-    /// Only one of the two names takes effect.
-    private String slotSection() {
-        return json.has("permanent_slots") && !json.has("slots") ? "permanent_slots" : "slots";
+        set(ClusterSettings.slotKeyOf(json) + "." + SLOT, MissingNode.getInstance());
     }
 
     /// Returns a configuration that has only the [#SHARED] settings.
@@ -187,6 +181,7 @@ public record RegionConfig(ObjectNode json) {
         RegionLink link = requireLink();
         var copy = new RegionConfig(json.deepCopy());
         OF_ONE_REGION.forEach(key -> copy.set(key, MissingNode.getInstance()));
+        ClusterSettings.SLOT_KEYS.forEach(it -> copy.json.remove(it.key()));
         copy.setLink(
                 link.with().name(link.other()).other(link.name()).addresses(addresses).build());
 

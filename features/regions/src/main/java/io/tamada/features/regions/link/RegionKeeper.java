@@ -53,9 +53,11 @@ public final class RegionKeeper {
         }
         String found = null;
         try {
-            keepOwnRole();
+            RegionState state = region.state();
+            own = state;
+            keepOwnRole(state);
             Monotonic sent = clock.now();
-            contact = new Contact(region.exchange(), sent);
+            contact = new Contact(region.exchange(state), sent);
             own = region.state();
         } catch (UnavailableException | ProblemException failure) {
             found = failure.getMessage();
@@ -67,9 +69,7 @@ public final class RegionKeeper {
         return INTERVAL;
     }
 
-    private void keepOwnRole() throws UnavailableException {
-        RegionState state = region.state();
-        own = state;
+    private void keepOwnRole(RegionState state) throws UnavailableException {
         LeaderServer server = state.leader();
         boolean isStreaming = server != null && server.streaming();
         if (server == null || isStreaming || state.role() != RegionRole.STANDBY) {
@@ -87,7 +87,7 @@ public final class RegionKeeper {
                         });
     }
 
-    /// Answers from memory.
+    /// Returns the result of the last pass, and sends no request.
     public RegionStatus status(ClusterConfig config) {
         RegionLink link = RegionLink.of(config);
         if (link == null) {

@@ -70,7 +70,7 @@ public final class RegionRules {
     /// Demotes a standby region from which somebody has removed `standby_cluster`.
     static void enforce(RegionConfig config) {
         RegionLink link = config.requireLink();
-        if (!link.primary().equals(link.name()) && !config.isReadOnly()) {
+        if (!link.mayAcceptWrites() && !config.isReadOnly()) {
             config.setLink(link.withSuperseded(true));
             config.detach();
         }
@@ -98,7 +98,7 @@ public final class RegionRules {
             }
         } else if (!isCurrent
                 || (role == RegionRole.PRIMARY && config.isReadOnly())
-                || !link.primary().equals(link.name())) {
+                || !link.mayAcceptWrites()) {
             throw conflict(
                     "The region %s has changed its role since the switch began."
                             .formatted(link.name()));
@@ -133,7 +133,7 @@ public final class RegionRules {
     /// which server to follow.
     static void follow(RegionConfig config) {
         RegionLink link = config.requireLink();
-        if (link.primary().equals(link.name())) {
+        if (link.mayAcceptWrites()) {
             throw conflict(
                     "This is the primary region, as far as it knows. To make %s the primary region, run tamada cluster region switch there."
                             .formatted(link.other()));

@@ -112,9 +112,14 @@ public record RegionLink(
                         .formatted(link.other());
     }
 
+    /// Whether this region has the right to accept writes in this term.
+    public boolean mayAcceptWrites() {
+        return primary.equals(name);
+    }
+
     /// @param isReadOnly whether the configuration has `standby_cluster`.
     public RegionRole role(boolean isReadOnly) {
-        if (primary.equals(name)) {
+        if (mayAcceptWrites()) {
             return isReadOnly && !handover.isEmpty()
                     ? RegionRole.STEPPING_DOWN
                     : RegionRole.PRIMARY;

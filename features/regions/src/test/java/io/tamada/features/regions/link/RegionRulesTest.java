@@ -3,10 +3,14 @@ package io.tamada.features.regions.link;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tamada.core.cluster.RemoteSource;
+import io.tamada.dcs.codec.ClusterConfigCodec;
+import io.tamada.dcs.kv.Bytes;
 import io.tamada.features.regions.change.SwitchOperation;
 import io.tamada.features.regions.shared.RegionRole;
 import io.tamada.rest.api.UnavailableException;
 import java.time.Instant;
+import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
@@ -136,5 +140,22 @@ class RegionRulesTest {
                         3L << 20, commit);
         assertThat(RegionText.possibleLoss(status, commit.plusSeconds(90)))
                 .contains("2027-01-31T14:30:00Z", "3.0 MB", "accepts writes until");
+    }
+
+    @Test
+    void theSlotIsAddedUnderTheKeyThatTakesEffect() {
+        RegionConfig config =
+                RegionConfig.parse(
+                        """
+            {"slots": {"unused": {}}, "permanent_slots": {"kept": {"type": "physical"}}}""");
+        config.setLink(east.config().requireLink());
+
+        assertThat(ClusterConfigCodec.decode(Bytes.utf8(config.json().toString()), _ -> {}))
+                .satisfies(
+                        it ->
+                                assertThat(it.slots().permanent())
+                                        .containsOnlyKeys("kept", RemoteSource.REGION_SLOT));
+        assertThat(config.forStandby(List.of(), "db1", 5432).json().toString())
+                .doesNotContain("kept");
     }
 }
