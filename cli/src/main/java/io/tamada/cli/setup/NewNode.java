@@ -47,7 +47,7 @@ record NewNode(NodeService service, ProgressList progress, Obstacles obstacles) 
             @Nullable SetupSteps steps) {}
 
     /// A server that was running on the port before.
-    private record ExistingServer(LocalServer server, RunningServer.ServerFacts facts) {}
+    record ExistingServer(LocalServer server, RunningServer.ServerFacts facts) {}
 
     PreparedNode prepare(SetupPrompts questions)
             throws CommandException, IOException, InterruptedException {
@@ -201,7 +201,10 @@ record NewNode(NodeService service, ProgressList progress, Obstacles obstacles) 
                             drafting,
                             new LoginTrial(cluster, ca, 0, obstacles),
                             questions);
-            install(draft, ca.pem(), owner, null);
+            if (owner == null && NodeFile.isRoot()) {
+                owner = WitnessMachine.createUser(progress::message);
+            }
+            install(draft, ca.pem(), owner, WitnessMachine.unusedServer(questions.options()));
             return new PreparedNode(
                     draft,
                     cluster.servers(),
@@ -260,7 +263,7 @@ record NewNode(NodeService service, ProgressList progress, Obstacles obstacles) 
         PathCheck.writable("--data-dir", plan.data());
         PathCheck.writable("--data-dir", NodeDirectory.of(plan.data()).path());
         UnixUser owner = NodeFile.ownerOf(plan.data());
-        if (owner == null && NodeFile.isRoot()) {
+        if (owner == null && NodeFile.isRoot() && !plan.options().witness) {
             throw CommandException.invalid(
                     "--data-dir",
                     "no user postgres",
@@ -329,8 +332,10 @@ record NewNode(NodeService service, ProgressList progress, Obstacles obstacles) 
             replace(existing, plan);
         }
         for (Path start :
-                DistributionServers.inTheWay(
-                        DistributionServers.USUAL, draft.settings().postgresql())) {
+                plan.options().witness
+                        ? List.<Path>of()
+                        : DistributionServers.inTheWay(
+                                DistributionServers.USUAL, draft.settings().postgresql())) {
             obstacles.warn(
                     "the systemd unit postgresql will start a second server on this"
                             + " port at boot; to prevent that, run: echo manual >"
@@ -359,9 +364,12 @@ record NewNode(NodeService service, ProgressList progress, Obstacles obstacles) 
         } else {
             server.stop();
             progress.message(
-                    ("Stopped the empty PostgreSQL server in %s, which was using the"
-                                    + " port. Its files are kept.")
-                            .formatted(server.data()));
+                    "Stopped the empty PostgreSQL server in %s, which %s. Its files are kept."
+                            .formatted(
+                                    server.data(),
+                                    plan.options().witness
+                                            ? "a witness does not need"
+                                            : "was using the port"));
         }
     }
 

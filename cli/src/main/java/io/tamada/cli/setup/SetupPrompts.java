@@ -319,13 +319,11 @@ record SetupPrompts(
     }
 
     private static Path usualData(String cluster) {
-        UnixUser postgres = NodeFile.isRoot() ? UnixUser.byName("postgres") : null;
-        return Path.of(
-                postgres == null
-                        ? System.getProperty("user.home") + "/.local/share"
-                        : postgres.home(),
-                "tamada",
-                cluster);
+        if (!NodeFile.isRoot()) {
+            return Path.of(System.getProperty("user.home"), ".local/share/tamada", cluster);
+        }
+        UnixUser postgres = UnixUser.byName("postgres");
+        return Path.of(postgres == null ? WitnessMachine.HOME : postgres.home(), "tamada", cluster);
     }
 
     private static String name(String option, String text) throws CommandException {
