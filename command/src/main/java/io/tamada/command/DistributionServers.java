@@ -1,5 +1,6 @@
 package io.tamada.command;
 
+import io.tamada.config.AgentSettings;
 import io.tamada.config.PostgresqlSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -26,6 +27,11 @@ public final class DistributionServers {
 
     public static boolean startsAtBoot(Path configuration) {
         return has(startFile(configuration), AUTO);
+    }
+
+    /// A witness uses no port of PostgreSQL, so no server is in its way.
+    public static List<Path> inTheWay(Path all, AgentSettings agent) {
+        return agent.tamada().witness() ? List.of() : inTheWay(all, agent.postgresql());
     }
 
     /// Returns the `start.conf` of each server that would use the agent's data or its port.

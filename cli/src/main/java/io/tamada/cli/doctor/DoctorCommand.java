@@ -39,6 +39,7 @@ import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -86,8 +87,7 @@ public final class DoctorCommand extends DcsCommand {
         if (read instanceof SettingsResult.Loaded(AgentSettings loaded, _)) {
             agent = loaded;
             node.certificates(loaded, Instant.now());
-            for (Path start :
-                    DistributionServers.inTheWay(DistributionServers.USUAL, loaded.postgresql())) {
+            for (Path start : DistributionServers.inTheWay(DistributionServers.USUAL, loaded)) {
                 diagnosis.warn(
                         "second server",
                         "at boot, the systemd unit postgresql starts another server with the same port or data directory",
@@ -103,6 +103,12 @@ public final class DoctorCommand extends DcsCommand {
         node.etcd(settings.etcd3(), managedEtcd);
         node.votes(votes);
         ClusterView view = view(settings, scope, diagnosis, managedEtcd);
+        if (view != null && votes == null && managedEtcd) {
+            diagnosis.warn(
+                    "votes",
+                    "not checked: etcd has not listed its members in time",
+                    "run tamada doctor again");
+        }
         if (view != null) {
             LeaderChange change = LeaderChangeReader.read(settings, scope, view);
             cluster(settings, scope, view, change, diagnosis);
@@ -225,11 +231,21 @@ public final class DoctorCommand extends DcsCommand {
     /// Checks the members that this node knows, when etcd is unavailable.
     private static void withoutEtcd(DcsOptions store, Diagnosis diagnosis)
             throws DcsOptions.CommandException {
-        List<Member> members = MembersWithoutDcs.of(store);
-        if (members == null) {
+        List<Member> known = MembersWithoutDcs.of(store);
+        if (known == null) {
             return;
         }
         MemberApi api = new MemberApi(store.settings());
+        MemberChecks checks = new MemberChecks(diagnosis);
+        AgentSettings agent = store.agent();
+        List<Member> members = new ArrayList<>();
+        for (Member member : known) {
+            if (agent != null && agent.tamada().witness() && member.name().equals(agent.name())) {
+                checks.witness(member.name().value(), query(api, member));
+            } else {
+                members.add(member);
+            }
+        }
         Map<String, MemberChecks.MemberReport> reported = new TreeMap<>();
         Map<String, JsonNode> whys = new TreeMap<>();
         for (Member member : members) {
@@ -240,7 +256,6 @@ public final class DoctorCommand extends DcsCommand {
             }
         }
         ClusterView view = MembersWithoutDcs.view(members, whys);
-        MemberChecks checks = new MemberChecks(diagnosis);
         reported.forEach((name, answer) -> checks.member(view, name, answer));
         new StartChecks(diagnosis).run(api, view.members(), reported);
         features(api, members, reported, diagnosis);

@@ -9,7 +9,6 @@ import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.LeaderTerm;
 import io.tamada.core.cluster.SyncState;
-import io.tamada.core.decision.RuleId;
 import io.tamada.core.failover.LeaderChange;
 import io.tamada.core.lease.LeaseTiming;
 import io.tamada.core.member.Member;
@@ -226,14 +225,6 @@ record MemberChecks(Diagnosis diagnosis, @Nullable LeaderChange change) {
 
     void member(ClusterView view, String name, MemberReport reported) {
         JsonNode status = reported.status();
-        // Without etcd, the members are those of the local record, which includes a local witness.
-        if (status != null
-                && status.at("/tamada/rule/code")
-                        .asText()
-                        .equals(RuleId.WITNESS_WITHOUT_ETCD.code())) {
-            witness(name, reported);
-            return;
-        }
         if (status == null) {
             diagnosis.fail(
                     name,

@@ -332,10 +332,7 @@ record NewNode(NodeService service, ProgressList progress, Obstacles obstacles) 
             replace(existing, plan);
         }
         for (Path start :
-                plan.options().witness
-                        ? List.<Path>of()
-                        : DistributionServers.inTheWay(
-                                DistributionServers.USUAL, draft.settings().postgresql())) {
+                DistributionServers.inTheWay(DistributionServers.USUAL, draft.settings())) {
             obstacles.warn(
                     "the systemd unit postgresql will start a second server on this"
                             + " port at boot; to prevent that, run: echo manual >"
