@@ -23,6 +23,9 @@ public final class InstalledFeatures implements SettingsProvider {
 
     private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(5);
 
+    /// On an overloaded machine, a provider that is still computing gets this many timeouts.
+    private static final int MAX_BUSY_PERIODS = 6;
+
     /// The service loader normally continues after a broken entry, but does not promise to.
     private static final int MAX_BROKEN_ENTRIES = 20;
 
@@ -83,19 +86,34 @@ public final class InstalledFeatures implements SettingsProvider {
                                                             + failure))
                             .start(() -> loaded.add(declaration(provider.get()))));
         }
-        long endNanos = System.nanoTime() + timeout.toNanos();
         try {
-            for (Thread thread : threads) {
-                if (!thread.join(Duration.ofNanos(endNanos - System.nanoTime()))) {
+            int periods = 1;
+            while (!join(threads, timeout)) {
+                if (periods == MAX_BUSY_PERIODS
+                        || threads.stream()
+                                .noneMatch(it -> it.getState() == Thread.State.RUNNABLE)) {
                     System.err.printf(
                             "warning: a feature was not loaded within %d s, so its settings and commands are unavailable%n",
-                            timeout.toSeconds());
+                            timeout.toSeconds() * periods);
+                    break;
                 }
+                periods++;
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
         return loaded.stream().sorted(Comparator.comparing(Declaration::name)).toList();
+    }
+
+    private static boolean join(List<Thread> threads, Duration timeout)
+            throws InterruptedException {
+        long endNanos = System.nanoTime() + timeout.toNanos();
+        for (Thread thread : threads) {
+            if (!thread.join(Duration.ofNanos(endNanos - System.nanoTime()))) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private static Declaration declaration(FeatureProvider provider) {

@@ -37,4 +37,19 @@ class InstalledFeaturesTest {
                 .containsExactly("a", "b");
         blocked.release();
     }
+
+    @Test
+    void aProviderThatIsOnlySlowIsLoaded() {
+        Duration timeout = Duration.ofMillis(500);
+        long endNanos = System.nanoTime() + timeout.multipliedBy(2).toNanos();
+        Supplier<FeatureProvider> slow =
+                () -> {
+                    while (System.nanoTime() - endNanos < 0) {
+                        Thread.onSpinWait();
+                    }
+                    return new EmptyProvider("slow");
+                };
+
+        assertThat(InstalledFeatures.load(List.of(slow), timeout)).hasSize(1);
+    }
 }
