@@ -16,6 +16,7 @@ import io.tamada.features.databases.connection.ClientRoutes;
 import io.tamada.features.databases.connection.ClientTls;
 import io.tamada.features.databases.connection.ConnectionStrings;
 import io.tamada.features.databases.connection.KnownAddresses;
+import io.tamada.features.regions.shared.RegionLink;
 import io.tamada.node.NodeVolume;
 import io.tamada.platform.os.FileFailure;
 import io.tamada.postgres.sql.SqlFailure;
@@ -111,9 +112,11 @@ final class LeaderService {
     /// Returns null if no member has published its address yet.
     @Nullable ClientRoutes routes() {
         List<KnownAddresses.NodeAddresses> known = nodes.all();
-        return known.isEmpty()
-                ? null
-                : ClientRoutes.of(
+        if (known.isEmpty()) {
+            return null;
+        }
+        ClientRoutes routes =
+                ClientRoutes.of(
                                 site.settings(),
                                 site.config().pooling().enabled(),
                                 known,
@@ -122,6 +125,7 @@ final class LeaderService {
                                         .map(member -> member.name().value())
                                         .collect(Collectors.toSet()))
                         .at(sharedAddress());
+        return RegionLink.of(site.config()) == null ? routes : routes.amongRegions();
     }
 
     SharedAddress.@Nullable AddressRoute sharedAddress() {
@@ -185,6 +189,12 @@ final class LeaderService {
                                     warnings.add(
                                             "Unless %s is the name of every node, add it to tamada.tls_names, because clients check that it is in the server's certificate."
                                                     .formatted(host)));
+        }
+        RegionLink link = RegionLink.of(site.config());
+        if (link != null) {
+            warnings.add(
+                    "The URLs name only the region %s. To follow a switch of regions, add the hosts of %s, or move a DNS name."
+                            .formatted(link.name(), link.other()));
         }
         return warnings;
     }

@@ -82,6 +82,14 @@ public record ClientRoutes(ClientRoute write, ClientRoute read, ClientRoute dire
                 unpooled);
     }
 
+    /// Returns the routes of a cluster that has another region. The poolers of a standby region
+    /// accept clients too, so a driver must check that the server accepts writes.
+    public ClientRoutes amongRegions() {
+        var checked =
+                new ClientRoute(write.hosts(), HostChoice.PRIMARY, write.single(), write.kind());
+        return new ClientRoutes(checked, read, direct.equals(write) ? checked : direct);
+    }
+
     private static ClientRoute single(String host, int port, RouteKind kind) {
         var address = new HostPort(host, port);
         return new ClientRoute(List.of(address), HostChoice.ANY, address, kind);

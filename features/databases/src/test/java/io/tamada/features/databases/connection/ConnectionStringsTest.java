@@ -120,6 +120,27 @@ class ConnectionStringsTest {
     }
 
     @Test
+    void withAnotherRegionAPooledWriterChecksThatTheServerAcceptsWrites() {
+        var node = new NodeAddresses("db1", new HostPort("db1", 5432), new HostPort("db1", 6432));
+        ClientRoutes routes = ClientRoutes.of(NO_PROXY, true, List.of(node), "db1", Set.of("db1"));
+
+        ConnectionDocument document =
+                new ConnectionStrings(routes.amongRegions(), OWN_CA)
+                        .document(
+                                "shop",
+                                "DATABASE",
+                                new PlainLogin("w", "pw"),
+                                new PlainLogin("r", "pr"),
+                                /* tcpTimeouts= */ false);
+
+        assertThat(document.variables().get("DATABASE_URL"))
+                .contains("db1:6432/shop?target_session_attrs=read-write");
+        assertThat(document.jdbcUrls().get("DATABASE_URL")).contains("targetServerType=primary");
+        assertThat(document.variables().get("DATABASE_READ_ONLY_URL"))
+                .doesNotContain("target_session_attrs");
+    }
+
+    @Test
     void theDirectUrlBypassesThePoolersAndYieldsToAnAttachmentOfItsName() {
         assertThat(document(NO_PROXY, true, OWN_CA).variables().get("DATABASE_DIRECT_URL"))
                 .startsWith(
