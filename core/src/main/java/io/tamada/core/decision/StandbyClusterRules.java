@@ -96,14 +96,14 @@ final class StandbyClusterRules {
         return there != null && there.answers();
     }
 
-    /// Checks a stopped server for divergence, because a former primary may have WAL that the
-    /// remote cluster never had. Returns null if the server may start.
+    /// Checks a stopped server for divergence, because a former primary and its standbys may have
+    /// WAL that the remote cluster never had. Returns null if the server may start.
     private static @Nullable Decision beforeStart(
             Observation seen, DataDirectory.Ready data, RemoteSource remote) {
         Upstream upstream = Upstream.of(remote);
         boolean wasLeader = data.wasPrimaryHere() && data.knownHere();
         RecoveryProgress.RemotePrimary there = seen.postgres().recoveryProgress().remote();
-        if (upstream == null || (there == null && !wasLeader)) {
+        if (upstream == null) {
             return null;
         }
         if (there == null) {

@@ -151,6 +151,25 @@ class StandbyClusterRulesTest {
         assertThat(commands(forked)).as("nothing may mix the two").isEmpty();
     }
 
+    /// The response of the remote cluster is forgotten while the server stops for a rewind.
+    @Test
+    void aStoppedStandbyStartsOnlyAfterTheRemoteClusterWasQueried() {
+        Scene scene =
+                Scene.leading()
+                        .config(config().standbyCluster().usePgRewind())
+                        .directory(standbyData(1, 5000))
+                        .process(down());
+        assertThat(commands(scene.decide())).isEmpty();
+        assertThat(commands(scene.recoveryProgress(beside(4000)).decide()))
+                .containsExactly(new PostgresCommand.Rewind(BootstrapRules.REMOTE, REMOTE));
+        assertThat(
+                        commands(
+                                scene.recoveryProgress(
+                                                beside(RecoveryProgress.RemotePrimary.UNREACHABLE))
+                                        .decide()))
+                .containsExactly(new PostgresCommand.StartAsStandby(REMOTE));
+    }
+
     @Test
     void aRewindThatWasInterruptedGoesOnThoughNobodyLeadsTheSite() {
         Scene scene =
@@ -222,7 +241,7 @@ class StandbyClusterRulesTest {
 
         scene.directory(standbyData(1, 5000));
         assertThat(scene.decide().plan()).contains(new Action.AcquireLease());
-        scene.lease(new LeaderLease.Held(in(25))).recoveryProgress(RejoinRulesTest.gone());
+        scene.lease(new LeaderLease.Held(in(25))).recoveryProgress(beside(6000));
         assertThat(commands(scene.decide()))
                 .containsExactly(new PostgresCommand.StartAsStandby(REMOTE));
         scene.process(answering(standbyStatus(1, 5000)));

@@ -89,7 +89,11 @@ public final class InstanceProcesses {
         Path executable = PROC.resolve(Long.toString(pid)).resolve("exe");
         try {
             Path program = Files.readSymbolicLink(executable);
-            return isStarting(pid) || belongs(pid) || !isAlive(pid)
+            // A process that is exiting loses its executable first, so the link is read again.
+            return isStarting(pid)
+                            || belongs(pid)
+                            || !isAlive(pid)
+                            || !program.equals(Files.readSymbolicLink(executable))
                     ? null
                     : "the server's processes cannot be recognized: the server runs as "
                             + program
