@@ -55,7 +55,11 @@ class MixedSitesTest {
         inB.editConfig(text -> "site: b\n" + text);
         cluster.startEtcd();
         inA.start();
-        cluster.awaitOnePrimaryAndStreaming(1, TestCluster.BOOTSTRAP);
+        Await.until(
+                "the first leader",
+                TestCluster.BOOTSTRAP,
+                () -> inA.rest("/patroni").body().contains("\"primary\""),
+                () -> inA.agentTail(5));
         other.nowRuns(earlier);
         other.start();
         inB.start();

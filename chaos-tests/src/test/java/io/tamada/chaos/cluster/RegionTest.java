@@ -308,6 +308,17 @@ class RegionTest {
         assertPrimaryIn(4);
         assertThat(query(1, TABLES)).contains("lost");
 
+        // A leader that was only a standby must be rewound too.
+        int standby =
+                EAST.stream()
+                        .filter(
+                                it ->
+                                        !lab.responds(it, "standby-leader")
+                                                && query(it, TABLES).contains("lost"))
+                        .findFirst()
+                        .orElseThrow();
+        lab.tamada(1, "switchover --yes --candidate n" + standby);
+
         lab.tamada(1, "cluster region follow --yes");
         assertThat(query(1, TABLES)).as("when the command has succeeded").doesNotContain("lost");
         List<String> rows = application.rows().toList();

@@ -124,10 +124,13 @@ record CandidateCheck(PeerProbe peers, FailoverRequest request, ClusterView view
                                     candidate));
         }
         return CommandResponse.plain(
-                "In synchronous mode the candidate must be a synchronous standby (currently: %s). To make %s one, give it the highest sync_priority tag in its configuration file and run tamada config reload."
+                "In synchronous mode the candidate must be a synchronous standby (currently: %s). To make %s one, give it the highest sync_priority tag in its configuration file and run tamada config reload.%s"
                         .formatted(
                                 eligible.isEmpty() ? "none" : String.join(", ", eligible),
-                                candidate));
+                                candidate,
+                                config().sites().preferred().isEmpty()
+                                        ? ""
+                                        : " The order of tamada.sites.preferred overrides that tag."));
     }
 
     /// One line for each member; null if one of them can take over.

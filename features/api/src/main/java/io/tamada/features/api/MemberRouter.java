@@ -62,13 +62,17 @@ public final class MemberRouter {
             Member leader = view.leaderMember();
             return leader == null || leader.name().equals(self) ? null : leader;
         }
-        Member member = view.member(name);
+        Member member =
+                view.agents().stream()
+                        .filter(it -> it.name().value().equals(name))
+                        .findFirst()
+                        .orElse(null);
         if (member == null) {
             throw new ProblemException(
                     404,
                     "member_not_found",
                     "member: found '%.60s', expected one of %s"
-                            .formatted(name, view.members().stream().map(Member::name).toList()));
+                            .formatted(name, view.agents().stream().map(Member::name).toList()));
         }
         return member;
     }

@@ -49,7 +49,7 @@ public final class HealthProvider implements FeatureProvider {
     @Override
     public void checkCluster(DoctorContext cluster, Diagnosis diagnosis) {
         ApiClient client = new ApiClient(cluster.members());
-        cluster.view().members().parallelStream()
+        cluster.view().agents().parallelStream()
                 .filter(Member::isTamada)
                 .flatMap(member -> findings(client, member).stream())
                 .forEachOrdered(diagnosis::add);

@@ -127,7 +127,7 @@ final class SiteFailureRules {
             writes = "writes stop (%s)".formatted(stop.reason());
         } else {
             writes += leader != null && survives(leader, site) ? "" : " after a failover";
-            writes += voters.isEmpty() ? " (if the external etcd keeps its majority)" : "";
+            writes += voters.isEmpty() ? " (if etcd keeps its majority)" : "";
         }
         String commits =
                 loss == null

@@ -24,7 +24,8 @@ public final class RegionKeeper {
     /// A failover or a switch interrupts streaming for a shorter time.
     private static final Duration FALLBACK_DELAY = Duration.ofSeconds(10);
 
-    private record Contact(RegionState other, Monotonic at) {}
+    /// @param server the latest description of the other region's leader, which may be older.
+    private record Contact(RegionState other, Monotonic at, @Nullable LeaderServer server) {}
 
     private final LocalRegion region;
     private final TimeSource clock;
@@ -57,7 +58,15 @@ public final class RegionKeeper {
             own = state;
             keepOwnRole(state);
             Monotonic sent = clock.now();
-            contact = new Contact(region.exchange(state), sent);
+            RegionState other = region.exchange(state);
+            Contact last = contact;
+            contact =
+                    new Contact(
+                            other,
+                            sent,
+                            other.leader() == null && last != null
+                                    ? last.server()
+                                    : other.leader());
             own = region.state();
         } catch (UnavailableException | ProblemException failure) {
             found = failure.getMessage();
@@ -98,7 +107,7 @@ public final class RegionKeeper {
         Contact last = contact;
         String failure = problem;
         LeaderServer here = state == null ? null : state.leader();
-        LeaderServer there = last == null ? null : last.other().leader();
+        LeaderServer there = last == null ? null : last.server();
         LeaderServer primary = role == RegionRole.PRIMARY ? here : there;
         LeaderServer standby = role == RegionRole.PRIMARY ? there : here;
         return new RegionStatus(
@@ -111,6 +120,8 @@ public final class RegionKeeper {
                 last == null ? null : last.at().until(clock.now()).toSeconds(),
                 // A server that has diverged also counts as streaming while it tries to connect.
                 failure == null
+                        && last != null
+                        && last.other().leader() != null
                         && primary != null
                         && standby != null
                         && standby.streaming()

@@ -54,7 +54,7 @@ public final class RegionText {
         lines.add(
                 age == null || lag == null
                         ? "It is not known how far %s was ahead.".formatted(status.other())
-                        : "When %s last responded, %s ago, it had written %s of WAL that this region still lacks."
+                        : "When %s last responded, %s ago, it had written at least %s of WAL that this region still lacks."
                                 .formatted(
                                         status.other(),
                                         ReadableUnits.duration(Duration.ofSeconds(age)),
