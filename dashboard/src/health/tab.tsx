@@ -113,7 +113,9 @@ function Sites() {
 
 export function HealthTab() {
   const { members, witnesses = [], leader } = useConsole().cluster;
-  const names = [...members, ...witnesses].map(({ name }) => name).sort((one, other) => Number(other === leader) - Number(one === leader));
+  const names = [...members, ...witnesses]
+    .map(({ name }) => name)
+    .sort((one, other) => Number(other === leader) - Number(one === leader));
   return (
     <Page title="Health">
       {[...members, ...witnesses].some(({ site }) => site) && <Sites />}

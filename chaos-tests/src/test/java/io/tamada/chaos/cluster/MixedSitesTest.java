@@ -46,7 +46,6 @@ class MixedSitesTest {
                         ClusterPlan.threeNodes()
                                 .withTimes(20, 1, 3)
                                 .withDcs("synchronous_mode", mode)
-                                .withDcs("synchronous_mode_strict", "true")
                                 .withDcs("tamada", "{sites: {preferred: [a]}}"));
         TestNode inA = cluster.nodes().get(0);
         TestNode inB = cluster.nodes().get(1);
