@@ -41,6 +41,15 @@ final class SiteSimulationTest {
         assertThat(sweep.total().commitsInTwoSites).isGreaterThan(100 * SEEDS);
     }
 
+    /// In seed 226, an empty member is alone after the `initialize` key has been deleted.
+    @ParameterizedTest
+    @ValueSource(longs = {226})
+    @Tag("slow")
+    void aSeedThatFailedOncePasses(long seed) {
+        Simulation.Result result = Simulation.run(seed, Simulation.Manner.USUAL.withSites());
+        assertThat(result.violation()).as(() -> SimMain.describe(result)).isNull();
+    }
+
     /// The standbys have the same position after a switchover, so the sites decide.
     @Test
     @Tag("slow")

@@ -4,6 +4,7 @@ import io.tamada.core.cluster.ClusterRecord;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.Initialization;
 import io.tamada.core.cluster.RemoteSource;
+import io.tamada.core.cluster.SyncState;
 import io.tamada.core.cluster.SystemIdentifier;
 import io.tamada.core.failover.PeerReport;
 import io.tamada.core.lease.LeaderLease;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The rules for a member that has no usable data. The member bootstraps the cluster if no other
@@ -132,6 +134,21 @@ final class BootstrapRules {
         return silent;
     }
 
+    /// Returns the members of the `sync` key that have not published that they have no data. That
+    /// key outlasts the deletion of `initialize`, and a new cluster would replace their commits.
+    private static List<String> mayHaveCommits(Observation seen, ClusterView view) {
+        SyncState sync = view.sync();
+        if (sync == null || sync.leader() == null) {
+            return List.of();
+        }
+        List<String> empty =
+                new ArrayList<>(view.memberNames(it -> it.role() == MemberRole.UNINITIALIZED));
+        empty.add(seen.self().name().value());
+        return Stream.concat(Stream.of(sync.leader()), sync.standbys().stream())
+                .filter(name -> empty.stream().noneMatch(name::equalsIgnoreCase))
+                .toList();
+    }
+
     private static Decision notInitialized(
             Observation seen, ClusterView view, DataDirectory directory) {
         Member withData = runningWithData(seen, view);
@@ -165,6 +182,14 @@ final class BootstrapRules {
                     RuleId.BOOTSTRAP_AWAITED,
                     "another member must create the cluster, because this member has no"
                             + " bootstrap section or was set up to join");
+        }
+        List<String> holders = mayHaveCommits(seen, view);
+        if (!holders.isEmpty()) {
+            return waiting(
+                    seen,
+                    RuleId.BOOTSTRAP_AWAITED,
+                    "the etcd key 'sync' remains from a cluster whose commits may be on %s; start those members, or to create a new cluster anyway, run tamada cluster remove"
+                            .formatted(String.join(", ", holders)));
         }
         if (directory instanceof DataDirectory.Interrupted(String operation)
                 && (seen.config().remote() == null || operation.equals("rewind"))) {

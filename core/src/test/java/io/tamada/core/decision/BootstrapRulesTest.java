@@ -8,6 +8,7 @@ import static io.tamada.core.Facts.control;
 import static io.tamada.core.Facts.down;
 import static io.tamada.core.Facts.failed;
 import static io.tamada.core.Facts.justFailed;
+import static io.tamada.core.Facts.member;
 import static io.tamada.core.Facts.replica;
 import static io.tamada.core.Facts.tags;
 import static io.tamada.core.decision.Plan.commands;
@@ -15,12 +16,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.Scene;
 import io.tamada.core.cluster.Initialization;
+import io.tamada.core.cluster.SyncState;
 import io.tamada.core.lease.LeaderLease;
+import io.tamada.core.member.MemberRole;
+import io.tamada.core.member.MemberState;
 import io.tamada.core.member.MemberTags;
 import io.tamada.core.postgres.ControlState;
 import io.tamada.core.postgres.DataDirectory;
 import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.ServerTask.TaskKind;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -59,6 +64,16 @@ class BootstrapRulesTest {
     void nobodyClaimsWhileAMemberWithDataIsThere() {
         assertThat(Scene.empty().members(replica(B)).decide().rule())
                 .isEqualTo(RuleId.CLONE_AWAITS_LEADER);
+    }
+
+    @Test
+    void nobodyClaimsWhileAnAbsentMemberMayHaveSynchronousCommits() {
+        Scene scene = Scene.empty().sync(new SyncState(B.value(), List.of(), 0));
+        assertThat(scene.decide().rule()).isEqualTo(RuleId.BOOTSTRAP_AWAITED);
+        assertThat(scene.decide().because()).contains("tamada cluster remove");
+
+        scene.members(member(B, MemberState.STOPPED, MemberRole.UNINITIALIZED, 1));
+        assertThat(scene.decide().plan()).contains(new Action.ClaimInitialization());
     }
 
     /// Otherwise claiming and giving back would chase each other, and initdb never run again.
