@@ -1,7 +1,9 @@
 package io.tamada.features.pooler;
 
 import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
+import io.tamada.core.member.MemberRole;
 import io.tamada.core.port.TimeSource;
 import io.tamada.core.time.Monotonic;
 import io.tamada.postgres.pooler.ClientRules;
@@ -76,6 +78,7 @@ final class Pool {
     private Monotonic expiry;
     private boolean planned;
     private boolean dropDue;
+    private boolean hadWriters;
 
     /// Whether the port refuses connections. A driver then tries the next host, which it does not
     /// after an error from PgBouncer.
@@ -160,6 +163,12 @@ final class Pool {
         if (access == PoolerAccess.READ_WRITE && replacement == null) {
             watches.prepareForTakeover(view);
         }
+        if (isDemoted(view)) {
+            LOG.info("the cluster has become a standby cluster; disconnecting the writers");
+            written = null;
+            closePort();
+            return;
+        }
         // Checked first, so that the pause does not end before the server's rules are applied.
         boolean available = problem() == null;
         isClosed = mustClose(available, ttl);
@@ -177,6 +186,16 @@ final class Pool {
             bouncer.dropFormerServer();
             dropDue = false;
         }
+    }
+
+    /// Returns true once after the primary has become a standby leader. Its clients would keep
+    /// their connections and get errors, instead of finding the cluster that accepts writes now.
+    private boolean isDemoted(ClusterView view) {
+        Member leader = view.leaderMember();
+        boolean isStandby = leader != null && leader.role() == MemberRole.STANDBY_LEADER;
+        boolean isDemoted = hadWriters && isStandby && replacement == null;
+        hadWriters = !isStandby && (hadWriters || (target != null && target.primary()));
+        return isDemoted;
     }
 
     private boolean mustClose(boolean available, Duration ttl) {

@@ -9,6 +9,7 @@ import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.cluster.TakeoverState;
 import io.tamada.core.member.MemberName;
+import io.tamada.core.member.MemberRole;
 import io.tamada.core.postgres.Upstream;
 import io.tamada.postgres.pooler.ReplacementWatch;
 import io.tamada.postgres.pooler.TargetWatch;
@@ -85,6 +86,26 @@ class PoolTest {
         assertThat(follow(cluster("b"))).containsExactly("abort", "pause", "configure b");
         servers.getLast().problem = null;
         assertThat(follow(cluster("b"))).containsExactly("resume", "drop");
+    }
+
+    @Test
+    void writersAreDisconnectedOnceWhenTheClusterBecomesAStandbyCluster() throws IOException {
+        ClusterView primary = cluster("a", "b");
+        ClusterView demoted =
+                primary.withMembers(
+                        primary.members().stream()
+                                .map(
+                                        it ->
+                                                it.equals(primary.leaderMember())
+                                                        ? it.withRole(MemberRole.STANDBY_LEADER)
+                                                        : it)
+                                .toList());
+        serve(primary);
+
+        assertThat(follow(demoted)).containsExactly("close");
+        serve(demoted);
+        assertThat(follow(demoted)).isEmpty();
+        assertThat(status().state()).isEqualTo(PoolStatus.PoolState.SERVING);
     }
 
     private static ClusterView proposed(String... synchronous) {
