@@ -75,7 +75,7 @@ class RegionTest {
         lab = new MachineLab(5);
         Path repository = Files.createDirectory(lab.place().resolve("backup"));
         Launched.giveToPostgres(repository);
-        lab.setUp(1, "");
+        lab.setUp(1, "--pooling");
         lab.setUp(2, "--join 192.0.2.11");
         lab.setUp(3, "--join 192.0.2.11");
         lab.tamada(1, "config edit --yes -s tamada.backup.proof_interval=0");

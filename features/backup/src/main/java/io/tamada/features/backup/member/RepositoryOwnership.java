@@ -158,7 +158,7 @@ public final class RepositoryOwnership {
                                                 .connectAddress()),
                         Instant.now().truncatedTo(ChronoUnit.SECONDS).toString(),
                         link == null ? "" : link.identityOf(link.name()),
-                        link == null || !link.primary().equals(link.name()) ? 0 : link.term());
+                        link == null || !link.mayAcceptWrites() ? 0 : link.term());
         new StanzaFiles(pgBackRest.guardedBy(null)).write(OwnerRecord.FILE, record);
     }
 

@@ -123,7 +123,7 @@ public final class OwnerRules {
     public static boolean passesTo(@Nullable RegionLink link, @Nullable OwnerRecord record) {
         return link != null
                 && record != null
-                && link.primary().equals(link.name())
+                && link.mayAcceptWrites()
                 && record.region().equals(link.identityOf(link.other()))
                 && record.regionTerm() < link.term();
     }
@@ -134,7 +134,7 @@ public final class OwnerRules {
     public static boolean precedesLink(
             @Nullable RegionLink link, OwnerRecord record, OwnerTokens tokens) {
         return link != null
-                && link.primary().equals(link.name())
+                && link.mayAcceptWrites()
                 && link.term() > 1
                 && !record.region().startsWith(link.identityOf(""))
                 && tokens.at(record.location()).isEmpty();

@@ -5,6 +5,7 @@ import io.tamada.command.ApiResult;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.MemberApi;
+import io.tamada.command.WatchOptions;
 import io.tamada.config.DcsSettings;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;
@@ -25,6 +26,24 @@ record RegionClient(DcsSettings settings) {
 
     RegionStatus status() throws CommandException {
         return send("GET", RegionStatus.PATH, null, RegionStatus.class);
+    }
+
+    /// Returns the status, in which the other region is writable only if it has said so since this
+    /// call began. It may have failed just after its last response.
+    RegionStatus confirmedStatus() throws CommandException {
+        long startNanos = System.nanoTime();
+        while (true) {
+            Duration waited = Duration.ofNanos(System.nanoTime() - startNanos);
+            RegionStatus status = status();
+            Long age = status.contactAgeSeconds();
+            if (!status.otherWritable()
+                    || age == null
+                    || age < waited.toSeconds()
+                    || waited.compareTo(REQUEST_TIMEOUT) > 0
+                    || !WatchOptions.slept(1)) {
+                return status;
+            }
+        }
     }
 
     /// Returns the status of a cluster that must have another region.

@@ -178,7 +178,7 @@ public final class RegionCommand extends DcsCommand {
             var region = new RegionClient(store.settings());
             PlanResult plan = PromoteOperation.plan(region.view());
             if (plan instanceof PlanResult.Planned(var steps, var locks, _)) {
-                RegionStatus status = region.status();
+                RegionStatus status = region.confirmedStatus();
                 plan =
                         status.otherWritable()
                                 ? new PlanResult.NotPossible(
@@ -274,8 +274,12 @@ public final class RegionCommand extends DcsCommand {
                             .formatted(status.other()));
             var _ = region.send("DELETE", RegionStatus.PATH, null, RegionStatus.class);
             printLine(
-                    "The cluster is no longer linked with the region %s. The machines of that region keep the data and the cluster secret until you remove them."
-                            .formatted(status.other()));
+                    "The cluster is no longer linked with the region %s. %s"
+                            .formatted(
+                                    status.other(),
+                                    status.knownRole() == RegionRole.PRIMARY
+                                            ? "The machines of that region keep the data and the cluster secret until you remove them."
+                                            : "It stays read-only until you run tamada cluster promote. Also run tamada cluster region remove in that region, so that it keeps no WAL."));
         }
     }
 }

@@ -78,7 +78,7 @@ public record RegionStatus(
             diagnosis.warn(
                     about,
                     text + ", but the standby region is not streaming",
-                    "run tamada cluster region and tamada why in both regions");
+                    "run tamada why in both regions");
         } else {
             diagnosis.ok(
                     about,
