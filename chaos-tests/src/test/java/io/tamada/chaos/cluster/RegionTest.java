@@ -221,13 +221,13 @@ class RegionTest {
     /// East becomes an independent cluster, which must not write to the repository of west.
     private void removeEast() {
         lab.tamada(4, "cluster region remove --yes");
+        application.setRunning(false);
+        lab.tamada(1, "cluster region remove --yes");
         lab.await(
                 "the slot to be dropped",
                 () ->
                         !query(lab.primary(), "TABLE pg_replication_slots")
                                 .contains("tamada_region"));
-        application.setRunning(false);
-        lab.tamada(1, "cluster region remove --yes");
         assertPrimaryIn(4);
         lab.tamada(1, "cluster promote --force");
         lab.await(
