@@ -28,15 +28,12 @@ final class SimSites {
     private static final List<String> LAYOUTS =
             List.of("abcab", "abcba", "aabbc", "abbca", "aaabc", "abaab", "ab-ab");
 
-    /// The first write of the `status` key may be based on a reading from before the `sync` key.
-    private static final int STATUS_WRITES = 2;
-
     private final SimWorld world;
     private final String layout;
     private final String preferred;
 
-    /// Counts from the moment at which the `sync` key first names two sites; negative before that.
-    private int statusWrites = -1;
+    /// The promise begins when the `sync` key first names two sites.
+    private boolean hasNamedTwoSites;
 
     SimSites(SimWorld world) {
         this.world = world;
@@ -73,22 +70,20 @@ final class SimSites {
 
     private void note(SimEtcd.Change change) {
         Bytes value = change.after();
-        if (statusWrites >= 0) {
-            statusWrites += change.key().text().endsWith("/status") ? 1 : 0;
-        } else if (value != null && change.key().equals(SimLedger.SYNC)) {
+        if (value != null && change.key().equals(SimLedger.SYNC)) {
             long named =
                     world.nodes().stream()
                             .filter(it -> value.text().contains(it.name()))
                             .map(this::of)
                             .distinct()
                             .count();
-            statusWrites = named > 1 ? 0 : -1;
+            hasNamedTwoSites |= named > 1;
         }
     }
 
     private boolean isPromised() {
         Options.Cluster cluster = world.options().cluster();
-        return statusWrites >= STATUS_WRITES
+        return hasNamedTwoSites
                 && cluster.strict()
                 && cluster.tagging() == Tagging.NONE
                 && cluster.synchronousMode() != SynchronousMode.OFF

@@ -41,9 +41,10 @@ final class SiteSimulationTest {
         assertThat(sweep.total().commitsInTwoSites).isGreaterThan(100 * SEEDS);
     }
 
-    /// In seed 226, an empty member is alone after the `initialize` key has been deleted.
+    /// In seed 226, an empty member is alone after the `initialize` key has been deleted. In seed
+    /// 1273, the leader and its first standby in another site fail just after the `sync` key.
     @ParameterizedTest
-    @ValueSource(longs = {226})
+    @ValueSource(longs = {226, 1273})
     @Tag("slow")
     void aSeedThatFailedOncePasses(long seed) {
         Simulation.Result result = Simulation.run(seed, Simulation.Manner.USUAL.withSites());

@@ -19,11 +19,13 @@ import io.tamada.core.quorum.SyncStep;
 import io.tamada.core.quorum.SyncTarget;
 import io.tamada.core.quorum.SyncTransition;
 import io.tamada.core.site.SyncSites;
+import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -99,7 +101,8 @@ final class SynchronousRules {
                 sites.hasOtherSite()
                         && target.standbys().stream()
                                 .noneMatch(name -> isElsewhere(name, view, sites));
-        return explained(nextStep(seen, status, step, target, server, shut), status, lacksSite);
+        return explained(
+                nextStep(seen, view, status, step, target, server, shut), status, lacksSite);
     }
 
     static SyncSites sites(Observation seen, ClusterView view) {
@@ -191,8 +194,22 @@ final class SynchronousRules {
                 : new SyncPlan(RuleId.SYNC_ENDS, "", List.of(), store, Plans.loopWait(seen));
     }
 
+    /// Records the site of a standby before the `sync` key names it. If both members failed in
+    /// between, the next leader would not know that commits have to reach that site.
+    private static List<Action> publish(
+            Observation seen, ClusterView view, ServerStatus status, SyncState state) {
+        ClusterView next = view.withSync(state);
+        Action sync = new Action.WriteSync(state);
+        if (sites(seen, next).recorded().equals(view.status().sites())) {
+            return List.of(sync);
+        }
+        Lsn written = Objects.requireNonNullElse(status.written(), view.status().optime());
+        return List.of(new Action.WriteStatus(SlotRules.status(seen, next, status, written)), sync);
+    }
+
     private static @Nullable SyncPlan nextStep(
             Observation seen,
+            ClusterView view,
             ServerStatus status,
             SyncStep step,
             SyncTarget target,
@@ -205,7 +222,7 @@ final class SynchronousRules {
                             RuleId.SYNC_PUBLISHES,
                             describe(state),
                             server,
-                            List.of(new Action.WriteSync(state)),
+                            publish(seen, view, status, state),
                             Plans.NO_DELAY);
             case SyncStep.SetNames(StandbyNames names) ->
                     new SyncPlan(
