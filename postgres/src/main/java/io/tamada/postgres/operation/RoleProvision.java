@@ -77,7 +77,13 @@ public final class RoleProvision {
                 execute(connection, statement);
             }
             operation.progress("creating roles");
+            DatabaseRole replication = settings.roles().replication();
             if (bootstrap) {
+                // A client that can log in with the new password of the superuser expects that of
+                // a copied replication role to work too, even while the hook runs.
+                if (exists(connection, replication.name())) {
+                    createRole(connection, replication, "REPLICATION", ExistingRole.ALTERED);
+                }
                 createRole(connection, superuser, "SUPERUSER", ExistingRole.ALTERED);
                 String failure = runHook(operation, connection.getCatalog());
                 if (failure != null) {
@@ -87,7 +93,6 @@ public final class RoleProvision {
                 }
             }
             ExistingRole existing = bootstrap ? ExistingRole.ALTERED : ExistingRole.LEFT;
-            DatabaseRole replication = settings.roles().replication();
             createRole(connection, replication, "REPLICATION", existing);
             DatabaseRole rewind = settings.roles().rewind();
             if (rewind != null && !rewind.name().equals(superuser.name())) {
