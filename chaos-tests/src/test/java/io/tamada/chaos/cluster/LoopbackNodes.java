@@ -111,6 +111,11 @@ public final class LoopbackNodes implements AutoCloseable {
         Processes.killInstance(volume(node).resolve("data"));
     }
 
+    void loseVolume(int node) throws IOException {
+        kill(node);
+        DurableFiles.deleteTree(volume(node));
+    }
+
     void killProxy() {
         Processes.withArgument(volume(1).resolve("haproxy.cfg").toString())
                 .forEach(TestSignal.KILL::to);
@@ -118,6 +123,10 @@ public final class LoopbackNodes implements AutoCloseable {
 
     public boolean isPrimary(int node) {
         return Rest.query("127.0.0." + node, api, "/primary").status() == 200;
+    }
+
+    boolean isStandby(int node) {
+        return Rest.query("127.0.0." + node, api, "/replica").status() == 200;
     }
 
     public Connection connect(int node) throws SQLException {

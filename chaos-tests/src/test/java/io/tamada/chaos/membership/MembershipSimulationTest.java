@@ -50,8 +50,9 @@ class MembershipSimulationTest {
         assertThat(results.stream().mapToLong(Result::faults).sum()).isGreaterThan(1000);
     }
 
+    /// In seed 628, the founder loses its disk while the seed lists name no other node.
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 628})
     void noSiteKeepsAMajorityOfTheVotes(long seed) {
         Result result =
                 MembershipSimulation.run(

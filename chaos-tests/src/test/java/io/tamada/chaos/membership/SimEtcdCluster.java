@@ -135,6 +135,17 @@ final class SimEtcdCluster {
                                 || b.peerUrl.equals(b.node.peerUrl()));
     }
 
+    /// Returns the hosts of the running members that try to reach a member at this node's address.
+    List<String> hostsConnectingTo(SimNode node) {
+        if (members.values().stream().noneMatch(it -> it.peerUrl.equals(node.peerUrl()))) {
+            return List.of();
+        }
+        return members.values().stream()
+                .filter(it -> runs(it) && world.areLinked(it.node, node))
+                .map(it -> it.node.host())
+                .toList();
+    }
+
     private int voters() {
         int count = 0;
         for (Voter member : members.values()) {

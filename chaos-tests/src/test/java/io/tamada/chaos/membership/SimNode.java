@@ -33,6 +33,8 @@ import io.tamada.core.time.Monotonic;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -365,6 +367,9 @@ final class SimNode {
     }
 
     private final class Etcd implements LocalEtcd {
+        private final Set<String> clients = new TreeSet<>();
+        private boolean listens;
+
         @Override
         public Observed observe() {
             boolean removed = data != null && world.etcd.memberOf(SimNode.this) == null;
@@ -375,6 +380,16 @@ final class SimNode {
                     data == null ? DataState.EMPTY : DataState.DATA,
                     etcdRuns || etcdStarts,
                     removed ? "the member has been permanently removed" : null);
+        }
+
+        @Override
+        public List<String> peerClients(NodeAddress self) {
+            // A connection arrives only after the port has been opened.
+            if (listens) {
+                clients.addAll(world.etcd.hostsConnectingTo(SimNode.this));
+            }
+            listens = true;
+            return List.copyOf(clients);
         }
 
         @Override
@@ -412,6 +427,7 @@ final class SimNode {
 
         @Override
         public void stop() {
+            listens = false;
             stopEtcd();
         }
 

@@ -41,6 +41,7 @@ final class KnownNodes {
     private final HandshakePeers handshakePeers;
 
     private List<DiscoveryResult> answers = List.of();
+    private List<String> unlistedHosts = List.of();
     private final TreeMap<NodeId, Handshake> met = new TreeMap<>();
 
     /// The node that last responded at each endpoint that is still being probed. A node may have
@@ -63,6 +64,11 @@ final class KnownNodes {
         return answers;
     }
 
+    /// Sets hosts that may be nodes, although no seed list or record has to name them.
+    void setUnlistedHosts(List<String> hosts) {
+        unlistedHosts = hosts;
+    }
+
     /// Performs the discovery handshake with every known or listed address.
     void handshake(
             ThisNode me,
@@ -83,6 +89,7 @@ final class KnownNodes {
         add(all, address(me).host(), me.address().apiPort());
         addresses.values().forEach(place -> add(all, place.host(), place.apiPort()));
         listedHosts().forEach(host -> add(all, host, me.address().apiPort()));
+        unlistedHosts.forEach(host -> add(all, host, me.address().apiPort()));
 
         TreeSet<NodeId> before = new TreeSet<>(met.keySet());
         met.clear();

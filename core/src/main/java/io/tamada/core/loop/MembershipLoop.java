@@ -272,9 +272,19 @@ public final class MembershipLoop {
         }
         lastRound = now;
         var answers = knownNodes.discover();
+        knownNodes.setUnlistedHosts(
+                isNew() ? ports.etcd().peerClients(knownNodes.address(me)) : List.of());
         knownNodes.handshake(me, records, known, ports.time().now(), wallMillis());
         watch.listed(
                 answers, knownNodes.places(me, records), knownNodes.alive(me), ports.time().now());
+    }
+
+    /// Returns whether this node may yet agree to create a cluster. A node that has lost its volume
+    /// is in this state too, and its seed list need not name the nodes that have joined it.
+    private boolean isNew() {
+        return settings.founding() == MembershipSettings.Founding.AGREED
+                && trace == EtcdBootstrapFacts.ClusterTrace.NONE
+                && disk() == EtcdBootstrapFacts.DiskState.EMPTY;
     }
 
     private EtcdBootstrapFacts.DiskState disk() {

@@ -14,6 +14,11 @@ public interface LocalEtcd {
     /// Does not block.
     Observed observe();
 
+    /// Returns the hosts that have connected to the peer port since the first call, while no member
+    /// was running. Existing members keep connecting to a node that has lost its data. The hosts
+    /// are not authenticated. This method does not block.
+    List<String> peerClients(NodeAddress self);
+
     /// Begins a new cluster of this node alone. Only on an empty directory; refused otherwise.
     void createCluster(NodeAddress self);
 

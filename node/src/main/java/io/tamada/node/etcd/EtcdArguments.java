@@ -69,7 +69,8 @@ final class EtcdArguments {
         List<String> arguments = new ArrayList<>();
         arguments.add("--name=" + settings.id());
         arguments.add("--data-dir=" + data());
-        arguments.add("--listen-peer-urls=" + peerListener(self));
+        arguments.add(
+                "--listen-peer-urls=" + url(scheme(), peerListenHost(self), self.etcdPeerPort()));
         arguments.add("--initial-advertise-peer-urls=" + peerUrl(self));
         arguments.add("--listen-client-urls=" + String.join(",", clientListeners(self, own)));
         arguments.add("--advertise-client-urls=" + clientUrl(self));
@@ -109,10 +110,10 @@ final class EtcdArguments {
         return url(scheme(), self.host(), self.etcdClientPort());
     }
 
-    private String peerListener(NodeAddress self) {
+    static String peerListenHost(NodeAddress self) {
         String host = self.host();
         String any = host.indexOf(':') >= 0 ? "::" : "0.0.0.0";
-        return url(scheme(), isLoopback(host) ? host : any, self.etcdPeerPort());
+        return isLoopback(host) ? host : any;
     }
 
     /// In a container, the loopback listener does not use TLS, so that `etcdctl` works there

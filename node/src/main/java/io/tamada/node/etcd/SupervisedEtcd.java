@@ -35,6 +35,7 @@ public final class SupervisedEtcd implements LocalEtcd, SupervisedProgram, AutoC
     private final DataVersion version;
     private final EtcdLeaderTransfer handover;
     private final Supervisor supervisor;
+    private final PeerPortListener listener = new PeerPortListener();
 
     /// The address at which other nodes reach the member. It is null until a start is requested.
     private @Nullable NodeAddress self;
@@ -86,6 +87,13 @@ public final class SupervisedEtcd implements LocalEtcd, SupervisedProgram, AutoC
     }
 
     @Override
+    public synchronized List<String> peerClients(NodeAddress self) {
+        return supervisor.isWanted() || supervisor.isRunning()
+                ? List.of()
+                : listener.poll(EtcdArguments.peerListenHost(self), self.etcdPeerPort());
+    }
+
+    @Override
     public void createCluster(NodeAddress self) {
         // A random token yields a unique cluster ID, so that this cluster cannot be mistaken for
         // one that was bootstrapped here earlier.
@@ -121,12 +129,18 @@ public final class SupervisedEtcd implements LocalEtcd, SupervisedProgram, AutoC
     private synchronized void run(NodeAddress address, List<String> first) {
         self = address;
         initial = first;
+        listener.close();
         supervisor.keepRunning();
     }
 
     @Override
     public void stop() {
+        stopListening();
         supervisor.stop();
+    }
+
+    private synchronized void stopListening() {
+        listener.close();
     }
 
     /// Works like [#stop], and waits for the process to exit.
@@ -312,6 +326,7 @@ public final class SupervisedEtcd implements LocalEtcd, SupervisedProgram, AutoC
     /// Stops the supervision and leaves etcd running.
     @Override
     public void close() {
+        stopListening();
         supervisor.close();
     }
 }
