@@ -71,6 +71,39 @@ class RegionTest {
         removeEast();
     }
 
+    /// The primary would keep the slot for the failed leader longer than this test waits.
+    @Test
+    void theNextLeaderOfTheStandbyRegionTakesOverTheSlot() throws IOException {
+        lab = new MachineLab(4);
+        lab.setUp(1, "");
+        lab.tamada(1, "config edit --yes -p wal_sender_timeout=1h");
+        lab.tamada(1, "db create shop");
+        lab.configure(2, addWest());
+        lab.startAgent(2);
+        lab.await("the standby leader", () -> lab.responds(2, "standby-leader"));
+        lab.setUp(3, "--join 192.0.2.12");
+        lab.setUp(4, "--join 192.0.2.12 --witness");
+        lab.await("three votes", () -> lab.tamada(2, "node list").split("voter", -1).length == 4);
+        lab.await("n3 to stream", () -> lab.responds(3, "replica"));
+        awaitStreaming(2);
+
+        var _ = lab.powerOff(2);
+        query(1, "CREATE TABLE later (id int)");
+
+        lab.await("the table in west", () -> query(3, TABLES).equals("later"));
+        assertThat(lab.responds(3, "standby-leader")).isTrue();
+    }
+
+    /// Returns the command line for the first node of the new region.
+    private String addWest() {
+        return lab.tamada(1, "cluster region add West --local-name east")
+                .lines()
+                .toList()
+                .getLast()
+                .replaceFirst(" \\S*tamada setup ", " tamada setup ")
+                .replaceFirst(" --output \\S+", "");
+    }
+
     private void createRegions() throws IOException {
         lab = new MachineLab(5);
         Path repository = Files.createDirectory(lab.place().resolve("backup"));
@@ -85,13 +118,7 @@ class RegionTest {
             lab.delay(node, EAST, DELAY);
         }
 
-        String line =
-                lab.tamada(1, "cluster region add West --local-name east")
-                        .lines()
-                        .toList()
-                        .getLast()
-                        .replaceFirst(" \\S*tamada setup ", " tamada setup ")
-                        .replaceFirst(" --output \\S+", "");
+        String line = addWest();
         lab.configure(4, line);
         assertThatThrownBy(() -> lab.configure(5, line))
                 .hasMessageContaining("a token that has been used");
@@ -358,7 +385,6 @@ class RegionTest {
 
     /// Queries the server of this node, whatever its role is.
     private String query(int node, String sql) {
-
         return lab.run(
                 node,
                 "setpriv --reuid=postgres psql -XAtq -h $PWD/n%d -d shop -c '%s'"

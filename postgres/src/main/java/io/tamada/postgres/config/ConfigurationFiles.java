@@ -1,6 +1,7 @@
 package io.tamada.postgres.config;
 
 import io.tamada.core.cluster.ClusterConfig.PostgresSection;
+import io.tamada.core.cluster.RemoteSource;
 import io.tamada.core.postgres.ClientAdmission;
 import io.tamada.core.postgres.Upstream;
 import io.tamada.core.text.Quoting;
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -80,6 +82,10 @@ public final class ConfigurationFiles {
                             : Collections.unmodifiableSortedMap(new TreeMap<>(settings));
         }
     }
+
+    /// The leaders of a standby region share one slot. If the machine of one fails, the next cannot
+    /// stream until the former WAL sender has exited, which by default takes a minute.
+    private static final Duration REGION_SENDER_TIMEOUT = Duration.ofSeconds(10);
 
     private static final List<String> OF_AN_ARCHIVE =
             List.of(
@@ -158,21 +164,24 @@ public final class ConfigurationFiles {
             }
         }
         Upstream upstream = recovery.upstream();
-        int major = major(settings);
-        line(
-                text,
-                "primary_conninfo",
-                upstream == null
-                        ? ""
-                        : ConnInfo.forStandby(
-                                upstream,
-                                settings.roles().replication().knownTo(major),
-                                settings.pgpass(),
-                                recovery.mayShareName() ? nameElsewhere() : ownName(),
-                                major < FAILOVER_SLOTS ? null : settings.localAccess().database()));
+        line(text, "primary_conninfo", upstream == null ? "" : connInfo(upstream, recovery));
         String slot = upstream == null ? null : recovery.slot();
         line(text, "primary_slot_name", slot == null ? "" : slot);
         return text.toString();
+    }
+
+    private String connInfo(Upstream upstream, Recovery recovery) throws IOException {
+        int major = major(settings);
+        String conninfo =
+                ConnInfo.forStandby(
+                        upstream,
+                        settings.roles().replication().knownTo(major),
+                        settings.pgpass(),
+                        recovery.mayShareName() ? nameElsewhere() : ownName(),
+                        major < FAILOVER_SLOTS ? null : settings.localAccess().database());
+        return RemoteSource.REGION_SLOT.equals(recovery.slot())
+                ? ConnInfo.withSenderTimeout(conninfo, REGION_SENDER_TIMEOUT)
+                : conninfo;
     }
 
     /// The version of the data, and so of the server that reads the files; zero for none.

@@ -3,6 +3,7 @@ package io.tamada.postgres.config;
 import io.tamada.core.postgres.Upstream;
 import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,13 @@ public final class ConnInfo {
         words.putIfAbsent("gssencmode", "prefer");
         words.putIfAbsent("channel_binding", "prefer");
         wantPrimary(words, upstream);
+        return format(words);
+    }
+
+    /// Makes the WAL sender exit if its standby has not responded for this long.
+    static String withSenderTimeout(String conninfo, Duration timeout) {
+        Map<String, String> words = parse(conninfo);
+        words.put("options", "-c wal_sender_timeout=" + timeout.toMillis());
         return format(words);
     }
 

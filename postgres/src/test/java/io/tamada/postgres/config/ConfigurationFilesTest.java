@@ -118,6 +118,18 @@ class ConfigurationFilesTest {
     }
 
     @Test
+    void onlyTheLeaderOfAStandbyRegionShortensTheTimeoutOfItsWalSender() throws Exception {
+        Upstream there = new Upstream("10.9.0.1", 5432);
+        Path file = data.resolve("postgresql.conf");
+
+        write(dynamic(Map.of(), List.of()), new Recovery(there, "tamada_region", new TreeMap<>()));
+        assertThat(file).content().contains(" options=''-c wal_sender_timeout=10000''");
+
+        write(dynamic(Map.of(), List.of()), new Recovery(there, "node_1", new TreeMap<>()));
+        assertThat(file).content().doesNotContain("wal_sender_timeout");
+    }
+
+    @Test
     void standbysAskForFailoverSlotsInTheAgentsDatabaseFromVersion17On() throws Exception {
         Recovery recovery = new Recovery(new Upstream("10.0.0.2", 5433), "node_1", new TreeMap<>());
         Files.writeString(data.resolve("PG_VERSION"), "16\n");
