@@ -122,9 +122,11 @@ final class SiteFailureRules {
                 leader == null
                         ? new Risk("it is not known which member has them", "run tamada why")
                         : whyCommitsAreLost(site, leader);
-        String writes = "writes continue";
+        boolean isStandby = config.remote() != null;
+        String writes = isStandby ? "this standby cluster keeps a leader" : "writes continue";
         if (stop != null) {
-            writes = "writes stop (%s)".formatted(stop.reason());
+            writes = isStandby ? "this standby cluster has no leader" : "writes stop";
+            writes += " (%s)".formatted(stop.reason());
         } else {
             writes += leader != null && survives(leader, site) ? "" : " after a failover";
             writes += voters.isEmpty() ? " (if etcd keeps its majority)" : "";
@@ -224,7 +226,8 @@ final class SiteFailureRules {
     }
 
     private @Nullable Risk whyCommitsAreLost(String site, Member leader) {
-        if (survives(leader, site)) {
+        // The commits of a standby cluster are also in the cluster that it follows.
+        if (survives(leader, site) || config.remote() != null) {
             return null;
         }
         if (!config.synchronous().isOn()) {

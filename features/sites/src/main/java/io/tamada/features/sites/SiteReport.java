@@ -14,7 +14,8 @@ record SiteReport(List<SiteOutlook> sites, List<LayoutWarning> warnings) {
     /// The consequences of the failure of one site.
     ///
     /// @param nodes the members and witnesses in this site.
-    /// @param writesContinue whether the cluster would accept writes without an operator's help.
+    /// @param writesContinue whether the cluster would accept writes without an operator's help. In
+    ///     a standby cluster, it says whether the cluster would have a leader.
     /// @param canLoseCommits whether an acknowledged commit may exist only in this site.
     /// @param summary both answers and their reasons.
     /// @param remedy what the operator can do; absent if there is nothing to do.

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.LeaderKey;
+import io.tamada.core.cluster.RemoteSource;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.cluster.SynchronousMode;
 import io.tamada.core.member.Member;
@@ -59,9 +60,16 @@ class SiteFailureRulesTest {
             etcd.add(new EtcdMember(i, id.value(), List.of(), List.of(), false));
         }
         List<String> listed = List.of(synchronous.split(""));
+        boolean isStandby = mode.equals("standby");
+        RemoteSource source =
+                isStandby
+                        ? new RemoteSource("east", 5432, null, List.of(), null, null, null)
+                        : null;
         var settings =
                 new ClusterConfig.SyncSettings(
-                        mode.equals("off") ? SynchronousMode.OFF : SynchronousMode.QUORUM,
+                        mode.equals("off") || isStandby
+                                ? SynchronousMode.OFF
+                                : SynchronousMode.QUORUM,
                         mode.equals("strict"),
                         1,
                         -1);
@@ -71,7 +79,7 @@ class SiteFailureRulesTest {
                         .leader(new LeaderKey(new MemberName("1"), 1, 1, 1))
                         .members(members)
                         .witnesses(witnesses)
-                        .config(ClusterConfig.DEFAULTS.withSynchronous(settings))
+                        .config(ClusterConfig.DEFAULTS.withSynchronous(settings).withRemote(source))
                         .sync(new SyncState("1", listed, listed.size() - 1))
                         .build();
         return SiteFailureRules.report(view, nodes, etcd);
@@ -85,6 +93,8 @@ class SiteFailureRulesTest {
             abc,   quorum, 23,  '', ''
             abc,   strict, 23,  '', ''
             abc,   off,    2,   '', a
+            abc,   standby, 2,  '', ''
+            aab,   standby, 2,  a,  ''
             aab,   quorum, 3,   a,  ''
             abb,   quorum, 23,  b,  ''
             abC,   quorum, 2,   '', ''
