@@ -36,6 +36,19 @@ public final class RegionText {
         };
     }
 
+    private static String lastContact(RegionStatus status) {
+        Long age = status.contactAgeSeconds();
+        Long lag = status.lagBytes();
+        if (age == null || lag == null) {
+            return "It is not known how far %s was ahead.".formatted(status.other());
+        }
+        return "This region %s of the WAL that %s had written when it last responded, %s ago."
+                .formatted(
+                        lag == 0 ? "has all" : "lacks at least " + ReadableUnits.bytes(lag),
+                        status.other(),
+                        ReadableUnits.duration(Duration.ofSeconds(age)));
+    }
+
     /// Says what a forced promotion of this region would lose.
     public static String possibleLoss(RegionStatus status, Instant now) {
         List<String> lines = new ArrayList<>();
@@ -49,16 +62,7 @@ public final class RegionText {
                                         commit.truncatedTo(ChronoUnit.SECONDS),
                                         ReadableUnits.duration(Duration.between(commit, now).abs()),
                                         status.other()));
-        Long age = status.contactAgeSeconds();
-        Long lag = status.lagBytes();
-        lines.add(
-                age == null || lag == null
-                        ? "It is not known how far %s was ahead.".formatted(status.other())
-                        : "When %s last responded, %s ago, it had written at least %s of WAL that this region still lacks."
-                                .formatted(
-                                        status.other(),
-                                        ReadableUnits.duration(Duration.ofSeconds(age)),
-                                        ReadableUnits.bytes(lag)));
+        lines.add(lastContact(status));
         lines.add(
                 "If %s is still running, it accepts writes until it reaches this region again, and those are lost too. Keep the clients away from it."
                         .formatted(status.other()));
