@@ -53,7 +53,7 @@ record ClosingText(
                 new ArrayList<>(
                         List.of(
                                 "",
-                                "This node is a witness. It votes in etcd, and has no copy of the data."));
+                                "This node is a witness. It runs no PostgreSQL, and has no copy of the data."));
         if (servers < 2) {
             lines.add(
                     "A failover needs a standby. To add one, see: "
