@@ -89,7 +89,15 @@ public record ClusterView(
     }
 
     public boolean hasAgent(MemberName name) {
-        return agents().stream().anyMatch(agent -> agent.name().equals(name));
+        return agent(name.value()) != null;
+    }
+
+    /// Returns the member or the witness with this name, or null.
+    public @Nullable Member agent(String name) {
+        return agents().stream()
+                .filter(agent -> agent.name().value().equals(name))
+                .findFirst()
+                .orElse(null);
     }
 
     public @Nullable Member member(MemberName name) {

@@ -62,11 +62,7 @@ public final class MemberRouter {
             Member leader = view.leaderMember();
             return leader == null || leader.name().equals(self) ? null : leader;
         }
-        Member member =
-                view.agents().stream()
-                        .filter(it -> it.name().value().equals(name))
-                        .findFirst()
-                        .orElse(null);
+        Member member = view.agent(name);
         if (member == null) {
             throw new ProblemException(
                     404,

@@ -163,7 +163,7 @@ final class Pool {
         if (access == PoolerAccess.READ_WRITE && replacement == null) {
             watches.prepareForTakeover(view);
         }
-        if (isDemoted(view)) {
+        if (detectDemotion(view)) {
             LOG.info("the cluster has become a standby cluster; disconnecting the writers");
             written = null;
             closePort();
@@ -190,7 +190,7 @@ final class Pool {
 
     /// Returns true once after the primary has become a standby leader. Its clients would keep
     /// their connections and get errors, instead of finding the cluster that accepts writes now.
-    private boolean isDemoted(ClusterView view) {
+    private boolean detectDemotion(ClusterView view) {
         Member leader = view.leaderMember();
         boolean isStandby = leader != null && leader.role() == MemberRole.STANDBY_LEADER;
         boolean isDemoted = hadWriters && isStandby && replacement == null;

@@ -61,7 +61,7 @@ final class SecondArchiveRepair {
         this.uploader = new SegmentUploader(services, "repair", List.of());
     }
 
-    /// Called after the archiver has skipped a segment.
+    /// The archiver calls this method after it has skipped a segment.
     void request() {
         requested.incrementAndGet();
     }

@@ -129,7 +129,7 @@ final class SetupBackupCommand extends BackupSubcommand {
         List<String> obstacles =
                 new ArrayList<>(SetupRules.obstacles(members, repository, replaceCommand));
         obstacles.addAll(
-                SetupRules.obstaclesOfPair(
+                SetupRules.twoRepositoryObstacles(
                         backups.repositoryNumber(),
                         backups.stored().config(),
                         members,

@@ -119,7 +119,7 @@ public record BackupSetupOperation(BackupServices services) implements Operation
                             SetupRules.obstacles(
                                     members, request.target(), request.replaceArchiveCommand()));
             obstacles.addAll(
-                    SetupRules.obstaclesOfPair(
+                    SetupRules.twoRepositoryObstacles(
                             services.repositoryNumber(),
                             services.context().clusterConfig(),
                             members,

@@ -93,7 +93,7 @@ public final class SetupRules {
     /// Returns what prevents the setup of one of two repositories, besides the [#obstacles].
     ///
     /// @param config not projected.
-    public static List<String> obstaclesOfPair(
+    public static List<String> twoRepositoryObstacles(
             RepositoryNumber repositoryNumber,
             @Nullable ClusterConfig config,
             List<MemberReadiness> members,

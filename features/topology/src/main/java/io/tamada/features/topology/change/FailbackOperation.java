@@ -9,7 +9,7 @@ import io.tamada.features.operations.model.OperationKind;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.PlanResult;
 import io.tamada.features.operations.model.StepAction;
-import io.tamada.features.topology.plan.QuorumDetour;
+import io.tamada.features.topology.plan.TemporaryQuorum;
 import io.tamada.features.topology.plan.TopologySettings;
 import java.time.Duration;
 import java.util.List;
@@ -17,8 +17,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/// The operation `failback`, which switches over to the preferred member through a [QuorumDetour].
-/// It is durable, so the synchronous mode is restored even if its runner fails.
+/// The operation `failback`, which switches over to the preferred member in [TemporaryQuorum]
+/// mode. It is durable, so the synchronous mode is restored even if its runner fails.
 public record FailbackOperation(TopologySite site) implements OperationKind {
 
     public static final String KIND = "failback";
@@ -45,8 +45,7 @@ public record FailbackOperation(TopologySite site) implements OperationKind {
             return new PlanResult.InvalidParameters("parameters: found some, expected none");
         } else if (node == null
                 || cluster.member(node) == null
-                || !QuorumDetour.isNeeded(node, cluster, config)
-                || !QuorumDetour.isPossible(cluster)) {
+                || !TemporaryQuorum.appliesTo(node, cluster, config)) {
             return new PlanResult.NotPossible(
                     "This operation is only for a cluster with sites whose tamada.failback.node is not a synchronous standby. Run tamada switchover.");
         }
@@ -55,7 +54,7 @@ public record FailbackOperation(TopologySite site) implements OperationKind {
                 List.of(
                         OperationStep.of(
                                 TopologyOperation.FIRST_SETTINGS,
-                                QuorumDetour.BEGIN.text(),
+                                TemporaryQuorum.BEGIN.text(),
                                 "Use quorum mode, in which every standby can take over",
                                 timeout),
                         OperationStep.of(
@@ -65,7 +64,7 @@ public record FailbackOperation(TopologySite site) implements OperationKind {
                                 timeout),
                         OperationStep.of(
                                 TopologyOperation.LAST_SETTINGS,
-                                QuorumDetour.END.text(),
+                                TemporaryQuorum.END.text(),
                                 "Restore the synchronous mode",
                                 timeout)),
                 Set.of(PlanResult.Planned.SERVERS_LOCK),

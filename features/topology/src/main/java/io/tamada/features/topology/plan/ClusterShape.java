@@ -70,11 +70,8 @@ public record ClusterShape(ClusterView view, EtcdMembership etcd, Map<String, No
 
     /// Returns the site of a database node or a witness; null if it has none, or is down.
     @Nullable String siteOf(String node) {
-        return view.agents().stream()
-                .filter(it -> it.name().value().equals(node))
-                .findFirst()
-                .map(Member::site)
-                .orElse(null);
+        Member agent = view.agent(node);
+        return agent == null ? null : agent.site();
     }
 
     /// Returns null if there is no leader.

@@ -74,10 +74,10 @@ public final class TopologyPlanner {
             throws PlanRefusal {
         String node = change.newLeader();
         if (node == null
-                || !QuorumDetour.isNeeded(
+                || !TemporaryQuorum.isNeeded(
                         node, shape.view(), change.first().appliedTo(shape.config()))) {
             return change;
-        } else if (!QuorumDetour.isPossible(shape.view())) {
+        } else if (!TemporaryQuorum.isPossible(shape.view())) {
             throw PlanRefusal.impossible(
                     shape.siteOf(node) == null
                             ? "%s cannot become the primary, because it is not a synchronous standby. Give it the highest sync_priority tag in its configuration file, and run tamada config reload."
@@ -89,8 +89,8 @@ public final class TopologyPlanner {
         warnings.add(
                 "%s is not a synchronous standby, so the cluster uses quorum mode until the change is complete."
                         .formatted(node));
-        return change.withFirst(change.first().and(QuorumDetour.BEGIN))
-                .withLast(QuorumDetour.END.and(change.last()))
+        return change.withFirst(change.first().and(TemporaryQuorum.BEGIN))
+                .withLast(TemporaryQuorum.END.and(change.last()))
                 .withWarnings(warnings);
     }
 

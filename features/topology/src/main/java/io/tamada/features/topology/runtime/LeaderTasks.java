@@ -8,8 +8,8 @@ import io.tamada.features.operations.model.PlanResult;
 import io.tamada.features.topology.change.FailbackOperation;
 import io.tamada.features.topology.change.TopologySite;
 import io.tamada.features.topology.plan.FailbackTimer;
-import io.tamada.features.topology.plan.QuorumDetour;
 import io.tamada.features.topology.plan.SettingsEdit;
+import io.tamada.features.topology.plan.TemporaryQuorum;
 import io.tamada.features.topology.plan.TopologySettings;
 import io.tamada.platform.settings.ClusterSettings;
 import io.tamada.platform.settings.SettingValues;
@@ -66,9 +66,7 @@ final class LeaderTasks {
             if (operation == null) {
                 LOG.info("Switching over to the preferred member {}", preferred);
                 ClusterConfig config = view.config();
-                if (config != null
-                        && QuorumDetour.isNeeded(preferred, view, config)
-                        && QuorumDetour.isPossible(view)) {
+                if (config != null && TemporaryQuorum.appliesTo(preferred, view, config)) {
                     site.submit(
                             FailbackOperation.KIND,
                             ApiJson.MAPPER.createObjectNode(),

@@ -12,19 +12,19 @@ import io.tamada.core.member.MemberName;
 /// The sites override `sync_priority`, so an operator cannot make every node one. In quorum mode,
 /// every standby can be the candidate, and commits are stored in as many copies and sites. The
 /// cluster therefore uses that mode until the switchover is over.
-public final class QuorumDetour {
+public final class TemporaryQuorum {
 
     public static final SettingsEdit BEGIN =
             SettingsEdit.NONE.set(ExpansionRules.SYNCHRONOUS_MODE, "quorum");
     public static final SettingsEdit END =
             SettingsEdit.NONE.set(ExpansionRules.SYNCHRONOUS_MODE, true);
 
-    private QuorumDetour() {}
+    private TemporaryQuorum() {}
 
     /// Returns whether the synchronous mode would prevent a switchover to this node.
     ///
     /// @param config the configuration at the time of the switchover.
-    public static boolean isNeeded(String node, ClusterView view, ClusterConfig config) {
+    static boolean isNeeded(String node, ClusterView view, ClusterConfig config) {
         SyncState sync = view.sync();
         var name = new MemberName(node);
         return config.synchronous().mode() == SynchronousMode.ON
@@ -35,8 +35,13 @@ public final class QuorumDetour {
                                 && sync.standbys().size() > config.synchronous().nodeCount()));
     }
 
+    /// Returns whether a switchover to this node needs quorum mode, and can use it.
+    public static boolean appliesTo(String node, ClusterView view, ClusterConfig config) {
+        return isNeeded(node, view, config) && isPossible(view);
+    }
+
     /// A member without a site may run a version of Patroni that does not know quorum mode.
-    public static boolean isPossible(ClusterView view) {
+    static boolean isPossible(ClusterView view) {
         return view.members().stream().allMatch(it -> it.site() != null);
     }
 }
