@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,9 @@ final class MembershipSimulation {
     /// Within which nodes that are started together all have their votes, once there is a cluster:
     /// a first standby takes about as long to copy the data.
     static final long VOTES_PROMISED = 20 * SECOND;
+
+    /// A simulated learner takes up to 15 s to catch up, and etcd then needs 5 s.
+    private static final long ADDITIONAL_VOTE = 20 * SECOND;
 
     private static final long LIMIT = 4 * HOUR;
 
@@ -123,12 +127,12 @@ final class MembershipSimulation {
     }
 
     private void voteTogether() {
-        while (problem() != null) {
+        for (String problem = problem(); problem != null; problem = problem()) {
             go(SECOND);
             long since = world.etcd.clusterId() == 0 ? 0 : world.now() - world.etcd.foundedAt();
             if (since > VOTES_PROMISED) {
                 throw new MembershipViolation(
-                        "nodes that began together do not vote yet: " + problem());
+                        "nodes that began together do not vote yet: " + problem);
             }
         }
     }
@@ -229,19 +233,34 @@ final class MembershipSimulation {
     private void leave(boolean calm) {
         SimNode node = any();
         world.fault(node + " leaves");
+        int members = world.etcd.members().size();
         node.leave();
         if (calm) {
-            slowestLeave = Math.max(slowestLeave, inTime("a node leaves"));
+            LongSupplier limit = () -> PROMISED + additionalVotes(node, members) * ADDITIONAL_VOTE;
+            slowestLeave = Math.max(slowestLeave, inTime("a node leaves", limit));
         }
     }
 
+    /// When the last node of a third site leaves, the other sites may have five votes instead of
+    /// three. etcd adds those members one after another, after the node has left.
+    private long additionalVotes(SimNode leaving, int membersBefore) {
+        return alive().contains(leaving)
+                ? 0
+                : Math.max(0, world.etcd.members().size() - membersBefore);
+    }
+
     private long inTime(String what) {
+        return inTime(what, () -> PROMISED);
+    }
+
+    private long inTime(String what, LongSupplier limit) {
         long began = world.now();
-        while (problem() != null) {
+        for (String problem = problem(); problem != null; problem = problem()) {
             go(SECOND);
-            if (world.now() - began > PROMISED) {
+            if (world.now() - began > limit.getAsLong()) {
                 throw new MembershipViolation(
-                        what + " and it takes longer than a minute: " + problem());
+                        "%s and it takes longer than %d s: %s"
+                                .formatted(what, limit.getAsLong() / SECOND, problem));
             }
         }
         return world.now() - began;
