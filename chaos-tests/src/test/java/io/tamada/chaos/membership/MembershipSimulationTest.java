@@ -22,7 +22,7 @@ class MembershipSimulationTest {
     private static final int DAYS = 200;
 
     /// They have failed once.
-    private static final List<Long> REMEMBERED = List.of(120L);
+    private static final List<Long> REMEMBERED = List.of(120L, 197L, 687L);
 
     /// A mistake that so many clusters survive would not be found in the field's first year either.
     private static final int SEEDS_FOR_A_MISTAKE = 40;
@@ -50,9 +50,10 @@ class MembershipSimulationTest {
         assertThat(results.stream().mapToLong(Result::faults).sum()).isGreaterThan(1000);
     }
 
-    /// In seed 628, the founder loses its disk while the seed lists name no other node.
+    /// In seed 628, the founder loses its disk while the seed lists name no other node. In seed
+    /// 949, the last node of the third site leaves.
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 628})
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 628, 949})
     void noSiteKeepsAMajorityOfTheVotes(long seed) {
         Result result =
                 MembershipSimulation.run(

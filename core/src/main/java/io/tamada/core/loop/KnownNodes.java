@@ -41,6 +41,11 @@ final class KnownNodes {
     private final HandshakePeers handshakePeers;
 
     private List<DiscoveryResult> answers = List.of();
+
+    /// The last list of each source, by its position. If a failed request shortened the seed list,
+    /// a minority of the nodes could create a cluster.
+    private final Map<Integer, DiscoveryResult.Listed> seedLists = new TreeMap<>();
+
     private List<String> unlistedHosts = List.of();
     private final TreeMap<NodeId, Handshake> met = new TreeMap<>();
 
@@ -61,6 +66,11 @@ final class KnownNodes {
 
     List<DiscoveryResult> discover() {
         answers = locations.discover(DISCOVERY_TIMEOUT);
+        for (int source = 0; source < answers.size(); source++) {
+            if (answers.get(source) instanceof DiscoveryResult.Listed listed) {
+                seedLists.put(source, listed);
+            }
+        }
         return answers;
     }
 
@@ -229,10 +239,8 @@ final class KnownNodes {
 
     private Set<String> listedHosts() {
         TreeSet<String> hosts = new TreeSet<>();
-        for (DiscoveryResult answer : answers) {
-            if (answer instanceof DiscoveryResult.Listed listed) {
-                listed.locations().forEach(location -> hosts.add(location.host()));
-            }
+        for (DiscoveryResult.Listed list : seedLists.values()) {
+            list.locations().forEach(location -> hosts.add(location.host()));
         }
         return hosts;
     }

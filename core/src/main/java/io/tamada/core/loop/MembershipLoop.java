@@ -275,15 +275,19 @@ public final class MembershipLoop {
         knownNodes.setUnlistedHosts(
                 isNew() ? ports.etcd().peerClients(knownNodes.address(me)) : List.of());
         knownNodes.handshake(me, records, known, ports.time().now(), wallMillis());
+        if (trace == EtcdBootstrapFacts.ClusterTrace.NONE
+                && knownNodes.met().stream().anyMatch(other -> other.etcdClusterId() != 0)) {
+            trace = EtcdBootstrapFacts.ClusterTrace.SEEN;
+        }
         watch.listed(
                 answers, knownNodes.places(me, records), knownNodes.alive(me), ports.time().now());
     }
 
-    /// Returns whether this node may yet agree to create a cluster. A node that has lost its volume
-    /// is in this state too, and its seed list need not name the nodes that have joined it.
+    /// Returns whether this node has no data and no record of a cluster. It may have lost its
+    /// volume, and its seed list need not name the nodes that have joined it.
     private boolean isNew() {
         return settings.founding() == MembershipSettings.Founding.AGREED
-                && trace == EtcdBootstrapFacts.ClusterTrace.NONE
+                && (known == null || known.clusterId() == 0)
                 && disk() == EtcdBootstrapFacts.DiskState.EMPTY;
     }
 

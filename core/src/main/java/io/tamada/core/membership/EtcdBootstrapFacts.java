@@ -47,6 +47,8 @@ public record EtcdBootstrapFacts(
     public enum ClusterTrace {
         /// Nothing, or only the choice of a founder.
         NONE,
+        /// A node of a cluster has responded since this agent was started.
+        SEEN,
         CLUSTER,
         UNREADABLE
     }

@@ -56,8 +56,7 @@ public enum MembershipRule {
     AWAITS_NODES("D650", "no cluster exists yet; waiting until enough nodes agree to create one"),
     ADDRESS_UNKNOWN("D655", "this node does not know its own address yet"),
     EARLIER_LIFE(
-            "D660",
-            "this node has been in a cluster that it cannot reach; waiting for that cluster"),
+            "D660", "this node knows of a cluster that it cannot reach; waiting for that cluster"),
     SETS_ASIDE("D670", "this node's etcd data is obsolete; moving it aside"),
     OTHER_CLUSTER(
             "D675", "some nodes are in a different etcd cluster, but they are not a majority"),

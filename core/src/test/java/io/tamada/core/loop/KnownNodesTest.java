@@ -14,6 +14,7 @@ import io.tamada.core.membership.ThisNode;
 import io.tamada.core.port.HandshakePeers;
 import io.tamada.core.time.Monotonic;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -127,6 +128,22 @@ class KnownNodesTest {
         var places = knownNodes.places(ME, List.of(record));
         assertThat(places.get("172.17.0.3")).containsExactly(other);
         assertThat(places.get("db-2")).containsExactly(other);
+    }
+
+    @Test
+    void aFailedRequestDoesNotShortenTheSeedList() {
+        var own = new DiscoveryResult.Listed("own", List.of(new Location(INNER, 0)));
+        List<DiscoveryResult> answers = new ArrayList<>(List.of(own, LIST.getFirst()));
+        var knownNodes = new KnownNodes(_ -> answers, new Residents(Map.of(INNER, SELF)));
+        knownNodes.discover();
+
+        answers.set(1, new DiscoveryResult.Unusable("list", "503"));
+        knownNodes.discover();
+        assertThat(knownNodes.listed(ME)).isEqualTo(2);
+
+        answers.set(1, new DiscoveryResult.Listed("list", own.locations()));
+        knownNodes.discover();
+        assertThat(knownNodes.listed(ME)).isEqualTo(1);
     }
 
     /// @param ours the hosts at which this node answers itself.
