@@ -49,6 +49,8 @@ class ManagedEtcdNodesTest {
         Sql.execute(writes, "CREATE TABLE t (a text)");
         write("three");
 
+        // Node 1 can stream before it has an etcd member.
+        Await.until("three votes", FOLLOWED, () -> nodes.voters() == 3, nodes::tails);
         // An agent that dies alone leaves etcd and HAProxy to the next one, which looks after them.
         nodes.agent(1).kill();
         Launched second = nodes.start(1);
