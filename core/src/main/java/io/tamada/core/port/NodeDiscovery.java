@@ -8,6 +8,7 @@ import java.util.List;
 public interface NodeDiscovery {
 
     /// Queries all sources concurrently, without any cache, and returns one answer for each within
-    /// the timeout. A source that does not answer in time is {@link DiscoveryResult.Unusable}.
+    /// the timeout, always in the same order. A source that does not answer in time is
+    /// [DiscoveryResult.Unusable].
     List<DiscoveryResult> discover(Duration timeout);
 }
