@@ -50,8 +50,7 @@ class MembershipSimulationTest {
         assertThat(results.stream().mapToLong(Result::faults).sum()).isGreaterThan(1000);
     }
 
-    /// In seed 628, the founder loses its disk while the seed lists name no other node. In seed
-    /// 949, the last node of the third site leaves.
+    /// The seeds above 6 have failed once.
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 628, 949})
     void noSiteKeepsAMajorityOfTheVotes(long seed) {

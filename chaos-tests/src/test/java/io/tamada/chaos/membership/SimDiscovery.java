@@ -36,6 +36,13 @@ final class SimDiscovery {
         salts[source] = world.random.nextLong();
     }
 
+    /// Makes both sources name only this host.
+    void listOnly(String host) {
+        old = List.of(host);
+        manners[0] = Manner.STALE;
+        manners[1] = Manner.STALE;
+    }
+
     void stopLying() {
         manners[0] = Manner.HONEST;
         manners[1] = Manner.HONEST;
