@@ -4,6 +4,7 @@ import static io.tamada.chaos.membership.MembershipWorld.MINUTE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.membership.MembershipRule;
+import io.tamada.core.membership.MembershipStep;
 import org.junit.jupiter.api.Test;
 
 /// A node that may create a cluster alone loses its volume after two nodes have joined it. The
@@ -55,7 +56,8 @@ class LostFounderSimulationTest {
         world.locations.listOnly(founder.host());
         world.runFor(10 * MINUTE);
 
-        assertThat(founder.membershipStatus().latest().last().rule())
+        assertThat(founder.membershipStatus().latest().last())
+                .extracting(MembershipStep::rule)
                 .isEqualTo(MembershipRule.EARLIER_LIFE);
     }
 }
