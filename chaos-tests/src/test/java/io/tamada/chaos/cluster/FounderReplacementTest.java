@@ -39,7 +39,7 @@ class FounderReplacementTest {
             nodes.start(1);
             nodes.start(3);
             nodes.awaitHealthy(3, TIMEOUT);
-            Await.until("three votes", TIMEOUT, () -> nodes.voters() == 3, nodes::tails);
+            nodes.awaitVoters(3, TIMEOUT);
 
             nodes.loseVolume(FOUNDER);
             startFounder(nodes);

@@ -174,6 +174,14 @@ public final class LoopbackNodes implements AutoCloseable {
         return voters;
     }
 
+    void awaitVoters(int count, Duration timeout) {
+        Await.until(
+                count + " votes in etcd",
+                timeout,
+                () -> voters() == count,
+                () -> cluster().path("membership") + tails());
+    }
+
     public String tails() {
         StringBuilder text = new StringBuilder();
         nodes.forEach(

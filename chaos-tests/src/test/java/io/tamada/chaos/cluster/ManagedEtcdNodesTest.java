@@ -50,7 +50,7 @@ class ManagedEtcdNodesTest {
         write("three");
 
         // Node 1 can stream before it has an etcd member.
-        Await.until("three votes", FOLLOWED, () -> nodes.voters() == 3, nodes::tails);
+        nodes.awaitVoters(3, FOLLOWED);
         // An agent that dies alone leaves etcd and HAProxy to the next one, which looks after them.
         nodes.agent(1).kill();
         Launched second = nodes.start(1);
@@ -73,11 +73,7 @@ class ManagedEtcdNodesTest {
                 () -> nodes.cluster().path("membership").toString());
 
         // Nodes get their votes one after the other; two voters cannot spare one.
-        Await.until(
-                "three votes in etcd",
-                FOLLOWED,
-                () -> nodes.voters() == 3,
-                () -> nodes.cluster().path("membership").toString());
+        nodes.awaitVoters(3, FOLLOWED);
         // Node 1 has the proxy that is asked here.
         int victim = nodes.named(" leader running").getFirst().startsWith("node2 ") ? 2 : 3;
         nodes.kill(victim);

@@ -17,8 +17,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class MachineReplacementTest {
 
-    private static final String THREE_VOTERS = "(\\| voter .*){3}";
-
     @RegisterExtension final Machines machines = new Machines();
 
     @Test
@@ -32,7 +30,7 @@ class MachineReplacementTest {
         String join = Machines.setUp(db1, "tamada setup --synchronous on");
         Machines.setUp(db2, join);
         Machines.setUp(db3, join);
-        db3.await("tamada node list", THREE_VOTERS);
+        db3.await("tamada node list", Machines.THREE_VOTERS);
         db3.await("tamada list", "Sync Standby");
         db1.sql("CREATE ROLE app LOGIN PASSWORD 'app'");
         db1.sql("CREATE DATABASE app OWNER app");
@@ -57,7 +55,7 @@ class MachineReplacementTest {
         Machines.setUp(db4, db2.run("tamada node join-command").strip());
         db3.await("tamada doctor", "tamada node remove db1");
         assertThat(db3.run("tamada node remove db1")).contains("db1 has been removed");
-        db4.await("tamada node list", THREE_VOTERS);
+        db4.await("tamada node list", Machines.THREE_VOTERS);
         db4.await("tamada doctor", Machines.HEALTHY_WITHOUT_BACKUPS);
         assertThat(db4.run("tamada list; tamada node list")).doesNotContain("db1");
         db4.await("tamada list", "Sync Standby");

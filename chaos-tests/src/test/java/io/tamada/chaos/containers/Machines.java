@@ -17,6 +17,9 @@ final class Machines implements AfterEachCallback {
     /// In what `tamada list` prints.
     static final String TWO_STREAM = "streaming.*streaming";
 
+    /// Matches the output of `tamada node list` if three nodes vote.
+    static final String THREE_VOTERS = "(\\| voter .*){3}";
+
     /// Matches the output of `tamada doctor` if its only warning is the missing backup repository.
     static final String HEALTHY_WITHOUT_BACKUPS =
             "^(OK [^\n]*\n)+WARN  backups: the cluster has no backup repository; [^\n]*\n(OK [^\n]*\n)*$";

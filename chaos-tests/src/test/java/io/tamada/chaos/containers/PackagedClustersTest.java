@@ -56,7 +56,7 @@ class PackagedClustersTest {
         db2.await("tamada node remove db1", "has been removed");
         Machines.setUp(db4, db2.run("tamada node join-command").strip());
         awaitAllClusters(db4, "db2, db3, db4");
-        db4.await("tamada -c shop node list", "(\\| voter .*){3}");
+        db4.await("tamada -c shop node list", Machines.THREE_VOTERS);
         assertThat(db4.run("tamada -c shop node list")).doesNotContain("db1");
         assertData(db4, 4);
 

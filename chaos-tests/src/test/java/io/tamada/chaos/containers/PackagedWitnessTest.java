@@ -15,8 +15,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 class PackagedWitnessTest {
 
-    private static final String THREE_VOTERS = "(\\| voter .*){3}";
-
     @RegisterExtension final Machines machines = new Machines();
 
     @Test
@@ -40,7 +38,7 @@ class PackagedWitnessTest {
         withoutServer.powerOff();
         primary.await("tamada node remove db4", "has been removed");
         assertThat(withServer.run(witness)).contains("Stopped the empty PostgreSQL server");
-        withServer.await("tamada node list", THREE_VOTERS);
+        withServer.await("tamada node list", Machines.THREE_VOTERS);
         withServer.powerOff();
         withServer.powerOn();
         withServer.await("tamada doctor", "OK +votes");
