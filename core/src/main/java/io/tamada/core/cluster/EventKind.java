@@ -50,7 +50,8 @@ public enum EventKind {
     TOPOLOGY_ROLLED_BACK,
     IMPORT_AT_RISK,
     IMPORT_FAILED,
-    REGION_CHANGED;
+    REGION_CHANGED,
+    PROMOTION_FORCED;
 
     public String label() {
         return name().toLowerCase(Locale.ROOT);
@@ -74,7 +75,8 @@ public enum EventKind {
                     IMPORT_AT_RISK,
                     IMPORT_FAILED,
                     TOPOLOGY_ROLLED_BACK,
-                    REGION_CHANGED ->
+                    REGION_CHANGED,
+                    PROMOTION_FORCED ->
                     "warning";
             default -> "info";
         };

@@ -159,6 +159,8 @@ class EventsPageTest {
                     "An [import](../how-to/import.md) needs attention: its slot retains much WAL on the source, the source is unreachable, or the schema of the source has changed.";
             case REGION_CHANGED ->
                     "The cluster has been linked with [another region](../how-to/second-region.md), or has changed its role. The event says whether it accepts writes.";
+            case PROMOTION_FORCED ->
+                    "An operator has authorized a promotion that may lose acknowledged commits. The event says why they may be lost.";
             case IMPORT_FAILED -> "An import has failed. The event gives the reason.";
             case CLUSTER_DESTROYED ->
                     "A dedicated cluster has been destroyed. The event says where its backups are kept, and until when.";
