@@ -12,6 +12,7 @@ import io.tamada.core.loop.SnapshotHolder;
 import io.tamada.core.order.ServerRequest;
 import io.tamada.core.order.ServerRequestSlot;
 import io.tamada.core.postgres.ProbeResultHolder;
+import io.tamada.core.region.RegionInquiry;
 import io.tamada.core.time.Monotonic;
 import io.tamada.platform.runtime.SystemClock;
 import io.tamada.platform.runtime.Waker;
@@ -37,6 +38,7 @@ final class SharedState {
     final MonitoringState monitoring = new MonitoringState();
     final ServerRequestSlot serverRequests = new ServerRequestSlot();
     final RestartSchedule restarts = new RestartSchedule(waker::wake);
+    final RegionInquiry regionInquiry = new RegionInquiry(waker::wake);
     final SnapshotHolder snapshots;
     final EffectiveSettings settings;
     /// Null until the fencing layers have been created.

@@ -174,6 +174,7 @@ public final class Wiring {
                                 members,
                                 shared.featureHealth,
                                 shared.monitoring,
+                                shared.regionInquiry,
                                 secret,
                                 node));
         postgres.cloneFrom(this::cloneRepository);

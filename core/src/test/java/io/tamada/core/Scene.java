@@ -43,6 +43,7 @@ import io.tamada.core.postgres.ServerProcess;
 import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.postgres.Storage;
 import io.tamada.core.quorum.SyncTransition;
+import io.tamada.core.region.RegionFacts;
 import io.tamada.core.rejoin.RejoinState;
 import io.tamada.core.slot.SlotMemory;
 import io.tamada.core.takeover.TakeoverFacts;
@@ -65,6 +66,7 @@ public final class Scene {
     private boolean holdsInitialization;
     private TakeoverState takeover = TakeoverState.NONE;
     private TakeoverFacts takeoverFacts = TakeoverFacts.NONE;
+    private RegionFacts region = new RegionFacts.Settled();
     private ClusterConfig config = ClusterConfig.DEFAULTS;
     private boolean configInStore = true;
     private LeaderLease lease = new LeaderLease.HeldByOther(Facts.B);
@@ -520,7 +522,8 @@ public final class Scene {
                         .serverRequest(requestProgress)
                         .build(),
                 poolers,
-                takeoverFacts);
+                takeoverFacts,
+                region);
     }
 
     private @Nullable LeaderKey leaderKey() {
@@ -536,6 +539,13 @@ public final class Scene {
 
     public Decision decide() {
         return Decider.decide(observation());
+    }
+
+    /// Gives the present configuration another region.
+    public Scene otherRegion(RegionFacts facts) {
+        config = config.withHasOtherRegion(true);
+        region = facts;
+        return this;
     }
 
     /// With pooling on.

@@ -3,6 +3,7 @@ package io.tamada.agent.feature;
 import io.tamada.config.AgentSettings;
 import io.tamada.core.loop.SnapshotHolder;
 import io.tamada.core.port.TimeSource;
+import io.tamada.core.region.RegionInquiry;
 import io.tamada.features.api.LocalInstance;
 import io.tamada.node.NodeSecret;
 import io.tamada.node.NodeServices;
@@ -23,5 +24,6 @@ public record AgentServices(
         WebRequests http,
         FeatureHealthChecks healthChecks,
         MonitoringState monitoring,
+        RegionInquiry regionInquiry,
         @Nullable NodeSecret clusterSecret,
         @Nullable NodeServices node) {}

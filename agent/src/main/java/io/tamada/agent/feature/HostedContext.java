@@ -4,6 +4,7 @@ import io.tamada.agent.feature.FeatureMailbox.ActionDelivery;
 import io.tamada.config.AgentSettings;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.port.TimeSource;
+import io.tamada.core.region.RegionInquiry;
 import io.tamada.dcs.grpc.EtcdConnection;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.features.api.FeatureContext;
@@ -148,6 +149,11 @@ final class HostedContext implements FeatureContext {
     @Override
     public MonitoringState monitoring() {
         return agent.monitoring();
+    }
+
+    @Override
+    public RegionInquiry regionInquiry() {
+        return agent.regionInquiry();
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.tamada.config.mapping.SettingsMapping;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.loop.SnapshotHolder;
 import io.tamada.core.port.TimeSource;
+import io.tamada.core.region.RegionInquiry;
 import io.tamada.core.time.Monotonic;
 import io.tamada.features.api.AgentFixtures;
 import io.tamada.features.api.ClusterScene;
@@ -78,6 +79,7 @@ final class HostFixture implements TimeSource, AutoCloseable {
                                 new WebRequests(),
                                 new FeatureHealthChecks(),
                                 new MonitoringState(),
+                                new RegionInquiry(() -> {}),
                                 null,
                                 null),
                         TIMEOUTS);

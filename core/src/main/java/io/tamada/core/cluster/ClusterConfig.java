@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// @param pauseNote what is said about the pause; of no meaning without one.
 /// @param synchronous settings of synchronous replication.
 /// @param remote the cluster that this one follows; null for an ordinary one.
+/// @param hasOtherRegion whether there is a region whose promotion would replace this cluster.
 /// @param storageTimeout how long a primary's storage may refuse or hold up writes before it hands
 ///     over; zero means for ever. Ours; Patroni does not look at the storage.
 /// @param rejoin settings of the way back, under `tamada`.
@@ -46,6 +47,7 @@ public record ClusterConfig(
         boolean failsafeMode,
         SyncSettings synchronous,
         @Nullable RemoteSource remote,
+        boolean hasOtherRegion,
         Duration storageTimeout,
         RejoinSettings rejoin,
         ClusterPoolingSettings pooling,
@@ -175,6 +177,7 @@ public record ClusterConfig(
                     false,
                     SyncSettings.OFF,
                     null,
+                    false,
                     Duration.ofSeconds(30),
                     RejoinSettings.DEFAULTS,
                     ClusterPoolingSettings.OFF,

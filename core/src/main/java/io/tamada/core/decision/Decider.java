@@ -11,7 +11,7 @@ public final class Decider {
         if (seen.self().witness()) {
             return WitnessRules.decide(seen);
         }
-        Decision decision = TakeoverRules.addTo(seen, byRule(seen));
+        Decision decision = TakeoverRules.addTo(seen, RegionHoldRules.applyTo(seen, byRule(seen)));
         // Three additions apply whichever rule matched. Slots are maintained if the server keeps
         // running unchanged, failing storage is checked sooner, and the rebuild lock is released if
         // it is no longer needed.

@@ -11,6 +11,7 @@ import io.tamada.core.member.MemberProfile;
 import io.tamada.core.order.PoolerPause;
 import io.tamada.core.order.ServerRequestSlot.Ticket;
 import io.tamada.core.postgres.LocalPostgres;
+import io.tamada.core.region.RegionFacts;
 import io.tamada.core.takeover.TakeoverFacts;
 import io.tamada.core.time.Monotonic;
 import java.time.Duration;
@@ -55,7 +56,8 @@ public record Observation(
         List<PeerReport> peers,
         LoopMemory memory,
         @Nullable PoolerPause poolers,
-        TakeoverFacts takeover)
+        TakeoverFacts takeover,
+        RegionFacts region)
         implements ObservationBuilder.With {
 
     public Observation {

@@ -233,6 +233,9 @@ public enum RuleId {
             "Y1340", "the cluster has become a standby cluster; stopping the primary"),
     BOOTSTRAP_FROM_REMOTE(
             "Y1350", "bootstrapping the standby cluster as a copy of the remote cluster"),
+    REGION_ASKS_FIRST(
+            "Y1360", "asking the other region whether it was promoted, before accepting writes"),
+    REGION_REPLACED("Y1370", "the other region has been promoted; stopping the primary"),
 
     // P14: The cluster is being restored in place.
     RESTORE_STOPS_SERVER(

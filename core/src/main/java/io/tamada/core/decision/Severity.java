@@ -52,6 +52,7 @@ public enum Severity {
                     LEADER_KEY_DOUBTED,
                     CLUSTER_RECORDED,
                     DEPOSED_PRIMARY_STOPS,
+                    REGION_REPLACED,
                     STANDBY_DIVERGED,
                     NAME_TAKEN,
                     STANDBY_STUCK,
@@ -76,6 +77,7 @@ public enum Severity {
                     RACE_UNFENCED,
                     RACE_CONSENTED,
                     RECLONE_WAITS,
+                    REGION_ASKS_FIRST,
                     REQUESTED_AWAITED ->
                     WARNING_IF_PERSISTENT;
             default -> INFO;

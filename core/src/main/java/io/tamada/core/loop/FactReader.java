@@ -107,6 +107,7 @@ final class FactReader {
                 view = trusted(fresh, self);
                 lastView = view;
                 lastViewAt = askedAt;
+                ports.region().etcdWasRead(askedAt, config.timing(self, view));
             }
             case ReadResult.Unreachable(String reason) -> {
                 storeFailure = reason;
@@ -179,7 +180,8 @@ final class FactReader {
                 peers,
                 memory,
                 ports.poolers().observe(),
-                takeover.facts(lastView, config.current(), self.name(), now));
+                takeover.facts(lastView, config.current(), self.name(), now),
+                ports.region().facts());
     }
 
     /// Returns whether the data of a stopped server may be newer than the state that was read from

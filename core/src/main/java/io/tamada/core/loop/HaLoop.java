@@ -23,6 +23,7 @@ import io.tamada.core.port.PostgresControl;
 import io.tamada.core.port.PrimaryLink;
 import io.tamada.core.port.TimeSource;
 import io.tamada.core.postgres.ServerTask;
+import io.tamada.core.region.RegionInquiry;
 import io.tamada.core.time.Monotonic;
 import java.time.Duration;
 import java.util.Objects;
@@ -48,7 +49,35 @@ public final class HaLoop {
             Poolers poolers,
             PrimaryLink link,
             TimeSource time,
-            LoopJournal journal) {}
+            LoopJournal journal,
+            RegionInquiry region) {
+
+        /// Creates the ports of a member that has no other region to ask.
+        public LoopPorts(
+                ClusterStore store,
+                PostgresControl postgres,
+                PeerProbe peers,
+                Fencing fencing,
+                DcsOutagePorts knowledge,
+                ServerRequestSlot serverRequests,
+                Poolers poolers,
+                PrimaryLink link,
+                TimeSource time,
+                LoopJournal journal) {
+            this(
+                    store,
+                    postgres,
+                    peers,
+                    fencing,
+                    knowledge,
+                    serverRequests,
+                    poolers,
+                    link,
+                    time,
+                    journal,
+                    new RegionInquiry(() -> {}));
+        }
+    }
 
     private final LoopPorts ports;
     private final Supplier<MemberProfile> profile;

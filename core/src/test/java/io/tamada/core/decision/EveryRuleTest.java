@@ -58,6 +58,7 @@ import io.tamada.core.postgres.ServerStatus.SlotState;
 import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.postgres.ServerTask.TaskKind;
 import io.tamada.core.postgres.StandbyNames;
+import io.tamada.core.region.RegionFacts;
 import io.tamada.core.rejoin.RejoinState;
 import io.tamada.core.slot.SlotCopyMemory;
 import io.tamada.core.slot.SlotMemory;
@@ -160,6 +161,9 @@ class EveryRuleTest {
                             .config(config().standbyCluster().usePgRewind())
                             .recoveryProgress(StandbyClusterRulesTest.beside(4000));
             case STANDBY_LEADER_STARTS -> StandbyClusterRulesTest.leading().process(down());
+            case REGION_ASKS_FIRST ->
+                    sceneOf(RuleId.LEADER_PROMOTES).otherRegion(new RegionFacts.NotAsked(ago(1)));
+            case REGION_REPLACED -> Scene.leading().otherRegion(new RegionFacts.Replaced());
             case STANDBY_CLUSTER_DEMOTES -> Scene.leading().config(config().standbyCluster());
             case BOOTSTRAP_FROM_REMOTE ->
                     Scene.empty().holdsInitialization().config(config().standbyCluster());

@@ -49,6 +49,7 @@ import io.tamada.core.postgres.ServerProcess;
 import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.postgres.Storage;
 import io.tamada.core.quorum.SyncTransition;
+import io.tamada.core.region.RegionFacts;
 import io.tamada.core.rejoin.RejoinState;
 import io.tamada.core.takeover.TakeoverFacts;
 import io.tamada.core.time.Monotonic;
@@ -332,7 +333,8 @@ final class SmallDomain {
                             List.of(),
                             memory,
                             null,
-                            TakeoverFacts.NONE));
+                            TakeoverFacts.NONE,
+                            new RegionFacts.Settled()));
         }
     }
 
@@ -370,7 +372,8 @@ final class SmallDomain {
                 List.of(),
                 memory,
                 null,
-                TakeoverFacts.NONE);
+                TakeoverFacts.NONE,
+                new RegionFacts.Settled());
     }
 
     private static final io.tamada.core.member.MemberProfile PROFILE = profile(MemberTags.NONE);

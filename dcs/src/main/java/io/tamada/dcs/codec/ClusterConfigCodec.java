@@ -93,6 +93,7 @@ public final class ClusterConfigCodec {
                 .failsafeMode(values.get(ClusterSettings.FAILSAFE_MODE))
                 .synchronous(remote == null ? synchronous() : ClusterConfig.SyncSettings.OFF)
                 .remote(remote)
+                .hasOtherRegion(hasOtherRegion())
                 .storageTimeout(values.get(ClusterSettings.STORAGE_TIMEOUT))
                 .rejoin(
                         new ClusterConfig.RejoinSettings(
@@ -111,6 +112,13 @@ public final class ClusterConfigCodec {
                 .postgres(postgres())
                 .json(json)
                 .build();
+    }
+
+    /// The section lists addresses for the present link, and for each removed link whose other
+    /// region may still be promoted.
+    private boolean hasOtherRegion() {
+        return values.section(OWN_SECTION).path("region").findValues("addresses").stream()
+                .anyMatch(addresses -> !addresses.isEmpty());
     }
 
     /// Reading a setting reports it if it is invalid. The features read the values themselves.

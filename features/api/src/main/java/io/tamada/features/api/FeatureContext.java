@@ -4,6 +4,7 @@ import io.tamada.config.AgentSettings;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.port.TimeSource;
+import io.tamada.core.region.RegionInquiry;
 import io.tamada.dcs.grpc.EtcdConnection;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.node.NodeSecret;
@@ -84,6 +85,12 @@ public interface FeatureContext {
     /// The checks of `/primary` that the REST API has recorded, and the totals of the cluster's
     /// events that it exports as metrics.
     MonitoringState monitoring();
+
+    /// Receives the answers that the HA loop needs from the other region before it starts a
+    /// primary.
+    default RegionInquiry regionInquiry() {
+        return new RegionInquiry(() -> {});
+    }
 
     /// The cluster secret and the certificates that are derived from it; null if the node has none.
     default @Nullable NodeSecret clusterSecret() {

@@ -36,7 +36,7 @@ final class RegionsFeature implements Feature, OperationKindSource {
     RegionsFeature(FeatureContext context) {
         this.context = context;
         this.region = new LocalRegion(context.cluster(), new AgentRegionHost(context));
-        this.keeper = new RegionKeeper(region, context.clock());
+        this.keeper = new RegionKeeper(region, context.clock(), context.regionInquiry());
         this.worker = new OnDemandWorker(context.threads(), "link", keeper::pass);
     }
 

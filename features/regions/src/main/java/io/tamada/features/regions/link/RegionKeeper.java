@@ -3,6 +3,7 @@ package io.tamada.features.regions.link;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.port.TimeSource;
+import io.tamada.core.region.RegionInquiry;
 import io.tamada.core.time.Monotonic;
 import io.tamada.features.regions.shared.RegionLink;
 import io.tamada.features.regions.shared.RegionRole;
@@ -29,13 +30,15 @@ public final class RegionKeeper {
 
     private final LocalRegion region;
     private final TimeSource clock;
+    private final RegionInquiry inquiry;
 
     private volatile @Nullable RegionState own;
     private volatile @Nullable Contact contact;
     private volatile @Nullable String problem = "The other region has not been asked yet.";
     private Monotonic streamedAt;
 
-    public RegionKeeper(LocalRegion region, TimeSource clock) {
+    public RegionKeeper(LocalRegion region, TimeSource clock, RegionInquiry inquiry) {
+        this.inquiry = inquiry;
         this.region = region;
         this.clock = clock;
         this.streamedAt = clock.now();
@@ -47,12 +50,13 @@ public final class RegionKeeper {
         if (RegionLink.of(view.config()) == null) {
             contact = null;
             return view.config() == null ? INTERVAL : null;
-        } else if (view.leader() != null && !region.leads()) {
+        } else if (view.leader() != null && !region.leads() && !inquiry.isOpen(clock.now())) {
             own = null;
             streamedAt = clock.now();
             return INTERVAL;
         }
         String found = null;
+        Monotonic began = clock.now();
         try {
             RegionState state = region.state();
             own = state;
@@ -75,6 +79,11 @@ public final class RegionKeeper {
             LOG.warn("The state of the other region is unknown. {}", found);
         }
         problem = found;
+        inquiry.report(
+                began,
+                found == null
+                        ? RegionInquiry.RegionAnswer.SETTLED
+                        : RegionInquiry.RegionAnswer.UNREACHABLE);
         return INTERVAL;
     }
 
