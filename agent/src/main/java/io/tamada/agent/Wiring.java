@@ -175,6 +175,7 @@ public final class Wiring {
                                 shared.featureHealth,
                                 shared.monitoring,
                                 shared.regionInquiry,
+                                configFile == null ? null : configFile.toAbsolutePath(),
                                 secret,
                                 node));
         postgres.cloneFrom(this::cloneRepository);

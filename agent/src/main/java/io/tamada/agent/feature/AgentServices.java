@@ -12,6 +12,7 @@ import io.tamada.rest.MonitoringState;
 import io.tamada.rest.RestServerSettings;
 import io.tamada.rest.health.FeatureHealthChecks;
 import java.util.function.Supplier;
+import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /// The parts of the agent that all features share.
@@ -25,5 +26,6 @@ public record AgentServices(
         FeatureHealthChecks healthChecks,
         MonitoringState monitoring,
         RegionInquiry regionInquiry,
+        @Nullable Path configFile,
         @Nullable NodeSecret clusterSecret,
         @Nullable NodeServices node) {}

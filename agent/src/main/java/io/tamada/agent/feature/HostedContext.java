@@ -162,6 +162,11 @@ final class HostedContext implements FeatureContext {
     }
 
     @Override
+    public @Nullable Path agentConfigFile() {
+        return agent.configFile();
+    }
+
+    @Override
     public @Nullable NodeSecret clusterSecret() {
         return agent.clusterSecret();
     }

@@ -81,6 +81,7 @@ final class HostFixture implements TimeSource, AutoCloseable {
                                 new MonitoringState(),
                                 new RegionInquiry(() -> {}),
                                 null,
+                                null,
                                 null),
                         TIMEOUTS);
         host.start();

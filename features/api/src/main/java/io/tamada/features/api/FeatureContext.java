@@ -97,6 +97,12 @@ public interface FeatureContext {
         return null;
     }
 
+    /// The absolute path with which the agent was started, for a command that the operator is to
+    /// run on this member; null if the settings come from the environment.
+    default @Nullable Path agentConfigFile() {
+        return null;
+    }
+
     /// The configuration file of a node that has a cluster secret; null if there is none.
     default @Nullable Path configFile() {
         NodeSecret secret = clusterSecret();
