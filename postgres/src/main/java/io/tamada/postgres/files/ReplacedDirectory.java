@@ -162,7 +162,9 @@ public final class ReplacedDirectory {
 
     /// Removes the old directory after the clone has run out of disk space. With a correct size
     /// estimate, the directory would have been emptied at the start.
-    public void discardForSpace() throws IOException {
+    ///
+    /// @return whether there was such a directory.
+    public boolean discardForSpace() throws IOException {
         Aside aside = state.aside();
         if (aside != null) {
             LOG.warn(
@@ -172,6 +174,7 @@ public final class ReplacedDirectory {
             DurableFiles.deleteTree(aside.path());
             state.nothingAside();
         }
+        return aside != null;
     }
 
     /// Removes the old directory in the background, once the new standby streams.
