@@ -5,6 +5,7 @@ import io.tamada.command.ControlCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.GroupedAs;
 import io.tamada.command.MemberApi;
+import io.tamada.command.StandbyPromotion;
 import io.tamada.command.TimeArgument;
 import io.tamada.command.WatchOptions;
 import io.tamada.core.cluster.ClusterView;
@@ -93,7 +94,7 @@ public abstract class ClusterRoleCommand extends ControlCommand {
             part.put("primary_slot_name", slot);
             part.put("restore_command", restoreCommand);
             part.values().removeAll(Collections.singleton(null));
-            change(store, part);
+            change(store, part, /* dryRun= */ false);
         }
     }
 
@@ -108,18 +109,23 @@ public abstract class ClusterRoleCommand extends ControlCommand {
             footer = {"  tamada cluster promote"})
     public static final class Promote extends ClusterRoleCommand {
 
+        @Option(
+                names = "--dry-run",
+                description = "Only show what the promotion may lose, and change nothing.")
+        private boolean dryRun;
+
         Promote() {
             super("promot", MemberRole.PRIMARY);
         }
 
         @Override
         public void run(DcsOptions store) throws DcsOptions.CommandException {
-            change(store, null);
+            change(store, null, dryRun);
         }
     }
 
     /// @param standby the new value of `standby_cluster`, or null to remove it.
-    void change(DcsOptions store, @Nullable Map<String, ?> standby)
+    void change(DcsOptions store, @Nullable Map<String, ?> standby, boolean dryRun)
             throws DcsOptions.CommandException {
         ClusterContext place = place(store, clusterArgument.name);
         String conflict =
@@ -138,6 +144,14 @@ public abstract class ClusterRoleCommand extends ControlCommand {
             throw new DcsOptions.CommandException(1, "Cluster is already in the required state");
         }
         showTopology(place);
+        String warning = standby == null ? StandbyPromotion.warning(place.view()) : null;
+        if (warning != null) {
+            print("Warning: " + warning + "\n");
+        }
+        if (dryRun) {
+            print("This was a dry run. Nothing was changed.\n");
+            return;
+        }
         confirm(
                 "Are you sure you want to %se %s cluster?".formatted(verb, place.scope()),
                 "Aborted cluster " + verb + "ion");

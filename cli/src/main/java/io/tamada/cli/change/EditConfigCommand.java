@@ -10,12 +10,16 @@ import io.tamada.command.MemberApi;
 import io.tamada.command.OperatorIdentity;
 import io.tamada.command.Prompter;
 import io.tamada.command.RemoteCluster;
+import io.tamada.command.StandbyPromotion;
 import io.tamada.command.UnifiedDiff;
 import io.tamada.command.YesOption;
 import io.tamada.config.DcsSettings;
+import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ConfigChange.Author;
 import io.tamada.core.port.ClusterStore.WriteResult;
 import io.tamada.core.port.ControlStore.StoredConfig;
+import io.tamada.dcs.codec.ClusterConfigCodec;
+import io.tamada.dcs.kv.Bytes;
 import io.tamada.rest.control.JsonBody;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -94,7 +98,8 @@ public final class EditConfigCommand extends DcsCommand {
     public void run(DcsOptions store) throws DcsOptions.CommandException {
         DcsSettings settings = store.settings();
         String name = DcsOptions.scope(clusterArgument.name, settings);
-        StoredConfig stored = DcsOptions.read(settings, name).seen().config();
+        var seen = DcsOptions.read(settings, name).seen();
+        StoredConfig stored = seen.config();
         if (stored == null) {
             throw new DcsOptions.CommandException(
                     1, "The config key does not exist in the cluster " + name);
@@ -125,6 +130,12 @@ public final class EditConfigCommand extends DcsCommand {
         }
         judge(store, stored.json(), edit);
         retention.warnings().forEach(this::warn);
+        String promotion = StandbyPromotion.warning(seen.view());
+        ClusterConfig after =
+                ClusterConfigCodec.decode(Bytes.utf8(JsonBody.write(edit.document())), _ -> {});
+        if (promotion != null && after != null && !after.standbyCluster()) {
+            warn("This change promotes the standby cluster. " + promotion);
+        }
         if (!quiet) {
             retention.messages().forEach(message -> print(message + "\n"));
         }

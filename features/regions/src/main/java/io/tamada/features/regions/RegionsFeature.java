@@ -18,6 +18,7 @@ import io.tamada.features.regions.link.RegionKeeper;
 import io.tamada.features.regions.link.RegionStatus;
 import io.tamada.features.regions.shared.RegionLink;
 import io.tamada.rest.api.UnavailableException;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -29,13 +30,21 @@ final class RegionsFeature implements Feature, OperationKindSource {
     private final LocalRegion region;
     private final RegionKeeper keeper;
     private final OnDemandWorker worker;
+    private final StandbyPromotionRecorder promotions;
 
     private volatile @Nullable RegionGauges gauges;
     private @Nullable ClusterConfig observed;
+    private boolean wasAsking;
 
     RegionsFeature(FeatureContext context) {
         this.context = context;
-        this.region = new LocalRegion(context.cluster(), new AgentRegionHost(context));
+        this.region =
+                new LocalRegion(
+                        context.cluster(),
+                        new AgentRegionHost(context),
+                        context.clock(),
+                        context.regionInquiry());
+        this.promotions = new StandbyPromotionRecorder(context.cluster());
         this.keeper = new RegionKeeper(region, context.clock(), context.regionInquiry());
         this.worker = new OnDemandWorker(context.threads(), "link", keeper::pass);
     }
@@ -61,17 +70,21 @@ final class RegionsFeature implements Feature, OperationKindSource {
 
     @Override
     public List<OperationKind> kinds() {
-        return List.of(new SwitchOperation(region), new PromoteOperation(region));
+        return List.of(
+                new SwitchOperation(region), new PromoteOperation(region, InstantSource.system()));
     }
 
     @Override
     public void observe(Snapshot snapshot) {
-        if (!snapshot.config().equals(observed)) {
+        promotions.observe(snapshot);
+        boolean isAsking = context.regionInquiry().isOpen(snapshot.at());
+        if (!snapshot.config().equals(observed) || (isAsking && !wasAsking)) {
             observed = snapshot.config();
-            if (RegionLink.of(observed) != null) {
+            if (observed.hasOtherRegion() || RegionLink.of(observed) != null) {
                 worker.wake();
             }
         }
+        wasAsking = isAsking;
     }
 
     @Override

@@ -1,7 +1,10 @@
 package io.tamada.features.regions.change;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tamada.command.StandbyPromotion;
 import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.cluster.EventKind;
+import io.tamada.core.failover.PromotionVerdict;
 import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
 import io.tamada.features.api.ClusterAccess;
@@ -12,25 +15,31 @@ import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.PlanResult;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
-import io.tamada.features.operations.model.StepDefinition;
 import io.tamada.features.operations.model.StepMove;
 import io.tamada.features.regions.link.LeaderServer;
 import io.tamada.features.regions.link.LocalRegion;
 import io.tamada.features.regions.link.RegionConfig;
+import io.tamada.features.regions.link.RegionContact;
 import io.tamada.features.regions.link.RegionRules;
 import io.tamada.features.regions.link.RegionState;
+import io.tamada.features.regions.link.RegionStatus;
+import io.tamada.features.regions.link.RegionText;
+import io.tamada.features.regions.shared.RegionLink;
 import io.tamada.features.regions.shared.RegionRole;
-import io.tamada.rest.api.ProblemException;
 import io.tamada.rest.api.UnavailableException;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The operation `region-promote`, which makes this region the primary one without the consent of
 /// the other. Its lock is its own, because an interrupted switch may be waiting for that region.
-public record PromoteOperation(LocalRegion region) implements OperationKind {
+public record PromoteOperation(LocalRegion region, InstantSource clock) implements OperationKind {
 
     public static final String KIND = "region-promote";
 
@@ -46,50 +55,117 @@ public record PromoteOperation(LocalRegion region) implements OperationKind {
     /// The note with the timeline after which the new one begins.
     private static final String TIMELINE = "claimed_timeline";
 
+    /// The note that exists if the operation has begun in the standby region.
+    private static final String AS_STANDBY = "as_standby";
+
     /// A request to a repository that hangs ends before this many checks.
     private static final int MAX_STALLED_CHECKS = 15;
 
     /// The server gets this many checks to apply the configuration and to try the repository.
     private static final int MIN_CHECKS = 3;
 
-    /// The other region may have had failovers that this one has not seen. pg_rewind and the
-    /// archive cannot tell two timelines with the same number apart, so this many numbers are
-    /// skipped.
-    private static final int UNKNOWN_PROMOTIONS = 25;
-
     /// The operation has no parameters.
     public record PromoteRequest() {}
 
     public static PlanResult plan(ClusterView view) {
-        return Objects.requireNonNullElseGet(
-                RegionSteps.refusal(view),
-                () ->
-                        new PlanResult.Planned(
-                                List.of(
-                                        OperationStep.of(
-                                                CHECK,
-                                                "",
-                                                "Check that the other region has no primary",
-                                                Duration.ofMinutes(1)),
-                                        OperationStep.of(
-                                                REPLAY,
-                                                "",
-                                                "Replay the WAL that only the backup repository has",
-                                                Duration.ofDays(1)),
-                                        OperationStep.of(
-                                                        PROMOTE,
-                                                        "",
-                                                        "Promote this region",
-                                                        Duration.ofMinutes(10))
-                                                .withIrreversible(true)),
-                                Set.of(KIND),
-                                List.of()));
+        return plan(view, "is not compared with this region", List.of());
+    }
+
+    /// Plans with what the leader knows about the other region, and says what may be lost.
+    public static PlanResult plan(ClusterView view, RegionStatus status, Instant now) {
+        boolean isUnlinked = RegionStatus.UNLINKED.equals(status.otherRole());
+        boolean isUnreported = RegionStatus.UNREPORTED.equals(status.otherRole());
+        if (status.otherWritable() && !mayIgnoreWrites(status.knownRole(), isUnlinked)) {
+            return new PlanResult.NotPossible(
+                    otherIsWritable(status.other(), isUnlinked, isUnreported));
+        }
+        return plan(
+                view,
+                state(
+                        status.problem() == null || isUnlinked || isUnreported,
+                        status.otherWritable()),
+                RegionText.possibleLoss(status, now).lines().toList());
+    }
+
+    private static PlanResult plan(ClusterView view, String state, List<String> details) {
+        PlanResult refusal = RegionSteps.refusal(view);
+        if (refusal != null) {
+            return refusal;
+        }
+        return new PlanResult.Planned(
+                List.of(
+                        OperationStep.of(
+                                CHECK,
+                                "",
+                                "Check that the other region has no primary",
+                                Duration.ofMinutes(1)),
+                        OperationStep.of(
+                                REPLAY,
+                                "",
+                                "Replay the WAL that only the backup repository has",
+                                Duration.ofDays(1)),
+                        OperationStep.of(PROMOTE, "", "Promote this region", Duration.ofMinutes(10))
+                                .withIrreversible(true)),
+                Set.of(KIND),
+                Stream.concat(Stream.of(verdict(view, state).warning()), details.stream())
+                        .toList());
+    }
+
+    /// Only a switch makes the other region confirm the end of its WAL, so this verdict is never
+    /// safe.
+    private static PromotionVerdict verdict(ClusterView view, String state) {
+        RegionLink link = RegionLink.of(view.config());
+        return StandbyPromotion.verdict(
+                link == null ? "the other region" : "the region " + link.other(),
+                state,
+                view.leaderMember());
+    }
+
+    private static String state(boolean responds, boolean isWritable) {
+        if (!responds) {
+            return "is unreachable";
+        }
+        return isWritable ? "is an independent cluster" : "responds without a running primary";
+    }
+
+    /// A region that has stepped down cannot remove its link, so it has no other way to accept
+    /// writes again after the other region has become an independent cluster.
+    private static boolean mayIgnoreWrites(@Nullable RegionRole own, boolean isUnlinked) {
+        return isUnlinked && own == RegionRole.STEPPING_DOWN;
     }
 
     /// Explains why a region is not promoted while the other one accepts writes.
-    public static String otherIsWritable(String other) {
-        return "The region %s is responding, and accepts writes. To move the primary here without losing a commit, run tamada cluster region switch."
-                .formatted(other);
+    private static String otherIsWritable(String other, boolean isUnlinked, boolean isUnreported) {
+        String finding = "The region %s is responding, and accepts writes. ".formatted(other);
+        if (isUnlinked) {
+            return finding
+                    + "It has removed the link. To make this region an independent cluster, run tamada cluster region remove and tamada cluster promote.";
+        }
+        return finding
+                + (isUnreported
+                        ? "It does not report its state, so run tamada doctor there. To replace it, stop its nodes first."
+                        : "To move the primary here without losing a commit, run tamada cluster region switch.");
+    }
+
+    /// Returns null unless the other region accepts writes.
+    private static @Nullable StepMove refusal(RegionState own, RegionContact other) {
+        return other.isWritable() && !mayIgnoreWrites(own.role(), other.isUnlinked())
+                ? StepMove.fail(
+                        otherIsWritable(
+                                own.link().other(),
+                                other.isUnlinked(),
+                                other instanceof RegionContact.StateWithheld))
+                : null;
+    }
+
+    /// The operator has confirmed one promotion, so any other ends this operation. The undo of a
+    /// switch also ends the term, but promotes nobody.
+    private static boolean isStillConfirmed(RegionLink link, DurableOperation operation) {
+        int term = RegionSteps.term(operation);
+        return link.term() == term
+                || (link.term() == term + 1
+                        && !link.mayAcceptWrites()
+                        && operation.notes().containsKey(AS_STANDBY));
     }
 
     @Override
@@ -111,7 +187,7 @@ public record PromoteOperation(LocalRegion region) implements OperationKind {
     @Override
     public Map<String, StepAction> actions() {
         return Map.of(
-                CHECK, StepDefinition.ofRule(_ -> check()),
+                CHECK, RegionSteps.whileLinked(region, _ -> check()),
                 REPLAY, RegionSteps.onLeader(region, this::replay),
                 PROMOTE, RegionSteps.onLeader(region, this::promote));
     }
@@ -122,33 +198,37 @@ public record PromoteOperation(LocalRegion region) implements OperationKind {
     }
 
     private StepMove check() throws UnavailableException {
-        String finding;
-        try {
-            RegionState other = region.exchange();
-            if (other.primary() != null) {
-                return StepMove.fail(otherIsWritable(other.link().name()));
-            }
-            finding = "The other region is responding, but has no primary.";
-        } catch (UnavailableException | ProblemException failure) {
-            finding = String.valueOf(failure.getMessage());
+        RegionContact other = region.contact();
+        RegionState own = region.state();
+        StepMove refusal = refusal(own, other);
+        if (refusal != null) {
+            return refusal;
+        } else if (!own.readOnly()) {
+            return StepMove.fail("This is the primary region already.");
+        }
+        Map<String, String> notes = new HashMap<>();
+        notes.put(RegionSteps.TERM, Integer.toString(own.link().term()));
+        if (own.role() == RegionRole.STANDBY) {
+            notes.put(AS_STANDBY, "true");
         }
         return StepMove.of(
-                StepCheck.done(finding)
-                        .noting(
-                                Map.of(
-                                        RegionSteps.TERM,
-                                        Integer.toString(region.config().requireLink().term()))));
+                StepCheck.done(
+                                other instanceof RegionContact.NoResponse(String reason)
+                                        ? reason
+                                        : "The other region %s."
+                                                .formatted(state(true, other.isWritable())))
+                        .noting(notes));
     }
 
     private StepMove replay(DurableOperation operation) throws UnavailableException {
         RegionConfig config = region.config();
-        int term = RegionSteps.term(operation);
-        if (config.requireLink().term() != term) {
+        int term = config.requireLink().term();
+        if (!isStillConfirmed(config.requireLink(), operation)) {
             return StepMove.fail("A region has been promoted since this operation began.");
         } else if (!config.hasRepository()) {
             return StepMove.of(StepCheck.skip("The cluster has no backup repository."));
         } else if (config.hasUpstream() && operation.notes().containsKey(POSITION)) {
-            return StepMove.fail(otherIsWritable(config.requireLink().other()));
+            return StepMove.fail(otherIsWritable(config.requireLink().other(), false, false));
         } else if (config.hasUpstream() || !config.usesRepository()) {
             // A connection to a lost machine would keep the server from reading the archive.
             return StepMove.execute(
@@ -195,14 +275,20 @@ public record PromoteOperation(LocalRegion region) implements OperationKind {
 
     private StepMove promote(DurableOperation operation) throws UnavailableException {
         RegionState own = region.state();
-        int term = RegionSteps.term(operation);
-        LeaderServer server = own.leader();
-        if (own.link().term() != term) {
+        if (!isStillConfirmed(own.link(), operation)) {
             return own.role() == RegionRole.PRIMARY
                     ? RegionSteps.promoted(own)
                     : StepMove.of(
                             StepCheck.abandon(
                                     "The other region has been promoted since this operation began."));
+        }
+        // The other region may have returned while this operation was interrupted.
+        RegionContact other = region.contact();
+        StepMove refusal = refusal(own, other);
+        LeaderServer server = own.leader();
+        int term = own.link().term();
+        if (refusal != null) {
+            return StepMove.of(StepCheck.abandon(refusal.check().message()));
         } else if (server == null) {
             return StepMove.waiting("Waiting for the leader's server.");
         }
@@ -211,7 +297,7 @@ public record PromoteOperation(LocalRegion region) implements OperationKind {
         int gaps =
                 (own.link().name().compareTo(own.link().other()) < 0 ? 1 : 2)
                         + (own.role() == RegionRole.SUPERSEDED ? 3 : 0);
-        int first = server.timeline() + UNKNOWN_PROMOTIONS * gaps;
+        int first = server.timeline() + RegionRules.SKIPPED_TIMELINES * gaps;
         var timeline =
                 new Timeline(
                         Integer.parseInt(
@@ -226,10 +312,22 @@ public record PromoteOperation(LocalRegion region) implements OperationKind {
                         ClusterAccess.require(
                                 region.cluster().barrier().claimTimeline(view, timeline));
                     }
-                    var _ =
+                    RegionConfig stored =
                             region.update(
                                     operation.actor(),
-                                    config -> RegionRules.promote(config, term, ""));
+                                    config -> RegionRules.force(config, term, clock.instant()));
+                    if (!stored.isReadOnly()) {
+                        String state =
+                                state(
+                                        !(other instanceof RegionContact.NoResponse),
+                                        other.isWritable());
+                        region.cluster()
+                                .record(
+                                        EventKind.PROMOTION_FORCED,
+                                        server.member(),
+                                        verdict(view, state).warning(),
+                                        operation.actor());
+                    }
                 });
     }
 }

@@ -4,6 +4,7 @@ import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.PlanResult;
+import io.tamada.features.operations.model.StepCheck;
 import io.tamada.features.operations.model.StepDefinition;
 import io.tamada.features.operations.model.StepMove;
 import io.tamada.features.regions.link.LeaderServer;
@@ -23,7 +24,19 @@ final class RegionSteps {
 
     /// Returns a step that runs on the leader, because it queries that member's server.
     static StepDefinition onLeader(LocalRegion region, StepMove.MoveRule rule) {
-        return StepDefinition.ofRule(rule).runsIf((_, _) -> region.leads());
+        return whileLinked(region, rule).runsIf((_, _) -> region.leads());
+    }
+
+    /// Returns a step that ends the operation if the link is removed, because no step could finish
+    /// then.
+    static StepDefinition whileLinked(LocalRegion region, StepMove.MoveRule rule) {
+        return StepDefinition.ofRule(
+                operation ->
+                        region.config().link() == null
+                                ? StepMove.of(
+                                        StepCheck.abandon(
+                                                "The link has been removed. Run tamada cluster region in the other region."))
+                                : rule.decide(operation));
     }
 
     static int term(DurableOperation operation) {

@@ -2,7 +2,10 @@ package io.tamada.features.regions.change;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.failover.PromotionFacts;
+import io.tamada.core.failover.PromotionRule;
 import io.tamada.core.wal.Lsn;
+import io.tamada.core.wal.Timeline;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationKind;
 import io.tamada.features.operations.model.OperationParameters;
@@ -10,7 +13,6 @@ import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.PlanResult;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
-import io.tamada.features.operations.model.StepDefinition;
 import io.tamada.features.operations.model.StepMove;
 import io.tamada.features.regions.link.HandoverRequest;
 import io.tamada.features.regions.link.LeaderServer;
@@ -45,6 +47,7 @@ public record SwitchOperation(LocalRegion region) implements OperationKind {
 
     private static final String TIMELINE = "timeline";
     private static final String END = "end";
+    private static final String END_TIMELINE = "end_timeline";
 
     /// Writes stop only when this region can replay the rest within a moment.
     private static final long MAX_LAG_BYTES = 32L << 20;
@@ -112,7 +115,7 @@ public record SwitchOperation(LocalRegion region) implements OperationKind {
                 PREPARE, RegionSteps.onLeader(region, this::prepare),
                 DEMOTE,
                         RegionSteps.onLeader(region, this::demote)
-                                .undoneBy(StepDefinition.ofRule(this::resume)),
+                                .undoneBy(RegionSteps.whileLinked(region, this::resume)),
                 PROVE, RegionSteps.onLeader(region, this::prove),
                 PROMOTE, RegionSteps.onLeader(region, this::promote),
                 FOLLOW, RegionSteps.onLeader(region, this::follow));
@@ -193,9 +196,17 @@ public record SwitchOperation(LocalRegion region) implements OperationKind {
                                             operation,
                                             term)));
         }
-        return other.primary() == null
-                ? StepMove.waiting("Waiting for a primary in %s.".formatted(own.other()))
-                : StepMove.done("The region %s accepts writes again.".formatted(own.other()));
+        if (other.primary() != null) {
+            return StepMove.done("The region %s accepts writes again.".formatted(own.other()));
+        }
+        // Only a member with the last commits may become the primary there, and it may be lost.
+        String waiting = "Waiting for a primary in %s.".formatted(own.other());
+        return operation.problem().endsWith(waiting)
+                ? StepMove.of(
+                        StepCheck.abandon(
+                                "The switch was undone, but the region %s has no primary. Run tamada why there. If the member with its last commits is lost, run tamada cluster region promote here."
+                                        .formatted(own.other())))
+                : StepMove.waiting(waiting);
     }
 
     /// The former primary has been shut down cleanly, or has replayed its own WAL in recovery, so
@@ -208,24 +219,43 @@ public record SwitchOperation(LocalRegion region) implements OperationKind {
         } else if (source != null && !source.member().equals(operation.notes().get(SOURCE))) {
             return StepMove.fail(
                     "The leader of the other region has changed, and may lack the last commits.");
-        } else if (source == null || source.writable() || !source.atEnd()) {
+        } else if (source == null) {
+            return StepMove.waiting(
+                    "Waiting for %s of the other region to report the end of its WAL."
+                            .formatted(operation.notes().get(SOURCE)));
+        } else if (source.writable() || !source.atEnd()) {
             return StepMove.waiting("Waiting for the primary of the other region to stop.");
         }
         LeaderServer own = region.state().leader();
         String end = new Lsn(source.position()).toString();
-        return own != null && own.timeline() == source.timeline() && hasAll(own, source.position())
+        return own != null && isSafe(own, source.timeline(), source.position())
                 ? StepMove.of(
                         StepCheck.done(
                                         "%s has replayed all WAL, up to %s."
                                                 .formatted(own.member(), new Lsn(own.position())))
-                                .noting(Map.of(END, end)))
+                                .noting(
+                                        Map.of(
+                                                END,
+                                                end,
+                                                END_TIMELINE,
+                                                Integer.toString(source.timeline()))))
                 : StepMove.waiting(
                         "Waiting for this region to replay the WAL up to %s.".formatted(end));
     }
 
     /// A second member must have the WAL too, in case the leader fails during its promotion.
-    private static boolean hasAll(LeaderServer server, long end) {
-        return server.position() >= end && (server.copied() == null || server.copied() >= end);
+    private static boolean isSafe(LeaderServer server, int timeline, long end) {
+        long position =
+                Math.min(server.position(), Objects.requireNonNullElse(server.copied(), end));
+        return PromotionRule.decide(
+                        new PromotionFacts.StandbyCluster(
+                                "the other region",
+                                new PromotionFacts.Source.Stopped(
+                                        new PromotionFacts.WalEnd(
+                                                new Timeline(timeline), new Lsn(end))),
+                                new PromotionFacts.WalEnd(
+                                        new Timeline(server.timeline()), new Lsn(position))))
+                .isSafe();
     }
 
     private StepMove promote(DurableOperation operation) throws UnavailableException {
@@ -253,7 +283,9 @@ public record SwitchOperation(LocalRegion region) implements OperationKind {
                     StepCheck.abandon(
                             "A region has been promoted by force. Run tamada cluster region."));
         }
-        return own.leader() == null || !hasAll(own.leader(), end)
+        String timeline =
+                operation.notes().getOrDefault(END_TIMELINE, operation.notes().get(TIMELINE));
+        return own.leader() == null || !isSafe(own.leader(), Integer.parseInt(timeline), end)
                 ? StepMove.waiting("Waiting for the leader to replay the last record.")
                 : StepMove.execute(
                         "Promoting this region.",
@@ -263,7 +295,7 @@ public record SwitchOperation(LocalRegion region) implements OperationKind {
                                         region.update(
                                                 operation.actor(),
                                                 config ->
-                                                        RegionRules.promote(
+                                                        RegionRules.completeSwitch(
                                                                 config, term, operation.id()));
                             }
                         });

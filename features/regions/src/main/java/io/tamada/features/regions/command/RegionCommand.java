@@ -177,18 +177,9 @@ public final class RegionCommand extends DcsCommand {
         public void run(DcsOptions store) throws CommandException {
             var region = new RegionClient(store.settings());
             PlanResult plan = PromoteOperation.plan(region.view());
-            if (plan instanceof PlanResult.Planned(var steps, var locks, _)) {
+            if (plan instanceof PlanResult.Planned) {
                 RegionStatus status = region.confirmedStatus();
-                plan =
-                        status.otherWritable()
-                                ? new PlanResult.NotPossible(
-                                        PromoteOperation.otherIsWritable(status.other()))
-                                : new PlanResult.Planned(
-                                        steps,
-                                        locks,
-                                        RegionText.possibleLoss(status, Instant.now())
-                                                .lines()
-                                                .toList());
+                plan = PromoteOperation.plan(region.view(), status, Instant.now());
             }
             run(
                     store.settings(),
@@ -216,7 +207,12 @@ public final class RegionCommand extends DcsCommand {
         public void run(DcsOptions store) throws CommandException {
             var region = new RegionClient(store.settings());
             RegionStatus status = region.linkedStatus();
-            if (status.knownRole() == RegionRole.SUPERSEDED) {
+            if (RegionStatus.UNLINKED.equals(status.otherRole())) {
+                throw new CommandException(
+                        1,
+                        "The region %s has removed the link, so this region cannot follow it, and keeps its data. Run tamada cluster region."
+                                .formatted(status.other()));
+            } else if (status.knownRole() == RegionRole.SUPERSEDED) {
                 yes.require(
                         this,
                         "The commits that %s lacks will be discarded from all servers of this region. Follow %<s?"
@@ -270,7 +266,7 @@ public final class RegionCommand extends DcsCommand {
             RegionStatus status = region.linkedStatus();
             yes.require(
                     this,
-                    "The replication ends permanently, and neither region stops when the other is promoted. Remove the link with %s?"
+                    "The replication ends permanently. Remove the link with %s?"
                             .formatted(status.other()));
             var _ = region.send("DELETE", RegionStatus.PATH, null, RegionStatus.class);
             printLine(
@@ -279,7 +275,7 @@ public final class RegionCommand extends DcsCommand {
                                     status.other(),
                                     status.knownRole() == RegionRole.PRIMARY
                                             ? "The machines of that region keep the data and the cluster secret until you remove them."
-                                            : "It stays read-only until you run tamada cluster promote. Also run tamada cluster region remove in that region, so that it keeps no WAL."));
+                                            : "It stays read-only until you run tamada cluster promote, which does not stop that region. Also run tamada cluster region remove in that region, so that it keeps no WAL."));
         }
     }
 }

@@ -185,6 +185,17 @@ public final class AgentRegionHost implements RegionHost {
     }
 
     @Override
+    public RegionConfig appliedConfig() {
+        return RegionConfig.parse(context.clusterConfig().json());
+    }
+
+    @Override
+    public boolean isEtcdUnreachable() {
+        Snapshot snapshot = context.snapshot();
+        return snapshot != null && snapshot.storeFailure() != null;
+    }
+
+    @Override
     public void checkpoint() throws UnavailableException {
         try (SqlSession session = connect(CHECKPOINT_TIMEOUT)) {
             session.execute("CHECKPOINT");

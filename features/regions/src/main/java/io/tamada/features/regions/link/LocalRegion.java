@@ -6,25 +6,24 @@ import io.tamada.core.cluster.ConfigChange;
 import io.tamada.core.cluster.EventKind;
 import io.tamada.core.cluster.LeaderKey;
 import io.tamada.core.member.Member;
-import io.tamada.core.member.MemberName;
 import io.tamada.core.port.ClusterStore.WriteResult;
 import io.tamada.core.port.ControlStore;
+import io.tamada.core.port.TimeSource;
+import io.tamada.core.region.RegionInquiry;
+import io.tamada.core.time.Monotonic;
+import io.tamada.core.wal.Timeline;
+import io.tamada.core.wal.TimelineHistory;
 import io.tamada.dcs.PatroniControlStore;
 import io.tamada.features.api.ClusterAccess;
 import io.tamada.features.api.MemberClient;
-import io.tamada.features.api.MemberResponse;
 import io.tamada.features.regions.shared.RegionLink;
 import io.tamada.features.regions.shared.RegionRole;
-import io.tamada.rest.api.ApiJson;
-import io.tamada.rest.api.Problem;
 import io.tamada.rest.api.ProblemException;
 import io.tamada.rest.api.UnavailableException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,18 +36,45 @@ public final class LocalRegion {
 
     private static final int MAX_ATTEMPTS = 5;
 
+    /// The code with which a member without etcd says that it knows of no later promotion.
+    static final String WITHOUT_ETCD = "region_without_etcd";
+
+    /// The [RegionKeeper] finds an unreachable region unreachable again within this time.
+    private static final Duration SILENCE_VALIDITY = Duration.ofSeconds(6);
+
     private record StoredRegion(ClusterView view, RegionConfig config, long revision) {}
+
+    private record RegionSilence(RegionContact.NoResponse contact, Monotonic at) {}
 
     private final ClusterAccess cluster;
     private final RegionHost host;
+    private final TimeSource clock;
+    private final RegionInquiry inquiry;
+    private final RegionChannel channel;
 
-    /// The REST API of the other region's leader. It is asked alone, because a request to all
-    /// members waits for those that are down.
-    private volatile @Nullable String otherLeader;
+    private volatile @Nullable RegionSilence silence;
 
-    public LocalRegion(ClusterAccess cluster, RegionHost host) {
+    /// A later promotion of the other region, from the failure to store it until the HA loop
+    /// applies it.
+    private volatile @Nullable RegionState unstored;
+
+    public LocalRegion(
+            ClusterAccess cluster, RegionHost host, TimeSource clock, RegionInquiry inquiry) {
         this.cluster = cluster;
         this.host = host;
+        this.clock = clock;
+        this.inquiry = inquiry;
+        this.channel = new RegionChannel(cluster);
+    }
+
+    RegionHost host() {
+        return host;
+    }
+
+    /// Whether the leader of this region confirms that it is a running primary.
+    boolean hasRunningPrimary() {
+        Member primary = cluster.lastView().runningPrimary();
+        return primary != null && channel.isPrimary(primary);
     }
 
     public ClusterAccess cluster() {
@@ -62,6 +88,11 @@ public final class LocalRegion {
     }
 
     private StoredRegion read() throws UnavailableException {
+        if (host.isEtcdUnreachable()) {
+            // The other region must get a response before its request times out.
+            throw UnavailableException.ofEtcd(
+                    "the HA loop of %s cannot read it".formatted(cluster.name()));
+        }
         return switch (store().read(ClusterAccess.ETCD_TIMEOUT)) {
             case ControlStore.ClusterReadResult.Unreachable(String reason) ->
                     throw UnavailableException.ofEtcd(reason);
@@ -89,7 +120,7 @@ public final class LocalRegion {
             throws UnavailableException {
         for (int attempt = 1; ; attempt++) {
             StoredRegion stored = read();
-            var changed = new RegionConfig(stored.config().json().deepCopy());
+            var changed = stored.config().copy();
             rule.accept(changed);
             if (changed.equals(stored.config())) {
                 return changed;
@@ -125,24 +156,33 @@ public final class LocalRegion {
     }
 
     public RegionState state() throws UnavailableException {
-        return state(false);
+        StoredRegion stored = read();
+        return state(stored, stored.config().requireLink(), false);
     }
 
     /// The server is queried after etcd. If the configuration is read-only and the server is in
     /// recovery, the server therefore stays in recovery until the term ends.
-    private RegionState state(boolean withSettings) throws UnavailableException {
-        StoredRegion stored = read();
+    private RegionState state(StoredRegion stored, RegionLink link, boolean withSettings)
+            throws UnavailableException {
         RegionConfig config = stored.config();
         LeaderKey leader = stored.view().leader();
         boolean leads = leader != null && leader.name().value().equals(cluster.name());
-        boolean shares = withSettings && leads && config.role() == RegionRole.PRIMARY;
+        boolean isRemoved = config.isRemoved(link);
+        boolean shares = withSettings && leads && !isRemoved && config.role() == RegionRole.PRIMARY;
         return new RegionState(
-                config.requireLink(),
+                link,
                 config.isReadOnly(),
                 addresses(stored.view()),
                 leads ? host.leaderServer() : null,
                 shares ? config.shared().json().toString() : null,
-                shares ? host.exportSecrets(config.credentials()) : Map.of());
+                shares ? host.exportSecrets(config.credentials()) : Map.of(),
+                isRemoved);
+    }
+
+    /// A region can apply an outdated state safely, because any request may arrive late.
+    private static RegionState remembered(RegionConfig config, RegionLink link) {
+        return new RegionState(
+                link, config.isReadOnly(), List.of(), null, null, Map.of(), config.isRemoved(link));
     }
 
     static List<String> addresses(ClusterView view) {
@@ -151,8 +191,48 @@ public final class LocalRegion {
 
     /// Answers [#exchange] of the other region.
     public RegionState answer(RegionState other) throws UnavailableException {
-        var _ = update("", config -> RegionRules.learn(config, other));
-        return state(true);
+        silence = null;
+        try {
+            learn(other);
+            StoredRegion stored = read();
+            RegionLink link = stored.config().linkWith(other.link().id());
+            return state(stored, link == null ? stored.config().requireLink() : link, true);
+        } catch (UnavailableException failure) {
+            RegionConfig applied = host.appliedConfig();
+            RegionLink link = applied.linkWith(other.link().id());
+            if (link == null) {
+                throw failure;
+            } else if (link.overrides(other.link())) {
+                return remembered(applied, link);
+            }
+            // A switch must not conclude from an outdated state that this region is still
+            // read-only.
+            throw new ProblemException(503, WITHOUT_ETCD, failure.getMessage());
+        }
+    }
+
+    /// Stops this member's primary even if etcd cannot store the promotion of the other region.
+    private void learn(RegionState other) throws UnavailableException {
+        try {
+            var _ = update("", config -> RegionRules.learn(config, other));
+        } catch (UnavailableException failure) {
+            if (RegionRules.isReplaced(host.appliedConfig(), other)) {
+                unstored = other;
+                inquiry.setReplaced(true);
+            }
+            throw failure;
+        }
+    }
+
+    /// Tries again to store a promotion of the other region that etcd has not accepted.
+    void storePromotion() throws UnavailableException {
+        RegionState other = unstored;
+        if (other != null && RegionRules.isReplaced(host.appliedConfig(), other)) {
+            learn(other);
+        } else if (other != null) {
+            unstored = null;
+            inquiry.setReplaced(false);
+        }
     }
 
     /// Answers [#request] of the other region.
@@ -188,18 +268,69 @@ public final class LocalRegion {
 
     /// Tells the other region about this one, and applies and returns its response.
     ///
-    /// @throws ProblemException if the other region refuses the request.
+    /// @throws ProblemException if the other region refuses the request, or has removed the link.
     public RegionState exchange() throws UnavailableException {
-        return exchange(state());
+        RegionState other = contact(state()).requireState();
+        if (other.removed()) {
+            throw RegionRules.conflict(RegionText.removed(other.link().name()));
+        }
+        return other;
     }
 
-    RegionState exchange(RegionState own) throws UnavailableException {
-        RegionState other = send(own.link(), RegionState.PATH, own, MemberClient.QUERY_TIMEOUT);
-        if (own.role() == RegionRole.STANDBY) {
-            host.importSecrets(other.secrets());
+    /// Like [#exchange], but returns every outcome. It does not wait again for a region that has
+    /// just been found unreachable.
+    public RegionContact contact() throws UnavailableException {
+        RegionSilence last = silence;
+        return last != null && clock.now().isBefore(last.at().plus(SILENCE_VALIDITY))
+                ? last.contact()
+                : contact(state());
+    }
+
+    /// Returns what this region tells the other one, or null if it has no reason to contact one.
+    @Nullable RegionState stateToSend() throws UnavailableException {
+        if (host.isEtcdUnreachable()) {
+            RegionConfig applied = host.appliedConfig();
+            RegionLink link = applied.contactedLink();
+            return link == null ? null : remembered(applied, link);
         }
-        var _ = update("", config -> RegionRules.learn(config, other));
-        return other;
+        StoredRegion stored = read();
+        RegionLink link = stored.config().contactedLink();
+        return link == null ? null : state(stored, link, false);
+    }
+
+    RegionContact contact(RegionState own) throws UnavailableException {
+        RegionContact contact =
+                channel.send(own.link(), RegionState.PATH, own, MemberClient.QUERY_TIMEOUT);
+        silence =
+                contact instanceof RegionContact.NoResponse none
+                        ? new RegionSilence(none, clock.now())
+                        : null;
+        if (contact instanceof RegionContact.StateReceived(RegionState other)) {
+            if (own.role() == RegionRole.STANDBY) {
+                host.importSecrets(other.secrets());
+            }
+            learn(other);
+        } else if (contact.isUnlinked() && own.link().mayAcceptWrites()) {
+            learnFromHistory(own.link());
+        }
+        return contact;
+    }
+
+    private void learnFromHistory(RegionLink link) throws UnavailableException {
+        TimelineHistory theirs = channel.history(link);
+        if (theirs == null) {
+            throw new UnavailableException(
+                    "The region %s does not know the link, and has not reported its timeline history."
+                            .formatted(link.other()));
+        }
+        ClusterView view = read().view();
+        Timeline current = view.history().current();
+        Timeline claimed = view.claimedTimeline();
+        Timeline newest = claimed != null && claimed.isAfter(current) ? claimed : current;
+        var _ =
+                update(
+                        "",
+                        config -> RegionRules.learnFromHistory(config, link.id(), newest, theirs));
     }
 
     /// @throws ProblemException if the other region refuses the request.
@@ -208,52 +339,9 @@ public final class LocalRegion {
                 request.action() == HandoverRequest.HandoverAction.PREPARE
                         ? AgentRegionHost.CHECKPOINT_TIMEOUT
                         : MemberClient.QUERY_TIMEOUT;
-        var _ = send(config().requireLink(), HandoverRequest.PATH, request, timeout);
-    }
-
-    private RegionState send(RegionLink link, String path, Object body, Duration timeout)
-            throws UnavailableException {
-        String known = otherLeader;
-        otherLeader = null;
-        List<Member> members =
-                (known == null ? link.addresses() : List.of(known))
-                        .stream().map(url -> Member.at(new MemberName(link.other()), url)).toList();
-        if (members.isEmpty()) {
-            throw new UnavailableException(
-                    "The region %s has not connected yet.".formatted(link.other()));
-        }
-        List<MemberResponse> responses =
-                cluster.members().send(members, "POST", path, ApiJson.text(body), null, timeout);
-        RegionState best =
-                responses.stream()
-                        .map(it -> it.as(RegionState.class))
-                        .filter(Objects::nonNull)
-                        .max(
-                                Comparator.comparingInt((RegionState it) -> it.link().term())
-                                        .thenComparing(it -> it.leader() != null))
-                        .orElse(null);
-        if (best != null) {
-            otherLeader = best.leader() == null ? null : best.leader().apiUrl();
-            return best;
-        }
-        MemberResponse failed =
-                responses.stream()
-                        .filter(it -> !it.isUnavailable())
-                        .findFirst()
-                        .orElse(responses.getFirst());
-        Problem problem = failed.problem().problem();
-        if (failed.isUnavailable()) {
-            throw new UnavailableException(
-                    failed.status() == 0
-                            ? "The region %s is not responding: %s"
-                                    .formatted(link.other(), failed.body())
-                            : problem.detail());
-        }
-        throw new ProblemException(
-                problem.status(),
-                problem.code(),
-                "The region %s has refused a request. %s"
-                        .formatted(link.other(), problem.detail()));
+        var _ =
+                channel.send(config().requireLink(), HandoverRequest.PATH, request, timeout)
+                        .requireState();
     }
 
     /// Makes a superseded region follow the other one.

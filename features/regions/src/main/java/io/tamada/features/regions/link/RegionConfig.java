@@ -2,6 +2,7 @@ package io.tamada.features.regions.link;
 
 import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
@@ -18,6 +19,7 @@ import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.ProblemException;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Reads and changes the parts of a dynamic configuration that concern the other region.
@@ -27,6 +29,10 @@ public record RegionConfig(ObjectNode json) {
 
     private static final String SLOT = RemoteSource.REGION_SLOT;
 
+    /// The oldest record of a removed link is dropped beyond this number.
+    private static final int MAX_REMOVED_LINKS = 8;
+
+    private static final String REMOVED = RegionLink.REMOVED.key();
     private static final String STANDBY = "standby_cluster";
     private static final String RESTORE_COMMAND = "restore_command";
 
@@ -45,12 +51,13 @@ public record RegionConfig(ObjectNode json) {
                     "tamada.pooling",
                     "tamada.tuning");
 
+    private static final List<String> PAUSE =
+            List.of("pause", "tamada.pause_reason", "tamada.pause_until");
+
     /// These settings describe the machines or the present state of one region.
     private static final List<String> OF_ONE_REGION =
             List.of(
-                    "pause",
-                    "tamada.pause_reason",
-                    "tamada.pause_until",
+                    REMOVED,
                     "tamada.virtual_ip",
                     "tamada.virtual_ip_node",
                     "tamada.client_address",
@@ -80,7 +87,9 @@ public record RegionConfig(ObjectNode json) {
         RegionLink link = link();
         if (link == null) {
             throw new ProblemException(
-                    409, "no_other_region", "The cluster is not linked with another region.");
+                    409,
+                    RegionRules.NO_OTHER_REGION,
+                    "The cluster is not linked with another region.");
         }
         return link;
     }
@@ -93,11 +102,62 @@ public record RegionConfig(ObjectNode json) {
                 link.mayAcceptWrites()
                         ? ApiJson.MAPPER.createObjectNode().put("type", "physical")
                         : MissingNode.getInstance());
+        replaceSection(stored(link));
+    }
+
+    private static ObjectNode stored(RegionLink link) {
         ObjectNode section = ApiJson.MAPPER.valueToTree(link);
-        if (link.handover().isEmpty()) {
-            section.remove("handover");
-        }
+        return section.removeIf(it -> it.isTextual() && it.asText().isEmpty());
+    }
+
+    /// Keeps the records of removed links, which are part of the same section.
+    private void replaceSection(JsonNode section) {
+        JsonNode removed = at(REMOVED);
         set(RegionLink.SECTION, section);
+        set(REMOVED, removed.isEmpty() ? MissingNode.getInstance() : removed);
+    }
+
+    /// Returns the last states of the removed links, the oldest first.
+    List<RegionLink> removedLinks() {
+        return at(REMOVED)
+                .valueStream()
+                .flatMap(it -> Stream.ofNullable(RegionLink.parse(it.toString())))
+                .toList();
+    }
+
+    void setRemovedLinks(List<RegionLink> links) {
+        ArrayNode all = ApiJson.MAPPER.createArrayNode();
+        links.stream()
+                .skip(Math.max(0, links.size() - MAX_REMOVED_LINKS))
+                .forEach(it -> all.add(stored(it)));
+        set(REMOVED, all.isEmpty() ? MissingNode.getInstance() : all);
+    }
+
+    /// Returns the present or the removed link that has this ID.
+    @Nullable RegionLink linkWith(String id) {
+        return allLinks().filter(it -> it.id().equals(id)).findFirst().orElse(null);
+    }
+
+    /// Returns the link whose other region the agents contact. A removed link keeps its addresses
+    /// for as long as both regions could accept writes without knowing of each other.
+    public @Nullable RegionLink contactedLink() {
+        return allLinks()
+                .filter(it -> !isRemoved(it) || !it.addresses().isEmpty())
+                .findFirst()
+                .orElse(null);
+    }
+
+    boolean isRemoved(RegionLink link) {
+        RegionLink present = link();
+        return present == null || !present.id().equals(link.id());
+    }
+
+    private Stream<RegionLink> allLinks() {
+        return Stream.concat(Stream.ofNullable(link()), removedLinks().stream());
+    }
+
+    public RegionConfig copy() {
+        return new RegionConfig(json.deepCopy());
     }
 
     public boolean isReadOnly() {
@@ -155,8 +215,12 @@ public record RegionConfig(ObjectNode json) {
         }
     }
 
+    void endPause() {
+        PAUSE.forEach(key -> set(key, MissingNode.getInstance()));
+    }
+
     void removeLink() {
-        set(RegionLink.SECTION, MissingNode.getInstance());
+        replaceSection(MissingNode.getInstance());
         set(ClusterSettings.slotKeyOf(json) + "." + SLOT, MissingNode.getInstance());
     }
 
@@ -179,7 +243,8 @@ public record RegionConfig(ObjectNode json) {
     /// Returns the first configuration of the other region.
     RegionConfig forStandby(List<String> addresses, String host, int port) {
         RegionLink link = requireLink();
-        var copy = new RegionConfig(json.deepCopy());
+        RegionConfig copy = copy();
+        copy.endPause();
         OF_ONE_REGION.forEach(key -> copy.set(key, MissingNode.getInstance()));
         ClusterSettings.SLOT_KEYS.forEach(it -> copy.json.remove(it.key()));
         copy.setLink(

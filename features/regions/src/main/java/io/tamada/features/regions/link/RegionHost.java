@@ -12,6 +12,13 @@ public interface RegionHost {
     /// been shut down for a switch.
     @Nullable LeaderServer leaderServer();
 
+    /// The configuration that the HA loop applies. While etcd is unreachable, it is the last known
+    /// one.
+    RegionConfig appliedConfig();
+
+    /// Whether the latest cycle of the HA loop has failed to read etcd.
+    boolean isEtcdUnreachable();
+
     /// Writes a checkpoint, so that a shutdown takes little time.
     void checkpoint() throws UnavailableException;
 

@@ -18,7 +18,6 @@ import io.tamada.rest.api.UnavailableException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -114,18 +113,8 @@ public record RegionInvitations(FeatureContext context, LocalRegion region) {
                         "",
                         config -> {
                             requireUnlinked(config);
-                            String own = localName(config);
-                            config.setLink(
-                                    new RegionLink(
-                                            UUID.randomUUID().toString(),
-                                            own,
-                                            name,
-                                            List.of(),
-                                            1,
-                                            own,
-                                            "",
-                                            false));
-                            config.limitSlot();
+                            RegionRules.link(
+                                    config, UUID.randomUUID().toString(), localName(config), name);
                         });
         variables.put(
                 JoinToken.STANDBY_CONFIG,

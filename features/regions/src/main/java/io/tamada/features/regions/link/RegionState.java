@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// @param leader absent unless the leader sends this document, and its server is running.
 /// @param settings the settings that both regions share, as JSON. Only a response has them.
 /// @param secrets the entries of the secret store that those settings name, in encrypted form.
+/// @param removed whether the sender has removed the link, and `link` is its last state.
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record RegionState(
         RegionLink link,
@@ -22,7 +23,8 @@ public record RegionState(
         List<String> addresses,
         @Nullable LeaderServer leader,
         @Nullable String settings,
-        Map<String, String> secrets) {
+        Map<String, String> secrets,
+        boolean removed) {
 
     public static final String PATH = "/v1/region/exchange";
 

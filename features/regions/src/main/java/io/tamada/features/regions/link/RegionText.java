@@ -68,4 +68,8 @@ public final class RegionText {
                         .formatted(status.other()));
         return String.join("\n", lines);
     }
+
+    static String removed(String other) {
+        return "The region %s has removed the link on its side.".formatted(other);
+    }
 }

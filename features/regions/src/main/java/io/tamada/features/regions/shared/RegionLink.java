@@ -1,14 +1,19 @@
 package io.tamada.features.regions.shared;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.dcs.codec.ClusterConfigCodec;
 import io.tamada.platform.settings.SettingDefinition;
 import io.tamada.platform.settings.SettingType;
 import io.tamada.platform.settings.SettingValues;
+import io.tamada.rest.api.ApiJson;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What a cluster knows about itself and its other region. It is part of the dynamic configuration,
@@ -19,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// @param term increases whenever the right to accept writes is granted.
 /// @param primary the name of the region that has this right in this term.
 /// @param handover the ID of the planned switch that is ending or has begun the term, or empty.
+/// @param promotedAt when a forced promotion has begun the term, or empty.
 @RecordBuilder
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record RegionLink(
@@ -29,7 +35,8 @@ public record RegionLink(
         int term,
         String primary,
         String handover,
-        boolean superseded)
+        boolean superseded,
+        String promotedAt)
         implements RegionLinkBuilder.With {
 
     public static final String SECTION = "tamada.region";
@@ -69,8 +76,53 @@ public record RegionLink(
                     SettingType.BOOLEAN,
                     "Records that the other region was promoted by force, and that this one does not follow it yet.");
 
+    private static final SettingDefinition<String> PROMOTED_AT =
+            setting(
+                    "promoted_at",
+                    SettingType.TEXT,
+                    "Records the time of the forced promotion that has begun this term. If both regions were promoted in the same term, the later promotion prevails.");
+
+    public static final SettingDefinition<List<String>> REMOVED =
+            setting(
+                    "removed",
+                    SettingType.jsonList(
+                            "list of links",
+                            "a mapping with the settings of this section",
+                            item -> parse(item) != null),
+                    "Keeps the last state of each removed link, so that a replaced primary region that returns still becomes read-only.");
+
     public static final List<SettingDefinition<?>> SETTINGS =
-            List.of(ID, NAME, OTHER, ADDRESSES, TERM, PRIMARY, HANDOVER, SUPERSEDED);
+            List.of(
+                    ID,
+                    NAME,
+                    OTHER,
+                    ADDRESSES,
+                    TERM,
+                    PRIMARY,
+                    HANDOVER,
+                    SUPERSEDED,
+                    PROMOTED_AT,
+                    REMOVED);
+
+    /// The stored form omits empty texts, and an earlier release sends no time.
+    public RegionLink {
+        addresses = List.copyOf(Objects.requireNonNullElse(addresses, List.of()));
+        handover = Objects.requireNonNullElse(handover, "");
+        promotedAt = Objects.requireNonNullElse(promotedAt, "");
+    }
+
+    /// Creates a link whose term has not begun with a forced promotion.
+    public RegionLink(
+            String id,
+            String name,
+            String other,
+            List<String> addresses,
+            int term,
+            String primary,
+            String handover,
+            boolean superseded) {
+        this(id, name, other, addresses, term, primary, handover, superseded, "");
+    }
 
     private static <T> SettingDefinition<T> setting(
             String name, SettingType<T> type, String description) {
@@ -99,7 +151,21 @@ public record RegionLink(
                         term,
                         primary,
                         Objects.requireNonNullElse(values.find(HANDOVER), ""),
-                        Boolean.TRUE.equals(values.find(SUPERSEDED)));
+                        Boolean.TRUE.equals(values.find(SUPERSEDED)),
+                        Objects.requireNonNullElse(values.find(PROMOTED_AT), ""));
+    }
+
+    /// Reads an item of [#REMOVED], and returns null if it is not valid.
+    public static @Nullable RegionLink parse(String item) {
+        JsonNode json = ApiJson.parse(item);
+        try {
+            return Stream.of("id", "name", "other", "primary")
+                            .allMatch(key -> json.path(key).isTextual())
+                    ? ApiJson.MAPPER.convertValue(json, RegionLink.class)
+                    : null;
+        } catch (IllegalArgumentException _) {
+            return null;
+        }
     }
 
     /// Returns why a cluster cannot change what both regions share, or null if it has no other
@@ -127,10 +193,24 @@ public record RegionLink(
         return superseded ? RegionRole.SUPERSEDED : RegionRole.STANDBY;
     }
 
-    /// Whether the right to accept writes that this link records overrides that of another link.
-    /// If both regions were promoted by force in the same term, their names decide.
-    public boolean overrides(RegionLink earlier) {
-        return term == earlier.term ? primary.compareTo(earlier.primary) < 0 : term > earlier.term;
+    /// Whether both regions were promoted by force in the same term, and have not met since.
+    public boolean competesWith(RegionLink theirs) {
+        return term == theirs.term && mayAcceptWrites() && theirs.mayAcceptWrites();
+    }
+
+    /// Whether the promotion that this link records overrides that of the other region's link. Of
+    /// two promotions in the same term, the later one prevails. If their order is not known, each
+    /// overrides the other, so the region that learns of the conflict first yields.
+    public boolean overrides(RegionLink theirs) {
+        return competesWith(theirs) ? !theirs.isKnownToBeLaterThan(this) : term > theirs.term;
+    }
+
+    private boolean isKnownToBeLaterThan(RegionLink theirs) {
+        try {
+            return Instant.parse(promotedAt).isAfter(Instant.parse(theirs.promotedAt));
+        } catch (DateTimeParseException _) {
+            return false;
+        }
     }
 
     /// Identifies one of the two regions, also among the clusters of other links.

@@ -7,13 +7,18 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.tamada.features.operations.ModelRun;
 import io.tamada.features.operations.ModelScenario;
 import io.tamada.features.operations.OperationContract;
+import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationState;
+import io.tamada.features.operations.model.OperationTransitions;
 import io.tamada.features.regions.link.HandoverRequest;
 import io.tamada.features.regions.link.RegionConfig;
 import io.tamada.features.regions.link.RegionRules;
 import io.tamada.features.regions.link.RegionsModel;
 import io.tamada.features.regions.shared.RegionRole;
+import io.tamada.rest.api.UnavailableException;
+import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 class SwitchOperationModelTest extends OperationContract<RegionsModel> {
@@ -107,7 +112,7 @@ class SwitchOperationModelTest extends OperationContract<RegionsModel> {
                             RegionConfig east = model.east.config();
                             if (east.role() == RegionRole.STEPPING_DOWN) {
                                 model.isForced = true;
-                                RegionRules.promote(east, east.requireLink().term(), "");
+                                RegionRules.force(east, east.requireLink().term(), Instant.EPOCH);
                                 model.east.store(east);
                                 run.finish();
                                 assertThatNoException().isThrownBy(model.west.region::exchange);
@@ -125,5 +130,35 @@ class SwitchOperationModelTest extends OperationContract<RegionsModel> {
         run.model().west.position--;
         assertThat(run.finish().state()).isEqualTo(OperationState.FAILED);
         assertThat(run.operation().result()).contains("lacks the WAL after");
+    }
+
+    @Test
+    void endsWithAdviceIfTheDemotedRegionHasLostItsPrimary() throws InterruptedException {
+        ModelRun<RegionsModel> run = start();
+        run.runUntil(it -> it.currentIndex() == 2);
+        run.model().east.hasLeader = false;
+        for (String expected :
+                List.of("to report the end of its WAL", "Waiting for a primary in east")) {
+            DurableOperation waiting = run.finish();
+            assertThat(Objects.requireNonNull(waiting.currentStep()).message()).contains(expected);
+            run =
+                    new ModelRun<>(
+                            run.model(), OperationTransitions.afterTimeout(waiting).operation());
+        }
+
+        assertThat(run.finish().state()).isEqualTo(OperationState.FAILED);
+        assertThat(run.operation().result())
+                .contains("east has no primary", "tamada cluster region promote here");
+        assertThat(run.model().east.config().isReadOnly()).isFalse();
+        assertThat(run.model().west.config().role()).isEqualTo(RegionRole.STANDBY);
+    }
+
+    @Test
+    void endsIfTheLinkIsRemoved() throws InterruptedException, UnavailableException {
+        ModelRun<RegionsModel> run = start();
+        run.runUntil(it -> it.currentIndex() == 2);
+        run.model().west.region.remove("ann");
+
+        assertThat(run.finish().result()).contains("The link has been removed");
     }
 }

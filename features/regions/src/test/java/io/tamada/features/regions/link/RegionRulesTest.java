@@ -3,16 +3,24 @@ package io.tamada.features.regions.link;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.RemoteSource;
+import io.tamada.core.region.RegionFacts;
 import io.tamada.dcs.codec.ClusterConfigCodec;
 import io.tamada.dcs.kv.Bytes;
+import io.tamada.features.api.Diagnosis;
 import io.tamada.features.regions.change.SwitchOperation;
 import io.tamada.features.regions.shared.RegionRole;
+import io.tamada.platform.http.WebRequests;
 import io.tamada.rest.api.UnavailableException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RegionRulesTest {
 
@@ -67,14 +75,156 @@ class RegionRulesTest {
         assertThat(west.config().role()).isEqualTo(RegionRole.SUPERSEDED);
     }
 
+    @ParameterizedTest
+    @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+    void theLaterOfTwoPromotionsInTheSameTermPrevails(boolean isEastLater, boolean eastAsks)
+            throws UnavailableException {
+        RegionsModel.ModelRegion later = isEastLater ? east : west;
+        RegionsModel.ModelRegion earlier = isEastLater ? west : east;
+        change(earlier, it -> RegionRules.force(it, 1, Instant.EPOCH));
+        change(later, it -> RegionRules.force(it, 1, Instant.EPOCH.plusSeconds(1)));
+        var _ = (eastAsks ? east : west).region.exchange();
+        assertThat(later.config().role()).isEqualTo(RegionRole.PRIMARY);
+        assertThat(earlier.config().role()).isEqualTo(RegionRole.SUPERSEDED);
+    }
+
     @Test
-    void oneOfTwoRegionsThatWereForcedInTheSameTermYields() throws UnavailableException {
-        change(east, it -> RegionRules.promote(it, 1, ""));
-        change(west, it -> RegionRules.promote(it, 1, ""));
-        var _ = east.region.exchange();
+    void aRegionYieldsToAPromotionInTheSameTermThatHasNoTime() throws UnavailableException {
+        change(east, it -> RegionRules.force(it, 1, Instant.EPOCH));
+        change(west, it -> RegionRules.force(it, 1, Instant.EPOCH));
+        change(west, it -> it.setLink(it.requireLink().withPromotedAt("")));
         var _ = west.region.exchange();
-        assertThat(east.config().role()).isEqualTo(RegionRole.PRIMARY);
-        assertThat(west.config().role()).isEqualTo(RegionRole.SUPERSEDED);
+        assertThat(east.config().role()).isEqualTo(RegionRole.SUPERSEDED);
+        assertThat(west.config().role()).isEqualTo(RegionRole.PRIMARY);
+    }
+
+    private void promoteWest() {
+        model.isForced = true;
+        change(west, it -> RegionRules.force(it, 1, Instant.EPOCH));
+    }
+
+    /// Opens the question as the HA loop does after a start, and runs one pass of the keeper.
+    private RegionFacts boot(RegionsModel.ModelRegion region) {
+        region.isWritable = false;
+        region.inquiry.etcdWasRead(
+                model.now(), ClusterConfig.DEFAULTS.timing(ClusterConfig.MemberKinds.TAMADA_ONLY));
+        var _ = region.keeper.pass();
+        return region.inquiry.facts();
+    }
+
+    private static String diagnosis(RegionsModel.ModelRegion region) {
+        var _ = region.keeper.pass();
+        var diagnosis = new Diagnosis();
+        region.keeper
+                .status(Objects.requireNonNull(region.cluster.stored().config()))
+                .diagnose(diagnosis);
+        return diagnosis.text();
+    }
+
+    @Test
+    void aBootingRegionContinuesAfterTheOtherHasAnswered() {
+        assertThat(boot(east)).isEqualTo(new RegionFacts.Settled());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "false, false, false",
+        "true, false, false",
+        "true, true, false",
+        "false, true, false",
+        "true, false, true"
+    })
+    void aReturningRegionIsSupersededWhoeverHasRemovedTheLink(
+            boolean westRemoves, boolean eastRemoves, boolean westAddsAnother) {
+        promoteWest();
+        if (westRemoves) {
+            change(west, RegionRules::remove);
+        }
+        if (eastRemoves) {
+            change(east, RegionRules::remove);
+        }
+        if (westAddsAnother) {
+            change(west, it -> RegionRules.link(it, "second", "west", "north"));
+        }
+
+        assertThat(boot(east)).isInstanceOf(RegionFacts.NotAsked.class);
+        assertThat(east.config().role()).isEqualTo(RegionRole.SUPERSEDED);
+        assertThat(west.config().isReadOnly()).isFalse();
+        assertThat(diagnosis(east))
+                .contains(westRemoves ? "add it again in west" : "tamada cluster region follow");
+    }
+
+    @Test
+    void aRegionThatHasRemovedTheLinkStillTellsTheOtherOfItsPromotion() {
+        promoteWest();
+        change(west, RegionRules::remove);
+        change(east, it -> it.json().put("pause", true));
+        var _ = west.keeper.pass();
+
+        assertThat(east.config().role()).isEqualTo(RegionRole.SUPERSEDED);
+        assertThat(east.config().json().has("pause"))
+                .as("a pause would keep its primary running")
+                .isFalse();
+        assertThatThrownBy(() -> east.region.follow("ann"))
+                .hasMessageContaining("removed the link");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, true", "26, false"})
+    void theHistoryDecidesIfAnEarlierReleaseHasErasedTheLink(int timelines, boolean continues) {
+        change(west, RegionConfig::removeLink);
+        west.history =
+                IntStream.rangeClosed(1, timelines)
+                        .mapToObj(it -> List.<Object>of(it, 100, ""))
+                        .toList();
+
+        assertThat(boot(east) instanceof RegionFacts.Settled).isEqualTo(continues);
+        assertThat(east.config().role())
+                .isEqualTo(continues ? RegionRole.PRIMARY : RegionRole.SUPERSEDED);
+    }
+
+    @Test
+    void aPromotedRegionWithoutEtcdStillSupersedesTheOther() {
+        promoteWest();
+        west.cluster.etcd.isDown = true;
+        var _ = boot(east);
+        assertThat(east.config().role()).isEqualTo(RegionRole.SUPERSEDED);
+    }
+
+    @Test
+    void aStandbyRegionWithoutEtcdDelaysABootOnlyLikeAnUnreachableOne() {
+        west.cluster.etcd.isDown = true;
+        assertThat(boot(east)).isInstanceOf(RegionFacts.Unreachable.class);
+    }
+
+    @Test
+    void aRegionThatRespondsWithoutItsStateIsNotTreatedAsLost() {
+        east.cluster.handler = (_, _) -> new WebRequests.WebResult.Responded(503, "{}");
+        assertThat(boot(east)).isInstanceOf(RegionFacts.Undecided.class);
+        assertThat(diagnosis(east)).contains("tamada doctor in west").doesNotContain("lost");
+    }
+
+    @Test
+    void aReplacedRegionWithoutEtcdStopsItsPrimaryAndStoresThePromotionLater() {
+        promoteWest();
+        east.cluster.etcd.isDown = true;
+        var _ = west.keeper.pass();
+        assertThat(east.inquiry.facts()).isEqualTo(new RegionFacts.Replaced());
+
+        east.cluster.etcd.isDown = false;
+        west.isReachable = false;
+        var _ = east.keeper.pass();
+        var _ = east.keeper.pass();
+        assertThat(east.config().role()).isEqualTo(RegionRole.SUPERSEDED);
+        assertThat(east.inquiry.facts()).isNotEqualTo(new RegionFacts.Replaced());
+    }
+
+    @Test
+    void theStandbyOfARegionThatHasRemovedTheLinkIsNotAdvisedToPromote() {
+        change(east, RegionRules::remove);
+        assertThat(diagnosis(west))
+                .contains("tamada cluster region remove")
+                .doesNotContain("promote");
     }
 
     @Test
@@ -83,7 +233,7 @@ class RegionRulesTest {
                 east.region.answer(
                         new HandoverRequest(
                                 HandoverRequest.HandoverAction.BEGIN, "link", 1, "op", "ann"));
-        change(west, it -> RegionRules.promote(it, 1, ""));
+        change(west, it -> RegionRules.force(it, 1, Instant.EPOCH));
         var _ = west.region.exchange();
         assertThat(east.config().role()).isEqualTo(RegionRole.SUPERSEDED);
     }
@@ -121,7 +271,13 @@ class RegionRulesTest {
     void removingTheLinkLeavesTheRolesAndDropsTheSlot() throws UnavailableException {
         east.region.remove("ann");
         west.region.remove("ann");
-        assertThat(east.config().json().toString()).doesNotContain("region");
+        assertThat(east.config().link()).isNull();
+        assertThat(east.config().json().toString()).doesNotContain(RemoteSource.REGION_SLOT);
+        var _ = east.keeper.pass();
+        assertThat(Objects.requireNonNull(east.cluster.stored().config()).hasOtherRegion())
+                .as("both regions have removed the link, so neither can replace the other")
+                .isFalse();
+        assertThat(east.keeper.pass()).isNull();
         assertThat(east.config().isReadOnly()).isFalse();
         assertThat(west.config().isReadOnly()).isTrue();
     }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.region.RegionInquiry;
+import io.tamada.core.time.Monotonic;
 import io.tamada.core.wal.Timeline;
 import io.tamada.features.api.FakeCluster;
 import io.tamada.features.operations.ModelRun;
@@ -16,6 +18,7 @@ import io.tamada.platform.http.WebRequests;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.ProblemException;
 import io.tamada.rest.api.UnavailableException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -23,6 +26,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// Two regions of one member each, which run the real rules and requests. A server applies its
 /// configuration with a delay, and a writable one keeps committing.
@@ -31,7 +35,9 @@ public final class RegionsModel implements OperationModel {
     /// One region, and its server.
     public final class ModelRegion implements RegionHost {
         public final FakeCluster cluster = new FakeCluster();
+        public final RegionInquiry inquiry = new RegionInquiry(() -> {});
         public final LocalRegion region;
+        public final RegionKeeper keeper;
         public final String name;
 
         public String member = "db1";
@@ -44,6 +50,12 @@ public final class RegionsModel implements OperationModel {
         /// Whether requests take effect although their responses are lost.
         public boolean losesResponses;
 
+        /// Whether the region has a leader whose server responds.
+        public boolean hasLeader = true;
+
+        /// The response of `GET /history`.
+        public List<List<Object>> history = List.of();
+
         /// The moves until the server applies a new role, or reaches the end of its own WAL.
         private int delay;
 
@@ -52,7 +64,9 @@ public final class RegionsModel implements OperationModel {
 
         ModelRegion(String name) {
             this.name = name;
-            this.region = new LocalRegion(cluster.access("db1"), this);
+            this.region =
+                    new LocalRegion(cluster.access("db1"), this, RegionsModel.this::now, inquiry);
+            this.keeper = new RegionKeeper(region, RegionsModel.this::now, inquiry);
             cluster.etcd.put(FakeCluster.key("leader"), "db1");
             cluster.etcd.put(
                     FakeCluster.key("members/db1"), "{\"api_url\":\"https://%s\"}".formatted(name));
@@ -74,6 +88,11 @@ public final class RegionsModel implements OperationModel {
         private WebRequests.WebResult respond(PeerRequest request) {
             if (!isReachable) {
                 return new WebRequests.WebResult.NoResponse("timeout");
+            }
+            if (request.method().equals("GET")) {
+                return request.path().equals("/history")
+                        ? FakeCluster.ok(history)
+                        : new WebRequests.WebResult.Responded(isWritable ? 200 : 503, "{}");
             }
             JsonNode body = ApiJson.parse(Objects.requireNonNull(request.body()));
             try {
@@ -102,7 +121,10 @@ public final class RegionsModel implements OperationModel {
         }
 
         private void advance() {
-            if (isWritable != config().isReadOnly()) {
+            if (!hasLeader) {
+                isWritable = false;
+                return;
+            } else if (isWritable != config().isReadOnly()) {
                 delay = 0;
             } else if (++delay > 2) {
                 isWritable = !isWritable;
@@ -125,21 +147,33 @@ public final class RegionsModel implements OperationModel {
         }
 
         @Override
-        public LeaderServer leaderServer() {
-            return new LeaderServer(
-                    member,
-                    "https://" + name,
-                    name,
-                    5432,
-                    isWritable,
-                    timeline,
-                    position - 10L * unreplayed,
-                    streams(),
-                    !isWritable && !streams() && unreplayed == 0,
-                    null,
-                    forkedAt,
-                    "",
-                    null);
+        public @Nullable LeaderServer leaderServer() {
+            return !hasLeader
+                    ? null
+                    : new LeaderServer(
+                            member,
+                            "https://" + name,
+                            name,
+                            5432,
+                            isWritable,
+                            timeline,
+                            position - 10L * unreplayed,
+                            streams(),
+                            !isWritable && !streams() && unreplayed == 0,
+                            null,
+                            forkedAt,
+                            "",
+                            null);
+        }
+
+        @Override
+        public RegionConfig appliedConfig() {
+            return config();
+        }
+
+        @Override
+        public boolean isEtcdUnreachable() {
+            return cluster.etcd.isDown;
         }
 
         @Override
@@ -167,6 +201,8 @@ public final class RegionsModel implements OperationModel {
             imported.putAll(exported);
         }
     }
+
+    private Monotonic now = new Monotonic(0);
 
     public final ModelRegion east = new ModelRegion("east");
     public final ModelRegion west = new ModelRegion("west");
@@ -210,7 +246,12 @@ public final class RegionsModel implements OperationModel {
         }
     }
 
+    public Monotonic now() {
+        return now;
+    }
+
     private void advance() {
+        now = now.plus(Duration.ofSeconds(2));
         east.advance();
         west.advance();
         assertThat(east.isWritable && west.isWritable && !isForced)
