@@ -2,14 +2,21 @@ package io.tamada.features.clusters.command;
 
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
+import io.tamada.command.ReadableUnits;
 import io.tamada.command.YesOption;
+import io.tamada.core.failover.PromotionVerdict;
 import io.tamada.features.backup.shared.RestoreTargetSyntax;
+import io.tamada.features.clusters.inventory.ClusterInfo;
 import io.tamada.features.clusters.lifecycle.ClusterRequest;
 import io.tamada.features.clusters.lifecycle.CreationKind;
+import io.tamada.features.clusters.lifecycle.FollowerLag;
 import io.tamada.features.clusters.lifecycle.UnfollowOperation;
 import io.tamada.features.operations.command.DryRunOption;
 import io.tamada.features.operations.command.NoWaitOption;
 import io.tamada.features.operations.model.PlanResult;
+import io.tamada.rest.api.ProblemException;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -118,22 +125,45 @@ final class CopyCommands {
 
         @Override
         public void run(DcsOptions options) throws CommandException {
-            if (ClusterCommand.info(options, name).source() == null) {
+            ClusterInfo follower = ClusterCommand.info(options, name);
+            ClusterInfo.ClusterSourceInfo source = follower.source();
+            if (source == null) {
                 throw CommandException.usage(
                         "name: found '%s', which follows no cluster, expected a follower"
                                 .formatted(name));
             }
-            var request = new UnfollowOperation.UnfollowRequest(name);
-            PlanResult plan = UnfollowOperation.plan(request);
+            FollowerLag lag =
+                    FollowerLag.of(source.name(), sourceInfo(options, source.name()), follower);
+            PromotionVerdict verdict = lag.expectedVerdict();
+            var request =
+                    new UnfollowOperation.UnfollowRequest(name, FollowerLag.losesCommits(verdict));
+            List<String> warnings = new ArrayList<>(List.of(verdict.warning()));
+            Long lagBytes = source.lagBytes();
+            if (source.streaming() && lagBytes != null && lagBytes > 0) {
+                warnings.add(
+                        "The follower has a lag of %s, and is promoted after it has caught up."
+                                .formatted(ReadableUnits.bytes(lagBytes)));
+            }
+            PlanResult plan = UnfollowOperation.plan(request, warnings);
             if (dryRun.shows(this, output, plan)) {
                 return;
             }
+            warnings.forEach(this::warn);
             yes.requireOnTerminal(
                     this,
                     "Make %s independent of its source? This cannot be undone.".formatted(name));
             operate(options, UnfollowOperation.KIND, request, plan, noWait);
             if (noWait.waits() && !output.isForPeople()) {
                 print(output.write(ClusterCommand.info(options, name), ""));
+            }
+        }
+
+        /// A source that cannot be described is treated like one that is down.
+        private static @Nullable ClusterInfo sourceInfo(DcsOptions options, String source) {
+            try {
+                return ClusterCommand.info(options, source);
+            } catch (CommandException | ProblemException _) {
+                return null;
             }
         }
     }

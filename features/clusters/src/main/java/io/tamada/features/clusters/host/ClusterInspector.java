@@ -129,6 +129,7 @@ public record ClusterInspector(HostMachine host) {
                 null,
                 List.of(),
                 null,
+                null,
                 problem);
     }
 
@@ -162,6 +163,13 @@ public record ClusterInspector(HostMachine host) {
             problem = failure.getMessage();
         }
         AgentSettings agent = node.agent();
+        JsonNode status =
+                FollowerSlots.areUsedBy(config)
+                        ? leaderStatus(node, document)
+                        : MissingNode.getInstance();
+        JsonNode wal = status.path("xlog");
+        JsonNode position =
+                wal.has("location") ? wal.path("location") : wal.path("replayed_location");
         String state =
                 ChangeoverSettings.of(config).isReplaced()
                         ? "replaced"
@@ -187,25 +195,23 @@ public record ClusterInspector(HostMachine host) {
                 backups,
                 null,
                 List.of(),
-                FollowerSlots.areUsedBy(config) ? walPosition(node, document) : null,
+                position.isNumber() ? position.asLong() : null,
+                status.path("timeline").isInt() ? status.path("timeline").asInt() : null,
                 problem);
     }
 
     /// Asks the leader itself, because the position in etcd is that of its last cycle.
-    private static @Nullable Long walPosition(NodeAccess node, JsonNode cluster) {
+    private static JsonNode leaderStatus(NodeAccess node, JsonNode cluster) {
         for (JsonNode member : cluster.path("members")) {
             if (member.path("role").asText().endsWith("leader")) {
                 Member leader =
                         Member.at(
                                 new MemberName(member.path("name").asText()),
                                 member.path("api_url").asText());
-                JsonNode wal = node.status(leader, "/patroni").path("xlog");
-                JsonNode position =
-                        wal.has("location") ? wal.path("location") : wal.path("replayed_location");
-                return position.isNumber() ? position.asLong() : null;
+                return node.status(leader, "/patroni");
             }
         }
-        return null;
+        return MissingNode.getInstance();
     }
 
     /// @param expected the names of the machines that should have a member.

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// @param source present for a follower.
 /// @param followers the names of the clusters that follow this one.
 /// @param walPosition the position of the leader in bytes; present for a follower and its source.
+/// @param timeline the timeline of that position.
 /// @param problem why the state could not be read completely.
 public record ClusterInfo(
         String name,
@@ -36,6 +37,7 @@ public record ClusterInfo(
         @Nullable ClusterSourceInfo source,
         List<String> followers,
         @Nullable Long walPosition,
+        @Nullable Integer timeline,
         @Nullable String problem) {
 
     public static final String PATH = "/v1/clusters";
@@ -91,6 +93,7 @@ public record ClusterInfo(
                 followed,
                 following,
                 walPosition,
+                timeline,
                 problem);
     }
 

@@ -5,9 +5,13 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.config.RotatedAccount;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.cluster.EventKind;
+import io.tamada.core.wal.Lsn;
+import io.tamada.features.clusters.host.ClusterInspector;
 import io.tamada.features.clusters.host.HostMachine;
 import io.tamada.features.clusters.host.NodeAccess;
 import io.tamada.features.clusters.host.SourceSlot;
+import io.tamada.features.clusters.inventory.ClusterInventory;
 import io.tamada.features.clusters.inventory.ClusterOrigin;
 import io.tamada.features.clusters.inventory.DedicatedCluster;
 import io.tamada.features.clusters.step.ClusterOperationKind;
@@ -33,7 +37,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The operation `unfollow-cluster`. It does not need the source, which may be lost.
+/// The operation `unfollow-cluster`. It waits for the WAL of a reachable source, and also works if
+/// the source is lost.
 public record UnfollowOperation(HostMachine host, LocalClusters local)
         implements ClusterOperationKind {
 
@@ -55,9 +60,12 @@ public record UnfollowOperation(HostMachine host, LocalClusters local)
 
     private static final Duration STEP_TIMEOUT = Duration.ofMinutes(10);
 
-    public record UnfollowRequest(@Nullable String name) {}
+    /// @param acceptLoss whether the follower is also promoted if it cannot catch up. The default
+    ///     is true.
+    public record UnfollowRequest(@Nullable String name, @Nullable Boolean acceptLoss) {}
 
-    public static PlanResult plan(UnfollowRequest request) {
+    /// @param warnings what the promotion is expected to lose.
+    public static PlanResult plan(UnfollowRequest request, List<String> warnings) {
         String problem = ClusterRequest.nameProblem(request.name());
         if (problem != null) {
             return new PlanResult.InvalidParameters(problem);
@@ -66,7 +74,11 @@ public record UnfollowOperation(HostMachine host, LocalClusters local)
                 List.of(
                         OperationStep.of(
                                 HOLD, "", "Keep the subscriptions from starting", STEP_TIMEOUT),
-                        OperationStep.of(PROMOTE, "", "Promote the leader", STEP_TIMEOUT)
+                        OperationStep.of(
+                                        PROMOTE,
+                                        "",
+                                        "Wait for the WAL of the source, and promote the leader",
+                                        STEP_TIMEOUT)
                                 .withIrreversible(true),
                         OperationStep.of(DISABLE, "", "Disable the subscriptions", STEP_TIMEOUT),
                         OperationStep.of(
@@ -79,7 +91,7 @@ public record UnfollowOperation(HostMachine host, LocalClusters local)
                                 "Remove the logins of the attached applications from the source",
                                 STEP_TIMEOUT)),
                 Set.of(ClusterSteps.lockOf(request.name())),
-                List.of());
+                warnings);
     }
 
     @Override
@@ -89,7 +101,21 @@ public record UnfollowOperation(HostMachine host, LocalClusters local)
 
     @Override
     public PlanResult plan(JsonNode parameters, ClusterView cluster) {
-        return OperationParameters.plan(parameters, UnfollowRequest.class, UnfollowOperation::plan);
+        return OperationParameters.plan(
+                parameters,
+                UnfollowRequest.class,
+                request ->
+                        plan(
+                                request,
+                                List.of(
+                                        "The source continues to accept writes."
+                                                + (acceptsLoss(request)
+                                                        ? " If the follower cannot catch up with it, the commits that have not arrived are lost."
+                                                        : ""))));
+    }
+
+    private static boolean acceptsLoss(UnfollowRequest request) {
+        return !Boolean.FALSE.equals(request.acceptLoss());
     }
 
     @Override
@@ -179,11 +205,22 @@ public record UnfollowOperation(HostMachine host, LocalClusters local)
     private StepMove promote(DurableOperation operation) throws IOException {
         NodeAccess node = node(operation);
         if (node.config().standbyCluster()) {
-            return StepMove.execute(
-                    "Ending the replication from the source.",
-                    () ->
-                            node.patchConfig(
-                                    ApiJson.MAPPER.createObjectNode().putNull("standby_cluster")));
+            FollowerLag lag = lag(ClusterSteps.nameOf(operation), node);
+            boolean acceptsLoss =
+                    acceptsLoss(OperationParameters.of(operation, UnfollowRequest.class));
+            return new StepMove(
+                    lag.check(operation.notes(), acceptsLoss),
+                    () -> {
+                        node.patchConfig(
+                                ApiJson.MAPPER.createObjectNode().putNull("standby_cluster"));
+                        host.record(
+                                EventKind.PROMOTION_FORCED,
+                                "The follower %s was promoted. %s"
+                                        .formatted(
+                                                ClusterSteps.nameOf(operation),
+                                                lag.verdict(operation.notes()).warning()),
+                                operation.actor());
+                    });
         }
         ClusterMember leader = node.leader();
         return StepMove.of(
@@ -191,6 +228,23 @@ public record UnfollowOperation(HostMachine host, LocalClusters local)
                         ? StepCheck.done("%s is the primary.".formatted(leader.name()))
                         : StepCheck.waiting(
                                 "Waiting for %s to leave recovery.".formatted(leader.name())));
+    }
+
+    private FollowerLag lag(String name, NodeAccess node) throws IOException {
+        ClusterInventory inventory = host.inventory();
+        DedicatedCluster cluster = inventory.find(name);
+        String source = cluster == null ? null : cluster.followed();
+        if (cluster == null || source == null) {
+            throw new IOException("There is no follower named %s.".formatted(name));
+        }
+        var inspector = new ClusterInspector(host);
+        FollowerLag lag =
+                FollowerLag.of(
+                        source,
+                        inspector.find(inventory, source),
+                        inspector.describe(cluster, false, false));
+        JsonNode status = node.status(NodeAccess.addressOf(node.leader()), "/patroni");
+        return lag.withReceived(new Lsn(status.at("/xlog/received_location").asLong()));
     }
 
     private StepMove disableSubscriptions(DurableOperation operation) throws IOException {

@@ -61,6 +61,9 @@ public final class ModelHostedCluster {
     public boolean isInRecovery;
     public boolean isDown;
 
+    /// The end of the WAL that the leader has written or received.
+    public long walPosition = 100;
+
     /// The requests, as the method and the path, that are refused with the status 409.
     public Predicate<String> refuses = _ -> false;
 
@@ -187,7 +190,13 @@ public final class ModelHostedCluster {
                             operations.stream()
                                     .map(it -> OperationDocument.of(it, null, List.of()))
                                     .toList());
-            case DependencyStatus.PATH, "/patroni", "/pooler", "/pooler/read-only" -> Map.of();
+            case "/patroni" ->
+                    Map.of(
+                            "timeline",
+                            1,
+                            "xlog",
+                            Map.of(isInRecovery ? "replayed_location" : "location", walPosition));
+            case DependencyStatus.PATH, "/pooler", "/pooler/read-only" -> Map.of();
             default -> throw new AssertionError("Unexpected request: " + method + " " + path);
         };
     }

@@ -30,6 +30,10 @@ class UnfollowOperationModelTest extends OperationContract<HostModel> {
 
     @Override
     protected ModelRun<HostModel> start() {
+        return start("{'name': 'reports'}");
+    }
+
+    private ModelRun<HostModel> start(String parameters) {
         var model = new HostModel(directory, UnfollowOperation::new);
         model.add(SOURCE).database("sales").setAll(HostModel.json(ATTACHMENTS));
         ModelHostedCluster follower =
@@ -49,7 +53,7 @@ class UnfollowOperationModelTest extends OperationContract<HostModel> {
                         assertThat(applicationsInSource(model)).contains("charts");
                     }
                 };
-        return model.start("{'name': 'reports'}");
+        return model.start(parameters);
     }
 
     private static List<String> applicationsInSource(HostModel model) {
@@ -102,5 +106,28 @@ class UnfollowOperationModelTest extends OperationContract<HostModel> {
         assertThat(run.finish().state()).isEqualTo(OperationState.SUCCEEDED);
         assertIndependent(run.model());
         assertThat(run.model().inventory().releasedSlots()).hasSize(1);
+    }
+
+    @Test
+    void waitsForWhatTheSourceHadWrittenButNotForLaterCommits() throws InterruptedException {
+        ModelRun<HostModel> run = start();
+        HostModel model = run.model();
+        model.cluster(SOURCE).walPosition = 500;
+        assertThat(run.finish().isPastPointOfNoReturn()).isFalse();
+
+        model.cluster(SOURCE).walPosition = 900;
+        model.cluster(NAME).walPosition = 500;
+        assertThat(run.finish().state()).isEqualTo(OperationState.SUCCEEDED);
+    }
+
+    @Test
+    void losesNoCommitOfAFailedSourceUnlessTheCommandHasWarnedOfIt() throws InterruptedException {
+        ModelRun<HostModel> run = start("{'name': 'reports', 'accept_loss': false}");
+        run.model().cluster(SOURCE).isDown = true;
+
+        assertThat(run.finish().isPastPointOfNoReturn()).isFalse();
+        assertThat(run.cancel()).isTrue();
+        run.finish();
+        assertUndone(run);
     }
 }
