@@ -108,7 +108,7 @@ final class CopyCommands {
             name = "unfollow",
             description = {
                 "Make a follower an independent, writable cluster. This cannot be undone.",
-                "The cluster gets its own passwords and backups, its subscriptions are disabled, and its slot on the source is removed."
+                "The follower first catches up with a reachable source. It then gets its own passwords and backups, its subscriptions are disabled, and its slot on the source is removed."
             },
             footerHeading = "%nExamples:%n",
             footer = {"  tamada cluster unfollow reports"})

@@ -252,7 +252,7 @@ public final class RegionCommand extends DcsCommand {
             name = "remove",
             description = {
                 "End the link with the other region, on this side.",
-                "A primary region stops keeping WAL for the other one. A standby region stays read-only until tamada cluster promote makes it an independent cluster."
+                "A primary region stops keeping WAL for the other one, and still supersedes it if it returns as a former primary. A standby region stays read-only until tamada cluster promote makes it an independent cluster."
             },
             footerHeading = "%nExamples:%n",
             footer = {"  tamada cluster region remove"})

@@ -73,9 +73,9 @@ public record RegionConfig(ObjectNode json) {
                         : ApiJson.MAPPER.createObjectNode());
     }
 
-    private ClusterConfig decoded() {
+    private static ClusterConfig decoded(JsonNode document) {
         return Objects.requireNonNull(
-                ClusterConfigCodec.decode(Bytes.utf8(json.toString()), _ -> {}));
+                ClusterConfigCodec.decode(Bytes.utf8(document.toString()), _ -> {}));
     }
 
     public @Nullable RegionLink link() {
@@ -161,7 +161,8 @@ public record RegionConfig(ObjectNode json) {
     }
 
     public boolean isReadOnly() {
-        return decoded().standbyCluster();
+        return json.has(STANDBY)
+                && decoded(json.objectNode().set(STANDBY, json.get(STANDBY))).standbyCluster();
     }
 
     public RegionRole role() {
@@ -210,7 +211,7 @@ public record RegionConfig(ObjectNode json) {
 
     /// Limits the WAL that the slot retains, unless the cluster has a limit.
     void limitSlot() {
-        if (!decoded().limitsSlotWal()) {
+        if (!decoded(json).limitsSlotWal()) {
             set("tamada.slot_wal_budget", TextNode.valueOf(SlotSettings.FOLLOWER_BUDGET));
         }
     }

@@ -35,7 +35,7 @@ public final class RegionKeeper {
     /// The result of the latest pass.
     ///
     /// @param response null if this region could not send a request, or not apply the response.
-    private record PassResult(
+    private record LatestPass(
             @Nullable RegionContact response, Monotonic at, @Nullable String problem) {}
 
     private final LocalRegion region;
@@ -44,7 +44,7 @@ public final class RegionKeeper {
 
     private volatile @Nullable RegionState own;
     private volatile @Nullable Contact contact;
-    private volatile PassResult latest;
+    private volatile LatestPass latest;
     private Monotonic streamedAt;
 
     public RegionKeeper(LocalRegion region, TimeSource clock, RegionInquiry inquiry) {
@@ -52,7 +52,7 @@ public final class RegionKeeper {
         this.region = region;
         this.clock = clock;
         this.streamedAt = clock.now();
-        this.latest = new PassResult(null, clock.now(), "The other region has not been asked yet.");
+        this.latest = new LatestPass(null, clock.now(), "The other region has not been asked yet.");
     }
 
     /// Returns when the next pass is due, or null if the cluster has no other region.
@@ -80,7 +80,7 @@ public final class RegionKeeper {
                 exchange(state);
             }
         } catch (UnavailableException | ProblemException failure) {
-            publish(new PassResult(null, began, failure.getMessage()));
+            publish(new LatestPass(null, began, failure.getMessage()));
         }
         return latest.response() instanceof RegionContact.StateReceived ? INTERVAL : RETRY_INTERVAL;
     }
@@ -112,7 +112,7 @@ public final class RegionKeeper {
                                     : other.leader());
         }
         if (!state.removed()) {
-            publish(new PassResult(response, sent, problem(state.link(), response)));
+            publish(new LatestPass(response, sent, problem(state.link(), response)));
         }
         RegionState now = region.stateToSend();
         own = now;
@@ -145,7 +145,7 @@ public final class RegionKeeper {
         };
     }
 
-    private void publish(PassResult result) {
+    private void publish(LatestPass result) {
         if (result.problem() != null && latest.problem() == null) {
             LOG.warn("The state of the other region is unknown. {}", result.problem());
         }
@@ -179,7 +179,7 @@ public final class RegionKeeper {
         RegionRole role = link.role(config.standbyCluster());
         RegionState state = own;
         Contact last = contact;
-        PassResult result = latest;
+        LatestPass result = latest;
         String failure = result.problem();
         RegionContact response = result.response();
         if (response != null

@@ -90,7 +90,7 @@ public final class RegionsModel implements OperationModel {
                 return new WebRequests.WebResult.NoResponse("timeout");
             }
             if (request.method().equals("GET")) {
-                return request.path().equals("/history")
+                return "/history".equals(request.path())
                         ? FakeCluster.ok(history)
                         : new WebRequests.WebResult.Responded(isWritable ? 200 : 503, "{}");
             }
