@@ -160,8 +160,23 @@ class ForksAndFollowersTest {
         nodes.assertRefused(1, "cluster unfollow main", 2, "expected a follower");
         assertThat(Path.of(repository, "clusters")).doesNotExist();
 
+        long receiver =
+                Long.parseLong(
+                        query(
+                                1,
+                                nodes.firstClusterPort(),
+                                password,
+                                "SELECT pid FROM pg_stat_wal_receiver"));
+        TestSignal.STOP.to(receiver);
+        query(1, nodes.postgres, password, "CREATE TABLE late AS SELECT generate_series(1, 1000)");
+        assertThat(nodes.tamada(1, "cluster unfollow reports --dry-run"))
+                .contains("promoted after it has caught up")
+                .doesNotContain("may be lost");
+        TestSignal.CONT.to(receiver);
         assertThat(operate(1, "cluster unfollow reports")).contains("independent and writable");
         String own = password(1, "reports");
+        assertThat(query(1, nodes.firstClusterPort(), own, "SELECT count(*) FROM late"))
+                .isEqualTo("1000");
         assertThat(nodes.attempt(psql(1, nodes.firstClusterPort(), password, "SELECT 1")).output())
                 .contains("password authentication failed");
         query(1, nodes.firstClusterPort(), own, "INSERT INTO notes VALUES (3)");
@@ -401,6 +416,9 @@ class ForksAndFollowersTest {
         nodes.await(
                 "tamada -c db1.yml doctor | grep 'The replication from shop to reports has failed'",
                 TIMEOUT);
+
+        assertThat(nodes.tamada(1, "cluster unfollow reports --dry-run"))
+                .contains("Acknowledged commits may be lost");
 
         // The agent is killed after the point of no return.
         String unfollow = startOperation(1, "cluster unfollow reports");

@@ -92,6 +92,30 @@ class RegionTest {
 
         lab.await("the table in west", () -> query(3, TABLES).equals("later"));
         assertThat(lab.responds(3, "standby-leader")).isTrue();
+
+        aRegionThatReturnsAfterTheRemovalOfTheLinkAcceptsNoWrites();
+    }
+
+    private void aRegionThatReturnsAfterTheRemovalOfTheLinkAcceptsNoWrites() {
+        var _ = lab.powerOff(1);
+        assertThat(lab.tamada(3, "cluster region promote --yes"))
+                .contains("Acknowledged commits may be lost");
+        lab.await(
+                "the event",
+                () -> lab.tamada(3, "events").contains("Acknowledged commits may be lost"));
+        lab.tamada(3, "cluster region remove --yes");
+
+        boot(List.of(1));
+        lab.await(
+                "east to be superseded",
+                () -> {
+                    assertThat(lab.responds(1, "primary")).isFalse();
+                    return lab.responds(1, "standby-leader");
+                });
+        lab.await(
+                "the advice",
+                () -> lab.tamada(1, "cluster region").contains("add it again in west"));
+        assertThat(lab.responds(3, "primary")).isTrue();
     }
 
     /// Returns the command line for the first node of the new region.

@@ -120,7 +120,7 @@ class StandbyClusterTest {
         assertThat(awaitStandbyLeader(other)).isSameAs(second);
 
         assertThat(other.tamada("promote-cluster", "--force"))
-                .contains("cluster is successfully promoted");
+                .contains("Acknowledged commits may be lost", "cluster is successfully promoted");
         assertThat(other.awaitOnePrimaryAndStreaming(2, BACK)).isSameAs(second);
         Sql.execute(second.postgresPort(), "INSERT INTO far VALUES (3)");
         awaitRows(leader, "3");
