@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Leases are counted on etcd's own clock and looked through every 500 ms, as etcd does; a new
 /// leader gives every lease its full ttl again.
-final class SimEtcd {
+public final class SimEtcd {
 
     static final Duration EXPIRY_SCAN = Duration.ofMillis(500);
 
@@ -46,7 +46,7 @@ final class SimEtcd {
 
     /// @param before null when there was no such key.
     /// @param after null when the key was deleted.
-    record Change(Bytes key, @Nullable Bytes before, @Nullable Bytes after) {}
+    public record Change(Bytes key, @Nullable Bytes before, @Nullable Bytes after) {}
 
     private static final class Lease {
         final long ttlSeconds;
@@ -80,14 +80,14 @@ final class SimEtcd {
     private @Nullable Deposed deposed;
     private final Map<Long, Long> everGranted = new TreeMap<>();
 
-    SimEtcd(Scheduler scheduler, double driftPartsPerMillion) {
+    public SimEtcd(Scheduler scheduler, double driftPartsPerMillion) {
         this.scheduler = scheduler;
         this.clockRate = 1 + driftPartsPerMillion / 1e6;
         scheduler.after(EXPIRY_SCAN.toNanos(), this::scan);
     }
 
     /// Calls the watcher with every change, at the instant of the change.
-    void watch(Consumer<List<Change>> watcher) {
+    public void watch(Consumer<List<Change>> watcher) {
         watchers.add(watcher);
     }
 
@@ -104,7 +104,7 @@ final class SimEtcd {
     }
 
     /// The leader is gone; until the next one nothing is applied and no lease runs out.
-    void loseLeader() {
+    public void loseLeader() {
         hasLeader = false;
     }
 
@@ -122,7 +122,7 @@ final class SimEtcd {
         return deposed;
     }
 
-    void elect(long member) {
+    public void elect(long member) {
         hasLeader = true;
         leaderMember = member;
         raftTerm++;
@@ -169,11 +169,11 @@ final class SimEtcd {
         announce(changed);
     }
 
-    RangeResult range(KeyRange range) {
+    public RangeResult range(KeyRange range) {
         return new RangeResult(header(), read(range));
     }
 
-    KvResult<TxnResult> txn(Txn txn) {
+    public KvResult<TxnResult> txn(Txn txn) {
         Map<Bytes, KeyValue> before = isSingle(txn) ? null : new TreeMap<>(keys);
         List<Change> changed = new ArrayList<>();
         try {
@@ -202,7 +202,7 @@ final class SimEtcd {
                 && txn.otherwise().stream().noneMatch(op -> op instanceof Op.Nested);
     }
 
-    GrantResult grant(long ttlSeconds) {
+    public GrantResult grant(long ttlSeconds) {
         Lease lease = new Lease(Math.max(MINIMUM_TTL_SECONDS, ttlSeconds));
         refresh(lease);
         leases.put(++lastLeaseId, lease);
@@ -210,7 +210,7 @@ final class SimEtcd {
         return new GrantResult(header(), lastLeaseId, lease.ttlSeconds);
     }
 
-    LeaseRenewal keepAlive(long leaseId) {
+    public LeaseRenewal keepAlive(long leaseId) {
         Lease lease = leases.get(leaseId);
         if (lease == null || lease.expiresAtNanos <= scheduler.nowNanos()) {
             return new LeaseRenewal(header(), 0);
@@ -234,7 +234,7 @@ final class SimEtcd {
     }
 
     /// The truth about one key, for checkers.
-    @Nullable KeyValue peek(Bytes key) {
+    public @Nullable KeyValue peek(Bytes key) {
         return keys.get(key);
     }
 

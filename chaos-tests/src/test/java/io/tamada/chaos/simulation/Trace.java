@@ -6,9 +6,9 @@ import java.util.List;
 
 /// What happened, one line each in fixed columns: true time, where, what, details. Only the last
 /// lines are kept; the hash covers all of them, so two runs can be compared.
-final class Trace {
+public final class Trace {
 
-    enum Echo {
+    public enum Echo {
         NONE,
         ALL
     }
@@ -35,12 +35,12 @@ final class Trace {
     private final Echo echo;
     private long hash = 0xcbf29ce484222325L;
 
-    Trace(Scheduler scheduler, Echo echo) {
+    public Trace(Scheduler scheduler, Echo echo) {
         this.scheduler = scheduler;
         this.echo = echo;
     }
 
-    void line(String where, String what, String details) {
+    public void line(String where, String what, String details) {
         Line line = new Line(scheduler.nowNanos(), where, what, details);
         mix(line.atNanos);
         mix(where.hashCode());
@@ -61,15 +61,15 @@ final class Trace {
         hash ^= hash >>> 32;
     }
 
-    long hash() {
+    public long hash() {
         return hash;
     }
 
-    List<String> lastLines() {
+    public List<String> lastLines() {
         return lines.stream().map(Line::toString).toList();
     }
 
-    static String seconds(long nanos) {
+    public static String seconds(long nanos) {
         long micros = nanos / 1_000;
         String fraction = Long.toString(1_000_000 + micros % 1_000_000).substring(1);
         return micros / 1_000_000 + "." + fraction;

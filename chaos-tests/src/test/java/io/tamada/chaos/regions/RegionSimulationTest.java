@@ -1,0 +1,66 @@
+package io.tamada.chaos.regions;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.chaos.regions.RegionSimulation.RegionResult;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
+
+@Tag("slow")
+@Isolated("it keeps a processor busy")
+class RegionSimulationTest {
+
+    private static final int SEEDS = 40;
+
+    private static RegionResult run(long seed) {
+        return RegionSimulation.run(seed, /* skipsHold= */ false, /* echo= */ false);
+    }
+
+    @Test
+    void everyInvariantHolds() {
+        List<RegionResult> results =
+                LongStream.rangeClosed(1, SEEDS).mapToObj(RegionSimulationTest::run).toList();
+
+        for (RegionResult result : results) {
+            assertThat(result.violation()).withFailMessage(result::report).isNull();
+        }
+        assertThat(RegionSimulation.total(results))
+                .containsKeys(
+                        "region-switch succeeded",
+                        "region-switch cancelled",
+                        "region-switch failed",
+                        "region-promote succeeded",
+                        "region-follow",
+                        "region-remove",
+                        "unfollow",
+                        "commits lost",
+                        "rule Y1360");
+    }
+
+    @Test
+    void theSameSeedGivesTheSameRun() {
+        assertThat(run(3).traceHash()).isEqualTo(run(3).traceHash());
+    }
+
+    @Test
+    void aRegionThatDoesNotAskBeforeItStartsIsFound() {
+        assertThat(
+                        LongStream.rangeClosed(1, 300)
+                                .mapToObj(
+                                        seed ->
+                                                RegionSimulation.run(
+                                                        seed,
+                                                        /* skipsHold= */ true,
+                                                        /* echo= */ false))
+                                .map(RegionResult::violation)
+                                .anyMatch(
+                                        it ->
+                                                it != null
+                                                        && it.startsWith(
+                                                                "RETURNING_REGION_WRITES")))
+                .isTrue();
+    }
+}
