@@ -5,9 +5,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.agent.feature.FeatureHost;
 import io.tamada.agent.run.ServerConfigCheck;
 import io.tamada.config.mapping.SettingsMapping;
+import io.tamada.core.cluster.EventKind;
 import io.tamada.core.port.ControlStore;
 import io.tamada.dcs.codec.Secrets;
 import io.tamada.features.api.AgentEvent;
+import io.tamada.features.api.ClusterEventRecorder;
 import io.tamada.features.api.RunningFeatures;
 import io.tamada.node.NodeServices;
 import io.tamada.platform.http.WebRequests;
@@ -84,8 +86,9 @@ final class AgentApi {
                                                 SettingsMapping.peers(shared.settings.get())),
                                         () -> inspect(postgres)),
                                 stopReport,
-                                author ->
-                                        features.publish(new AgentEvent.CommandReceived(author))));
+                                author -> features.publish(new AgentEvent.CommandReceived(author)),
+                                (author, text) ->
+                                        recordForcedFailover(features, text, author.by())));
         server.provide(features);
         server.provide(access(shared, features));
         if (node != null) {
@@ -126,5 +129,12 @@ final class AgentApi {
                     .forEach(line -> lines.add(line.text()));
         }
         return Secrets.hidden(all).toString();
+    }
+
+    private static void recordForcedFailover(FeatureHost features, String text, String actor) {
+        ClusterEventRecorder recorder = features.find(ClusterEventRecorder.class);
+        if (recorder != null) {
+            recorder.record(EventKind.PROMOTION_FORCED, "", text, actor);
+        }
     }
 }

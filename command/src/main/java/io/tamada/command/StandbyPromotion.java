@@ -38,7 +38,7 @@ public final class StandbyPromotion {
                 new PromotionFacts.StandbyCluster(
                         source,
                         new PromotionFacts.Source.Unknown(state),
-                        new PromotionFacts.WalEnd(
+                        new PromotionFacts.WalPoint(
                                 Objects.requireNonNullElse(timeline, Timeline.FIRST),
                                 Objects.requireNonNullElse(position, Lsn.ZERO))));
     }

@@ -55,6 +55,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Builds an observation, beginning with one that is whole and usual. The leader key in the view
@@ -115,6 +116,7 @@ public final class Scene {
     private @Nullable VersionChange versionChange;
     private SyncTransition.UnresolvedWrite pendingSyncWrite = SyncTransition.UnresolvedWrite.NONE;
     private SynchronousMemory synchronous = SynchronousMemory.FRESH;
+    private UnaryOperator<LoopMemory> memory = UnaryOperator.identity();
 
     private Scene() {}
 
@@ -457,6 +459,12 @@ public final class Scene {
         return this;
     }
 
+    /// Changes what the other methods have put into the memory.
+    public Scene remembering(UnaryOperator<LoopMemory> change) {
+        memory = change;
+        return this;
+    }
+
     public Observation observation() {
         ClusterView view =
                 ClusterView.EMPTY
@@ -506,21 +514,22 @@ public final class Scene {
                 pauseEndsIn,
                 requestProgress == null ? null : requestProgress.ticket(),
                 peers,
-                LoopMemory.fresh(startedAt)
-                        .with()
-                        .everRead(everRead)
-                        .primaryDownSince(primaryDownSince)
-                        .uninitializedSince(uninitializedSince)
-                        .leaderlessSince(leaderlessSince)
-                        .storageProblemSeenAt(storageProblemSeenAt)
-                        .raceBarredUntil(raceBarredUntil)
-                        .divergedFrom(divergedFrom)
-                        .slots(slots)
-                        .synchronous(synchronous)
-                        .rejoinState(rejoinState)
-                        .switchover(switchover)
-                        .serverRequest(requestProgress)
-                        .build(),
+                memory.apply(
+                        LoopMemory.fresh(startedAt)
+                                .with()
+                                .everRead(everRead)
+                                .primaryDownSince(primaryDownSince)
+                                .uninitializedSince(uninitializedSince)
+                                .leaderlessSince(leaderlessSince)
+                                .storageProblemSeenAt(storageProblemSeenAt)
+                                .raceBarredUntil(raceBarredUntil)
+                                .divergedFrom(divergedFrom)
+                                .slots(slots)
+                                .synchronous(synchronous)
+                                .rejoinState(rejoinState)
+                                .switchover(switchover)
+                                .serverRequest(requestProgress)
+                                .build()),
                 poolers,
                 takeoverFacts,
                 region);

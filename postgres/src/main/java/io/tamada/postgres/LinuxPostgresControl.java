@@ -305,13 +305,13 @@ public final class LinuxPostgresControl implements PostgresControl, AutoCloseabl
                             TaskKind.START_AS_STANDBY,
                             new ServerStart(instance, ServerRole.STANDBY, upstream)::run);
             case PostgresCommand.Stop(StopMode mode) -> stop(command, mode);
-            case PostgresCommand.Promote(var timeline) ->
+            case PostgresCommand.Promote promote ->
                     operations.begin(
                             command,
                             TaskKind.PROMOTE,
                             new Promotion(
                                             instance,
-                                            timeline,
+                                            promote,
                                             promotions,
                                             slots::settle,
                                             () -> begin(new PostgresCommand.Checkpoint()))
@@ -348,6 +348,7 @@ public final class LinuxPostgresControl implements PostgresControl, AutoCloseabl
                             TaskKind.REWIND,
                             new PgRewind(instance, source, upstream)::run);
             case PostgresCommand.Follow follow -> commands.follow(follow);
+            case PostgresCommand.FetchWal fetch -> commands.fetchWal(fetch);
             case PostgresCommand.SetSynchronousStandbys(var names, var admission) -> {
                 instance.configuration().synchronize(names, admission);
                 yield commands.synchronize();

@@ -415,8 +415,11 @@ public final class ApiFixture implements TimeSource {
                 restarts,
                 new DashboardRequests(snapshots, new WebRequests(), () -> "{\"agent_log\":[]}"),
                 (_, _) -> "",
-                _ -> {});
+                _ -> {},
+                (_, text) -> forcedFailovers.add(text));
     }
+
+    public final List<String> forcedFailovers = new ArrayList<>();
 
     public final FeatureHealthChecks featureHealth = new FeatureHealthChecks();
 

@@ -1,7 +1,7 @@
 package io.tamada.chaos.regions;
 
 import io.tamada.core.cluster.ClusterView;
-import io.tamada.core.failover.PromotionFacts.WalEnd;
+import io.tamada.core.failover.PromotionFacts.WalPoint;
 import io.tamada.core.failover.PromotionVerdict;
 import io.tamada.core.member.Member;
 import io.tamada.core.wal.Lsn;
@@ -83,7 +83,7 @@ record FollowerOperator(RegionWorld world, RegionFaults faults) {
         return node != null && node.server.isRunning() ? node : null;
     }
 
-    private static WalEnd end(RegionNode node) {
-        return new WalEnd(node.server.wal.timeline, new Lsn(node.server.wal.end));
+    private static WalPoint end(RegionNode node) {
+        return new WalPoint(node.server.wal.timeline, new Lsn(node.server.wal.end));
     }
 }

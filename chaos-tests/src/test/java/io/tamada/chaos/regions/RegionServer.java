@@ -274,7 +274,11 @@ final class RegionServer implements PostgresControl {
             }
             case PostgresCommand.StartAsPrimary() -> start(TaskKind.START_AS_PRIMARY, null);
             case PostgresCommand.StartAsStandby(var next) -> start(TaskKind.START_AS_STANDBY, next);
-            case PostgresCommand.Promote(Timeline timeline) -> promote(timeline);
+            case PostgresCommand.FetchWal(Upstream source) -> upstream = source;
+            case PostgresCommand.Promote(Timeline timeline, ClientAdmission gate) -> {
+                admission = gate;
+                promote(timeline);
+            }
             case PostgresCommand.Rewind(_, Upstream source) -> copy(TaskKind.REWIND, source);
             case PostgresCommand.WipeAndClone(_, Upstream source, _) ->
                     copy(TaskKind.CLONE, source);

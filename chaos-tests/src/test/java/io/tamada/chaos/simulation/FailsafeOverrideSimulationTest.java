@@ -134,7 +134,8 @@ final class FailsafeOverrideSimulationTest {
                         true,
                         own.archive(),
                         true);
-        return new Options(cluster, drawn.pace(), drawn.course(), drawn.weather(), false, false)
+        return new Options(
+                        cluster, drawn.pace(), drawn.course(), drawn.weather(), false, false, false)
                 .quiet();
     }
 

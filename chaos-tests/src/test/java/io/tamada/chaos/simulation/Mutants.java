@@ -1,9 +1,11 @@
 package io.tamada.chaos.simulation;
 
+import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterStatus;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.FailoverRequest;
 import io.tamada.core.cluster.RecordedSites;
+import io.tamada.core.cluster.SynchronousMode;
 import io.tamada.core.failover.PeerReport;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberTags;
@@ -30,6 +32,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 
 /// The mistakes of {@link Mutation}, where they are planted in a port.
 final class Mutants {
@@ -58,7 +61,30 @@ final class Mutants {
                                             view.members().stream()
                                                     .map(it -> it.withSite(it.name().value()))
                                                     .toList());
-                    case REQUESTED_SITE_UNREAD -> Mutants::withoutRequestedSite;
+                    case SYNC_FORGOTTEN_IN_DEMOTION -> new SyncForgottenInDemotion();
+                    case FAILOVER_REQUEST_REUSED -> view -> view.withClaimRevision(0);
+                    case LOSSLESS_FAILOVER_UNVERIFIED ->
+                            view ->
+                                    withOptions(
+                                            view,
+                                            it ->
+                                                    new FailoverRequest.FailoverOptions(
+                                                            it.stop(),
+                                                            it.allowSlotLoss(),
+                                                            it.formerPrimaryOff(),
+                                                            it.site(),
+                                                            false));
+                    case REQUESTED_SITE_UNREAD ->
+                            view ->
+                                    withOptions(
+                                            view,
+                                            it ->
+                                                    new FailoverRequest.FailoverOptions(
+                                                            it.stop(),
+                                                            it.allowSlotLoss(),
+                                                            it.formerPrimaryOff(),
+                                                            null,
+                                                            it.lossless()));
                     case LAST_SITE_FORGOTTEN ->
                             view ->
                                     view.withStatus(
@@ -131,7 +157,8 @@ final class Mutants {
                         });
     }
 
-    private static ClusterView withoutRequestedSite(ClusterView view) {
+    private static ClusterView withOptions(
+            ClusterView view, UnaryOperator<FailoverRequest.FailoverOptions> change) {
         FailoverRequest request = view.failover();
         return request == null
                 ? view
@@ -142,10 +169,7 @@ final class Mutants {
                                 request.scheduledAt(),
                                 request.scheduledEpochMillis(),
                                 request.revision(),
-                                new FailoverRequest.FailoverOptions(
-                                        request.options().stop(),
-                                        request.options().allowSlotLoss(),
-                                        request.options().formerPrimaryOff())));
+                                change.apply(request.options())));
     }
 
     static PeerProbe peers(SimWorld world, Node node, PeerProbe real) {
@@ -185,6 +209,28 @@ final class Mutants {
 
         private static ClusterView withMembers(ClusterView view, List<Member> members) {
             return view.withMembers(members);
+        }
+    }
+
+    /// The key that a demoted cluster has is not seen, until a promotion replaces it.
+    private static final class SyncForgottenInDemotion implements ViewChange {
+        private long forgottenRevision;
+
+        @Override
+        public ClusterView of(ClusterView view) {
+            if (view.config() != null && view.config().standbyCluster()) {
+                forgottenRevision = view.syncRevision();
+            }
+            return view.syncRevision() == forgottenRevision && view.leader() != null
+                    ? view.withSync(null)
+                    : withoutSuspendedMode(view);
+        }
+
+        private static ClusterView withoutSuspendedMode(ClusterView view) {
+            ClusterConfig config = view.config();
+            return config == null
+                    ? view
+                    : view.withConfig(config.withSuspendedMode(SynchronousMode.OFF));
         }
     }
 

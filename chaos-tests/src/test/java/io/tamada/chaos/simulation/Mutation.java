@@ -47,6 +47,16 @@ enum Mutation {
     RELEASED_WITHOUT_THE_GUARD,
     /// A release that comes late deletes the key that the next agent has taken back.
     KEY_OF_THE_NEXT_AGENT_RELEASED,
+    /// A candidate does not fetch the WAL that it lacks.
+    WAL_NOT_FETCHED,
+    /// The first primary after a restart accepts writes without waiting for a standby.
+    STANDBYS_NOT_AWAITED_AFTER_RESTART,
+    /// The `sync` key counts for nothing once the cluster has been demoted.
+    SYNC_FORGOTTEN_IN_DEMOTION,
+    /// A request for a failover stays valid after another promotion.
+    FAILOVER_REQUEST_REUSED,
+    /// A failover that the operator was told is lossless is not verified by the candidate.
+    LOSSLESS_FAILOVER_UNVERIFIED,
     /// A standby in the leader's site may confirm commits alone.
     LOCAL_COMMITS_SUFFICE,
 
@@ -95,6 +105,10 @@ enum Mutation {
 
     boolean needsSites() {
         return this == SITE_BEFORE_POSITION || symptoms().contains(Kind.COMMIT_IN_ONE_SITE);
+    }
+
+    boolean needsOperator() {
+        return compareTo(WAL_NOT_FETCHED) >= 0 && compareTo(LOSSLESS_FAILOVER_UNVERIFIED) <= 0;
     }
 
     boolean needsFastFailover() {
@@ -194,6 +208,12 @@ enum Mutation {
                             Kind.PRIMARY_WITHOUT_LEASE);
             case LOCAL_COMMITS_SUFFICE, FAILED_SITE_FORGOTTEN, NEIGHBOR_TAKEN_FOR_REMOTE ->
                     List.of(Kind.COMMIT_IN_ONE_SITE);
+            case WAL_NOT_FETCHED, STANDBYS_NOT_AWAITED_AFTER_RESTART ->
+                    List.of(Kind.FAILURE_NOT_TOLERATED);
+            case SYNC_FORGOTTEN_IN_DEMOTION,
+                    FAILOVER_REQUEST_REUSED,
+                    LOSSLESS_FAILOVER_UNVERIFIED ->
+                    List.of(Kind.TRANSACTION_LOST);
             case TAGS_UNREAD -> List.of(Kind.NOFAILOVER_LEADS);
             case STANDBYS_NOT_AWAITED -> List.of(Kind.SWITCHOVER_LOSES);
         };

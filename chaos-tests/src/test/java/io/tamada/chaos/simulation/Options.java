@@ -1,5 +1,6 @@
 package io.tamada.chaos.simulation;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.SynchronousMode;
 import io.tamada.core.fencing.FencingStatus;
@@ -18,7 +19,8 @@ record Options(
         Course course,
         FaultRates weather,
         boolean fastFailover,
-        boolean sites) {
+        boolean sites,
+        boolean promotions) {
 
     private static final long SECOND = 1_000_000_000;
     private static final long QUIET_BETWEEN_FAULTS = 120 * SECOND;
@@ -47,7 +49,8 @@ record Options(
     };
 
     /// What is to be run, and how it is set up.
-    record Cluster(
+    @RecordBuilder
+    public record Cluster(
             int nodes,
             LeaseTiming timing,
             Tagging tagging,
@@ -63,7 +66,8 @@ record Options(
             int syncNodes,
             boolean failsafe,
             Archive.Kind archive,
-            boolean useSlots) {
+            boolean useSlots)
+            implements OptionsClusterBuilder.With {
 
         MemberTags tags(int node) {
             return tagging.of(node, nodes, tagSeed);
@@ -122,6 +126,7 @@ record Options(
                 SimTimings.draw(random.split(), pattern.writeSlowness),
                 course(random.split(), pattern),
                 FaultRates.draw(random.split()),
+                false,
                 false,
                 false);
     }
@@ -198,58 +203,44 @@ record Options(
     /// fault that ends the promise of two sites, so that [SimSites] can judge all of its commits.
     Options withSites() {
         if (cluster.tagSeed % 2 == 0) {
-            return new Options(cluster, pace, course, weather, fastFailover, true);
+            return new Options(cluster, pace, course, weather, fastFailover, true, promotions);
         }
         SynchronousMode mode = cluster.checkTimeline ? SynchronousMode.ON : SynchronousMode.QUORUM;
-        var strict =
-                new Cluster(
-                        cluster.nodes,
-                        cluster.timing,
-                        Tagging.NONE,
-                        cluster.tagSeed,
-                        cluster.guard,
-                        cluster.driftPartsPerMillion,
-                        cluster.maximumLag,
-                        cluster.checkTimeline,
-                        cluster.removeOnRewindFailure,
-                        cluster.primaryStartTimeoutSeconds,
-                        mode,
-                        true,
-                        cluster.syncNodes,
-                        cluster.failsafe,
-                        cluster.archive,
-                        cluster.useSlots);
-        return new Options(strict, pace, course, weather, fastFailover, true)
+        Cluster strict =
+                cluster.with().tagging(Tagging.NONE).synchronousMode(mode).strict(true).build();
+        return new Options(strict, pace, course, weather, fastFailover, true, promotions)
                 .withFaults(
                         course.faults.stream()
                                 .filter(it -> !SimSites.END_THE_PROMISE.contains(it))
                                 .toList());
     }
 
+    /// Adds an operator who promotes servers, and drills. The cluster has two to seven nodes, and
+    /// three of four clusters are synchronous.
+    Options withPromotions() {
+        var random = new SplittableRandom(cluster.tagSeed);
+        Cluster sized = cluster.withNodes(random.nextInt(2, 8));
+        if (sized.synchronousMode == SynchronousMode.OFF && random.nextBoolean()) {
+            sized = sized.withSynchronousMode(SynchronousMode.QUORUM);
+        }
+        var shorter =
+                new Course(
+                        Math.min(course.lastsNanos, 40 * course.faultEveryNanos),
+                        course.faultEveryNanos,
+                        course.faults,
+                        course.lulls);
+        return new Options(sized, pace, shorter, weather, fastFailover, sites, true);
+    }
+
     private Options with(SynchronousMode mode, boolean failsafe, boolean fast) {
         return new Options(
-                new Cluster(
-                        cluster.nodes,
-                        cluster.timing,
-                        cluster.tagging,
-                        cluster.tagSeed,
-                        cluster.guard,
-                        cluster.driftPartsPerMillion,
-                        cluster.maximumLag,
-                        cluster.checkTimeline,
-                        cluster.removeOnRewindFailure,
-                        cluster.primaryStartTimeoutSeconds,
-                        mode,
-                        cluster.strict,
-                        cluster.syncNodes,
-                        failsafe,
-                        cluster.archive,
-                        cluster.useSlots),
+                cluster.withSynchronousMode(mode).withFailsafe(failsafe),
                 pace,
                 course,
                 weather,
                 fast,
-                sites);
+                sites,
+                promotions);
     }
 
     /// The same at the same pace, but with these faults only.
@@ -260,7 +251,8 @@ record Options(
                 new Course(course.lastsNanos, course.faultEveryNanos, faults, course.lulls),
                 weather,
                 fastFailover,
-                sites);
+                sites,
+                promotions);
     }
 
     private Options only(List<FaultKind> faults) {
@@ -270,7 +262,8 @@ record Options(
                 new Course(10 * QUIET_BETWEEN_FAULTS, QUIET_BETWEEN_FAULTS, faults, 0),
                 FaultRates.CALM,
                 fastFailover,
-                sites);
+                sites,
+                promotions);
     }
 
     long ttlNanos() {

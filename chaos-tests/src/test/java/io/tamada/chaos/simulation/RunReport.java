@@ -24,6 +24,10 @@ final class RunReport {
     long switchovers;
     long takeovers;
     long lostSites;
+    long warnedFailovers;
+    long losslessFailovers;
+    long demotions;
+    long drills;
     long commitsInTwoSites;
     long switchoversWithLoss;
     long greatestLossBytes;
@@ -99,6 +103,10 @@ final class RunReport {
         switchovers += other.switchovers;
         takeovers += other.takeovers;
         lostSites += other.lostSites;
+        warnedFailovers += other.warnedFailovers;
+        losslessFailovers += other.losslessFailovers;
+        demotions += other.demotions;
+        drills += other.drills;
         commitsInTwoSites += other.commitsInTwoSites;
         switchoversWithLoss += other.switchoversWithLoss;
         greatestLossBytes = Math.max(greatestLossBytes, other.greatestLossBytes);
@@ -145,6 +153,11 @@ final class RunReport {
                         + greatestLossBytes
                         + " bytes");
         line(text, "takeovers", Long.toString(takeovers));
+        line(
+                text,
+                "operator",
+                "%d failovers with a warning, %d without, %d demotions, %d drills"
+                        .formatted(warnedFailovers, losslessFailovers, demotions, drills));
         line(
                 text,
                 "switchovers",

@@ -648,9 +648,11 @@ final class SimInstance {
     void completePromotion() {
         branch = new Branch(Math.max(branch.number + 1, claimedTimeline), branch, flushedLsn, node);
         world.timelines().created(branch);
-        writtenLsn = flushedLsn;
+        // A timeline begins with the record that ends recovery, so none is empty.
+        writtenLsn = flushedLsn + CHECKPOINT_RECORD_BYTES;
         standbySignal = false;
         becomePrimary();
+        flushedLsn = branch.forkLsn + CHECKPOINT_RECORD_BYTES;
         // Until a checkpoint on it ends, this alone tells of the new timeline in the control file.
         minRecoveryLsn = flushedLsn;
         long life = serverRun;

@@ -107,6 +107,19 @@ final class SimLedger {
         return world.options().cluster().synchronousMode() != SynchronousMode.OFF && recorded;
     }
 
+    /// Ends the promise for the commits that this server lacks, because an operator has been
+    /// warned.
+    void acceptLoss(SimInstance promoted) {
+        boolean[] present = new boolean[transactions];
+        promoted.branch().collect(promoted.flushedLsn(), present);
+        acknowledged.replaceAll(it -> present[it.transaction] ? it : it.withoutPromise());
+    }
+
+    /// Returns how many commits have been acknowledged.
+    int count() {
+        return acknowledged.size();
+    }
+
     void close() {
         open = false;
     }

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 public final class SimMain {
 
     private static final String USAGE =
-            "usage: ./tamada sim [--seeds N [--from S] | --seed S] [--faults NAME,…] [--mistake NAME] [--fast-failover] [--sites] [--hashes] [-v]";
+            "usage: ./tamada sim [--seeds N [--from S] | --seed S] [--faults NAME,…] [--mistake NAME] [--fast-failover] [--sites] [--promotions] [--hashes] [-v]";
     private static final int DEFAULT_SEEDS = 200;
 
     private SimMain() {}
@@ -38,6 +38,7 @@ public final class SimMain {
                     case "--faults" -> manner = Simulation.Manner.with(faults(arguments[++i]));
                     case "--fast-failover" -> manner = manner.withFastFailover();
                     case "--sites" -> manner = manner.withSites();
+                    case "--promotions" -> manner = manner.withPromotions();
                     case "--hashes" -> hashes = true;
                     case "-v" -> manner = manner.echoing(Trace.Echo.ALL);
                     default -> {
@@ -111,6 +112,7 @@ public final class SimMain {
                 .append(failure.seed())
                 .append(failure.options().fastFailover() ? " --fast-failover" : "")
                 .append(failure.options().sites() ? " --sites" : "")
+                .append(failure.options().promotions() ? " --promotions" : "")
                 .append(" -v   # at commit ")
                 .append(commit())
                 .append('\n');

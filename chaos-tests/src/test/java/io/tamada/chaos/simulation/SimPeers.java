@@ -91,7 +91,7 @@ final class SimPeers implements PeerProbe {
         }
     }
 
-    private static @Nullable PeerReport answer(Node peer, Member member) {
+    static @Nullable PeerReport answer(Node peer, Member member) {
         SimAgent agent = peer.agent();
         if (agent == null || agent.process().isStopped()) {
             return null;

@@ -6,6 +6,7 @@ import io.tamada.core.member.MemberName;
 import io.tamada.core.order.ServerRequest;
 import io.tamada.core.order.ServerRequestSlot;
 import io.tamada.core.port.PostgresControl;
+import io.tamada.core.postgres.ClientAdmission;
 import io.tamada.core.postgres.LocalPostgres;
 import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.RecoveryProgress;
@@ -17,7 +18,6 @@ import io.tamada.core.postgres.Storage;
 import io.tamada.core.postgres.Upstream;
 import io.tamada.core.quorum.StandbySilence;
 import io.tamada.core.time.Monotonic;
-import io.tamada.core.wal.Timeline;
 import java.time.Duration;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
@@ -172,6 +172,12 @@ final class SimPostgres implements PostgresControl {
                 instance.follow(upstream);
                 yield new SubmitResult.Accepted();
             }
+            case PostgresCommand.FetchWal(Upstream source) -> {
+                if (world.mutation() != Mutation.WAL_NOT_FETCHED) {
+                    instance.follow(source);
+                }
+                yield new SubmitResult.Accepted();
+            }
             case PostgresCommand.Checkpoint() -> {
                 instance.checkpoint();
                 yield new SubmitResult.Accepted();
@@ -211,8 +217,8 @@ final class SimPostgres implements PostgresControl {
             case PostgresCommand.CopySlots(_, Upstream upstream, _) ->
                     beginLong(
                             ServerTask.TaskKind.START_AS_STANDBY, n -> startAsStandby(n, upstream));
-            case PostgresCommand.Promote(Timeline timeline) ->
-                    beginLong(ServerTask.TaskKind.PROMOTE, n -> promote(n, timeline));
+            case PostgresCommand.Promote promotion ->
+                    beginLong(ServerTask.TaskKind.PROMOTE, n -> promote(n, promotion));
             case PostgresCommand.Clone(MemberName source, _, _) ->
                     beginLong(ServerTask.TaskKind.CLONE, n -> copy(n, source));
             case PostgresCommand.WipeAndClone(MemberName source, _, _) ->
@@ -355,7 +361,7 @@ final class SimPostgres implements PostgresControl {
     }
 
     /// A promotion that takes too long is given up by the agent, not by the server.
-    private void promote(long number, Timeline timeline) {
+    private void promote(long number, PostgresCommand.Promote promotion) {
         boolean asked = instance.server() == Server.PROMOTING;
         if (!agent.deadline().covers(node.clock().now())) {
             // Looked at once more right before the server is asked.
@@ -365,7 +371,11 @@ final class SimPostgres implements PostgresControl {
                     "the lease has run out before the server was asked");
             return;
         }
-        instance.beginPromotion(timeline.id());
+        if (promotion.admission() == ClientAdmission.SHUT
+                && world.mutation() != Mutation.STANDBYS_NOT_AWAITED_AFTER_RESTART) {
+            instance.synchronous().blockForPromotion();
+        }
+        instance.beginPromotion(promotion.timeline().id());
         node.machine()
                 .after(
                         PROMOTION_TIMEOUT,

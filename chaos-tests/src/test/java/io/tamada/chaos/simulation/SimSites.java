@@ -47,7 +47,7 @@ final class SimSites {
     }
 
     @Nullable String of(Node node) {
-        char site = layout.charAt(node.index());
+        char site = layout.charAt(node.index() % layout.length());
         return site == '-' ? null : String.valueOf(site);
     }
 

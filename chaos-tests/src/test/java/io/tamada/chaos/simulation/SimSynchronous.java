@@ -81,7 +81,10 @@ final class SimSynchronous {
     }
 
     void configure(ClusterConfig config) {
-        alone = config.synchronous().strict() ? StandbyNames.BLOCKED : StandbyNames.NONE;
+        alone =
+                config.synchronous().isOn() && config.synchronous().strict()
+                        ? StandbyNames.BLOCKED
+                        : StandbyNames.NONE;
     }
 
     /// Writes the file and, on a server that runs, reloads.
@@ -120,6 +123,12 @@ final class SimSynchronous {
         written = alone;
         writtenAdmission = ClientAdmission.OPEN;
         recovered.clear();
+        take();
+    }
+
+    void blockForPromotion() {
+        written = StandbyNames.BLOCKED;
+        writtenAdmission = ClientAdmission.SHUT;
         take();
     }
 

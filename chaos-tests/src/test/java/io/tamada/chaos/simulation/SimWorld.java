@@ -1,8 +1,11 @@
 package io.tamada.chaos.simulation;
 
+import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.MemberName;
+import io.tamada.core.port.ControlStore;
 import io.tamada.core.postgres.Upstream;
 import io.tamada.dcs.ClusterKeys;
+import io.tamada.dcs.PatroniControlStore;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.dcs.kv.EtcdKv.KeyValue;
 import io.tamada.dcs.kv.Txn;
@@ -39,6 +42,7 @@ final class SimWorld {
     private long etcdRepairedAtNanos = Long.MIN_VALUE / 2;
     private @Nullable Violation violation;
     private boolean touched;
+    private boolean isDemoted;
     private JsonSettings settings;
 
     SimWorld(Options options, SplittableRandom random, Simulation.Manner manner) {
@@ -147,7 +151,29 @@ final class SimWorld {
     }
 
     private String configJson() {
-        return Mutants.settings(this, settings).json(options.fastFailover());
+        String json = Mutants.settings(this, settings).json(options.fastFailover());
+        return isDemoted
+                ? "{\"standby_cluster\":{\"restore_command\":\"false\"}," + json.substring(1)
+                : json;
+    }
+
+    /// Turns the cluster into a standby cluster that has no source yet, as a switch of regions
+    /// does, or undoes that.
+    void setDemoted(boolean value) {
+        isDemoted = value;
+        configure(settings);
+    }
+
+    /// Returns what a command reads from etcd, or null if etcd does not respond.
+    @Nullable ClusterView view() {
+        return etcd.hasLeader()
+                        && new PatroniControlStore(
+                                                new DirectKv(etcd),
+                                                new ClusterKeys(NAMESPACE, SCOPE))
+                                        .read(Duration.ofSeconds(1))
+                                instanceof ControlStore.ClusterReadResult.Seen(ClusterView view, _)
+                ? view
+                : null;
     }
 
     void configure(JsonSettings wanted) {

@@ -5,6 +5,7 @@ import io.tamada.dcs.ClusterKeys;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,9 @@ final class Simulation {
                 new Manner(Mutation.NONE, Trace.Echo.NONE, UnaryOperator.identity());
 
         static Manner with(Mutation mutation) {
+            if (mutation.needsOperator()) {
+                return USUAL.mistaken(mutation).withPromotions();
+            }
             if (mutation.needsSites()) {
                 return USUAL.mistaken(mutation).withSites();
             }
@@ -46,6 +50,10 @@ final class Simulation {
 
         Manner withFastFailover() {
             return new Manner(mutation, echo, drawn -> options.apply(drawn).withFastFailover());
+        }
+
+        Manner withPromotions() {
+            return new Manner(mutation, echo, drawn -> options.apply(drawn).withPromotions());
         }
 
         Manner withSites() {
@@ -78,6 +86,8 @@ final class Simulation {
     private final SimLedger ledger;
     private final Faults faults;
     private final SplittableRandom wakes;
+    private final PromotingOperator operator;
+    private final FailureDrills drills;
 
     private Simulation(long seed, Options options, SplittableRandom random, Manner manner) {
         this.seed = seed;
@@ -86,6 +96,9 @@ final class Simulation {
         this.ledger = new SimLedger(world, invariants);
         this.faults = new Faults(world, random.split());
         this.wakes = random.split();
+        this.operator = new PromotingOperator(world, ledger, random.split());
+        this.drills =
+                new FailureDrills(world, ledger, random.split(), this::advanceUntil, this::heal);
     }
 
     static Result run(long seed) {
@@ -131,12 +144,13 @@ final class Simulation {
             int lulls = world.options().course().lulls();
             long part = world.options().course().lastsNanos() / (lulls + 1);
             for (int i = 0; i < lulls; i++) {
-                if (advance(world.nowNanos() + part) && heal()) {
+                if (advance(world.nowNanos() + part) && heal() && drills.run()) {
                     report.lulls++;
                     faults.begin();
+                    operator.begin();
                 }
             }
-            if (advance(world.nowNanos() + part) && heal()) {
+            if (advance(world.nowNanos() + part) && heal() && drills.run()) {
                 settle();
             }
         } catch (RuntimeException | AssertionError failed) {
@@ -166,6 +180,7 @@ final class Simulation {
             ledger.attach(node);
         }
         faults.begin();
+        operator.begin();
         promoteByMistake();
     }
 
@@ -236,10 +251,14 @@ final class Simulation {
 
     /// @return whether all invariants held until then.
     private boolean advance(long untilNanos) {
-        while (!world.isOver() && world.scheduler().step(untilNanos)) {
+        advanceUntil(untilNanos, () -> false);
+        return !world.isOver();
+    }
+
+    private void advanceUntil(long untilNanos, BooleanSupplier isDone) {
+        while (!world.isOver() && !isDone.getAsBoolean() && world.scheduler().step(untilNanos)) {
             checkIfTouched();
         }
-        return !world.isOver();
     }
 
     private void checkIfTouched() {
@@ -252,6 +271,7 @@ final class Simulation {
     ///
     /// @return false when it was not whole in time.
     private boolean heal() {
+        operator.end();
         faults.end();
         world.scheduler().after(OPERATOR_NANOS, this::replaceHalfRewound);
         long healedAt = world.nowNanos();

@@ -31,6 +31,8 @@ record Violation(long atNanos, Kind kind, String details) {
         SILENT_DIVERGENCE("I5"),
         /// After healing, the cluster did not become whole in time.
         NOT_WHOLE("I7"),
+        /// Writes did not resume after failures that the cluster was said to tolerate.
+        FAILURE_NOT_TOLERATED("I7"),
         /// More changes of leader than there were reasons.
         TOO_MANY_LEADER_CHANGES("I7"),
         /// An acknowledged transaction is gone, though nothing was broken.

@@ -11,6 +11,7 @@ import io.tamada.command.TimeArgument;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.cluster.SynchronousMode;
+import io.tamada.core.failover.PromotionVerdict;
 import io.tamada.core.member.Member;
 import io.tamada.core.switchover.CollationPreference;
 import io.tamada.rest.api.ApiJson;
@@ -182,7 +183,7 @@ public abstract class LeaderCommand extends ControlCommand {
             name = "failover",
             description = {
                 "Promote a standby when the leader has failed.",
-                "Commits that the candidate has not received are lost. The command refuses to run while the leader responds as a primary; use switchover in that case."
+                "The candidate first fetches missing WAL from the other members. Commits that it still lacks are lost, and the command says beforehand whether that can happen. The command refuses to run while the leader responds as a primary; use switchover in that case."
             },
             footerHeading = "%nExamples:%n",
             footer = {"  tamada failover --candidate db2"})
@@ -199,6 +200,11 @@ public abstract class LeaderCommand extends ControlCommand {
                 description =
                         "Fail over even if the leader responds as a primary. Default: refuse.")
         private boolean skipsLeaderCheck;
+
+        @Option(
+                names = "--dry-run",
+                description = "Only show whether commits may be lost, and change nothing.")
+        private boolean dryRun;
 
         @Override
         public void run(DcsOptions store) throws DcsOptions.CommandException {
@@ -228,9 +234,20 @@ public abstract class LeaderCommand extends ControlCommand {
                                         leader.name(),
                                         alive.status() == 0 ? alive.text() : alive.status()));
             }
-            confirmAsynchronous(place, wanted);
             Map<String, Object> body = new LinkedHashMap<>();
             body.put("candidate", to);
+            PromotionVerdict verdict = FailoverRisk.of(place, wanted.name());
+            if (verdict.isSafe()) {
+                print("%s has every acknowledged commit.%n".formatted(to));
+                body.put(RequestOptions.LOSSLESS, true);
+            } else {
+                warn(verdict.warning());
+            }
+            if (dryRun) {
+                print("This was a dry run. Nothing was changed.\n");
+                return;
+            }
+            confirmAsynchronous(place, wanted);
             if (formerPrimaryIsOff) {
                 confirm(
                         "Have you made sure that the former primary is off? If it still runs, there will be two primaries.",

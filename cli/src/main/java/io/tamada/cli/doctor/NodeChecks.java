@@ -93,7 +93,14 @@ final class NodeChecks {
                     votes.text() + ": " + EtcdVotes.TWO_NODES,
                     "add a third node for automatic failover");
         } else if (votes.toleratesOneFailure()) {
-            diagnosis.ok("votes", votes.text() + "; the failure of one is tolerated");
+            diagnosis.ok(
+                    "votes",
+                    votes.text()
+                            + "; the failure of %s is tolerated"
+                                    .formatted(
+                                            votes.toleratedFailures() == 1
+                                                    ? "one"
+                                                    : Integer.toString(votes.toleratedFailures())));
         } else {
             diagnosis.warn(
                     "votes",

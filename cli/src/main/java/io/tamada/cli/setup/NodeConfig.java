@@ -121,6 +121,15 @@ final class NodeConfig {
         if (options.poolerPort != NodePoolerSettings.DEFAULT_PORT) {
             file = overlaid(file, "tamada", Map.of("pooler", Map.of("port", options.poolerPort)));
         }
+        if (file.containsKey("bootstrap")
+                && options.synchronous == null
+                && plan.synchronous() == NewCluster.SyncPreset.QUORUM) {
+            file =
+                    overlaid(
+                            file,
+                            "bootstrap",
+                            Map.of("dcs", Map.of("tamada", Map.of("automatic_node_count", true))));
+        }
         if (file.containsKey("bootstrap") && plan.fastFailover()) {
             file =
                     overlaid(

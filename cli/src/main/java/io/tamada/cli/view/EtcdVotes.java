@@ -53,7 +53,11 @@ public record EtcdVotes(
     }
 
     public boolean toleratesOneFailure() {
-        return answering - 1 > voters / 2;
+        return toleratedFailures() > 0;
+    }
+
+    public int toleratedFailures() {
+        return Math.max(0, answering - voters / 2 - 1);
     }
 
     public String text() {

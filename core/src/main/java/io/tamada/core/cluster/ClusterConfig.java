@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// @param slots replication slots.
 /// @param pauseNote what is said about the pause; of no meaning without one.
 /// @param synchronous settings of synchronous replication.
+/// @param suspendedMode the `synchronous_mode` of a standby cluster, where commits wait for nobody.
 /// @param remote the cluster that this one follows; null for an ordinary one.
 /// @param hasOtherRegion whether there is a region whose promotion would replace this cluster.
 /// @param storageTimeout how long a primary's storage may refuse or hold up writes before it hands
@@ -46,6 +47,7 @@ public record ClusterConfig(
         PauseNote pauseNote,
         boolean failsafeMode,
         SyncSettings synchronous,
+        SynchronousMode suspendedMode,
         @Nullable RemoteSource remote,
         boolean hasOtherRegion,
         Duration storageTimeout,
@@ -83,15 +85,39 @@ public record ClusterConfig(
     /// @param nodeCount `synchronous_node_count`: how many standbys a commit waits for; at least 1.
     /// @param maximumLagOnSyncnodeBytes `maximum_lag_on_syncnode`: a standby further behind than
     ///     this is not waited for; zero or less means that none is too far behind.
+    /// @param followsMembership whether the number of members replaces `nodeCount`.
     @RecordBuilder
     public record SyncSettings(
-            SynchronousMode mode, boolean strict, int nodeCount, long maximumLagOnSyncnodeBytes)
+            SynchronousMode mode,
+            boolean strict,
+            int nodeCount,
+            long maximumLagOnSyncnodeBytes,
+            boolean followsMembership)
             implements ClusterConfigSyncSettingsBuilder.With {
 
         public static final SyncSettings OFF = new SyncSettings(SynchronousMode.OFF, false, 1, -1);
 
+        /// From this size on, a majority of the nodes survives the failure of two.
+        public static final int MEMBERS_FOR_TWO_FAILURES = 5;
+
         public SyncSettings {
             nodeCount = Math.max(1, nodeCount);
+        }
+
+        public SyncSettings(
+                SynchronousMode mode,
+                boolean strict,
+                int nodeCount,
+                long maximumLagOnSyncnodeBytes) {
+            this(mode, strict, nodeCount, maximumLagOnSyncnodeBytes, false);
+        }
+
+        /// Returns how many standbys a commit waits for in a cluster of this many data nodes.
+        public int nodeCountAmong(int members) {
+            if (!followsMembership) {
+                return nodeCount;
+            }
+            return members < MEMBERS_FOR_TWO_FAILURES ? 1 : 2;
         }
 
         public boolean isOn() {
@@ -176,6 +202,7 @@ public record ClusterConfig(
                     PauseNote.NONE,
                     false,
                     SyncSettings.OFF,
+                    SynchronousMode.OFF,
                     null,
                     false,
                     Duration.ofSeconds(30),
@@ -192,6 +219,11 @@ public record ClusterConfig(
     /// Whether the cluster follows another one.
     public boolean standbyCluster() {
         return remote != null;
+    }
+
+    /// Returns the mode by which the `sync` key is read in an election.
+    public SynchronousMode electionMode() {
+        return standbyCluster() ? suspendedMode : synchronous.mode();
     }
 
     /// Whether any setting limits the WAL that an idle slot retains.

@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// @param failsafe whom the last leader named for failsafe mode.
 /// @param claimedTimeline the newest timeline that a leader has set out to begin, whatever came of
 ///     it; null when none has.
+/// @param claimRevision the revision of the last claim or acquisition of the leader lock.
 /// @param rebuilding the member that replaces its data at the moment, or null.
 /// @param departures the members that have left the cluster permanently.
 /// @param restore the restrictions of an in-place restore.
@@ -49,6 +50,7 @@ public record ClusterView(
         @Nullable FailoverRequest failover,
         FailsafeMembers failsafe,
         @Nullable Timeline claimedTimeline,
+        long claimRevision,
         @Nullable MemberName rebuilding,
         Departures departures,
         RestoreBarrier restore,
@@ -72,6 +74,7 @@ public record ClusterView(
                     null,
                     FailsafeMembers.NONE,
                     null,
+                    0,
                     null,
                     Departures.NONE,
                     RestoreBarrier.NONE,

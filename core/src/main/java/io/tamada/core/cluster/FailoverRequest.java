@@ -28,18 +28,21 @@ public record FailoverRequest(
     /// @param formerPrimaryOff the cluster's newest timeline at the moment when the operator
     ///     confirmed that the former primary is off; null without such a confirmation.
     /// @param site the site of the new leader, if no candidate is named; null for any site.
+    /// @param lossless whether the operator was told that the failover loses nothing, so that the
+    ///     candidate must verify this.
     public record FailoverOptions(
             StopOptions stop,
             boolean allowSlotLoss,
             @Nullable Timeline formerPrimaryOff,
-            @Nullable String site) {
+            @Nullable String site,
+            boolean lossless) {
 
         public static final FailoverOptions NONE =
                 new FailoverOptions(StopOptions.DEFAULT, false, null);
 
         public FailoverOptions(
                 StopOptions stop, boolean allowSlotLoss, @Nullable Timeline formerPrimaryOff) {
-            this(stop, allowSlotLoss, formerPrimaryOff, null);
+            this(stop, allowSlotLoss, formerPrimaryOff, null, false);
         }
     }
 
@@ -56,6 +59,17 @@ public record FailoverRequest(
     /// Whether the request may stay pending for a while, and can therefore be cancelled.
     public boolean isCancellable() {
         return scheduledAt != null || options.stop().waitTime().isPositive();
+    }
+
+    /// Whether the candidate may be promoted although it may lack acknowledged commits.
+    public boolean acceptsLoss() {
+        return leader == null && !options.lossless();
+    }
+
+    /// Whether a member has acquired the leader lock since this failover was requested. The
+    /// operator has authorized one promotion, which does not cover the commits of a later primary.
+    public boolean isSpent(ClusterView view) {
+        return leader == null && revision < view.claimRevision();
     }
 
     public boolean isCandidate(MemberName member) {

@@ -20,6 +20,9 @@ public record SyncState(@Nullable String leader, List<String> standbys, int quor
     /// Stands for a value that cannot be read: it may name anybody, so nobody can point to it.
     public static final SyncState UNREADABLE = new SyncState("?", List.of(), 0);
 
+    /// Writing this value deletes the key.
+    public static final SyncState NONE = new SyncState(null, List.of(), 0);
+
     public SyncState {
         standbys = List.copyOf(standbys);
     }

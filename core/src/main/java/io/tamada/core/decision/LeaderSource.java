@@ -7,10 +7,12 @@ import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberState;
 import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.RecoveryProgress;
+import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.postgres.Upstream;
 import io.tamada.core.wal.Timeline;
 import io.tamada.core.wal.TimelineHistory;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Describes the leader as a source of data for this member. Both `upstream` and `timeline` are
@@ -109,6 +111,11 @@ record LeaderSource(
     ///
     /// @param upstream the server to connect to; null if this member does not stream.
     record FollowTarget(String name, @Nullable Upstream upstream) {
+
+        boolean isFollowed(Observation seen, ServerStatus status) {
+            return Objects.equals(upstream, status.upstream())
+                    && !seen.memory().candidate().usesNoSlot();
+        }
 
         RuleId pointing(LeaderSource leader) {
             if (upstream == null) {

@@ -174,12 +174,30 @@ final class LeaderlessRules {
         }
         String doubt = unfit == null ? whyDcsSuspect(seen, situation.view(), status) : null;
         if (doubt != null) {
-            return waiting(seen, RuleId.RACE_STORE_DOUBTED, doubt);
+            return fetchOr(
+                    seen, situation, status, waiting(seen, RuleId.RACE_STORE_DOUBTED, doubt));
         }
         String whyNot = unfit == null ? whyNot(seen, situation, status) : unfit;
         return whyNot == null
                 ? compete(seen, situation.view(), status)
-                : waiting(seen, RuleId.RACE_NOT_OURS, whyNot);
+                : fetchOr(seen, situation, status, waiting(seen, RuleId.RACE_NOT_OURS, whyNot));
+    }
+
+    /// Fetches WAL from another member if that makes this one eligible, and otherwise waits.
+    private static Decision fetchOr(
+            Observation seen, Situation.Leaderless situation, ServerStatus status, Decision waits) {
+        ClusterView view = situation.view();
+        Decision fetches =
+                WalFetchRules.asCandidate(
+                        seen,
+                        view,
+                        status,
+                        /* isRequested= */ false,
+                        then ->
+                                whyUnfit(seen, view) == null
+                                        && whyDcsSuspect(seen, view, then) == null
+                                        && whyNot(seen, situation, then) == null);
+        return fetches == null ? waits : fetches;
     }
 
     /// An eligible standby acquires the leader lock, unless it defers briefly to an equal one.
@@ -324,12 +342,15 @@ final class LeaderlessRules {
         String what =
                 doubt != StaleDcsCheck.OUTDATED
                         ? "etcd has lost its record of the cluster"
-                        : ("etcd is older than this member's record: it is at revision %d"
-                                        + " and timeline %s, but timeline %s is recorded")
-                                .formatted(
-                                        view.revision(),
-                                        view.history().current(),
-                                        record.timeline());
+                        : !view.history().current().isBefore(record.timeline())
+                                ? "etcd is older than this member's record: its revision has gone back to "
+                                        + view.revision()
+                                : ("etcd is older than this member's record: it is at revision %d"
+                                                + " and timeline %s, but timeline %s is recorded")
+                                        .formatted(
+                                                view.revision(),
+                                                view.history().current(),
+                                                record.timeline());
         String early = since == null ? REPAIRS_FIRST : whyTooEarly(seen);
         if (early != null) {
             return what + "; " + early;
@@ -505,11 +526,15 @@ final class LeaderlessRules {
                     ? Plans.stop(seen, RuleId.RACE_UNFENCED, unfenced)
                     : waiting(seen, RuleId.RACE_UNFENCED, unfenced);
         }
-        return new Decision(
-                rule,
-                because,
-                List.of(new Action.AcquireLease(), new Action.PublishMember(Plans.self(seen))),
-                Plans.NO_DELAY);
+        return PromotionRules.elected(
+                seen,
+                new Decision(
+                        rule,
+                        because,
+                        List.of(
+                                new Action.AcquireLease(),
+                                new Action.PublishMember(Plans.self(seen))),
+                        Plans.NO_DELAY));
     }
 
     private static Decision waiting(Observation seen, RuleId rule, String because) {

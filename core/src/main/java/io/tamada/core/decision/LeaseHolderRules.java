@@ -271,6 +271,10 @@ final class LeaseHolderRules {
                         Plans.shorter(left, Plans.loopWait(seen)));
             }
         }
+        Decision instead = PromotionRules.beforeLeading(seen, view, status);
+        if (instead != null) {
+            return instead;
+        }
         Timeline next = nextTimeline(seen.self().name(), view, seen.knowledge(), status);
         // If the `initialize` key of an existing cluster was deleted, it is restored first.
         // Otherwise another member could bootstrap a new cluster, and the commits that are
@@ -279,7 +283,7 @@ final class LeaseHolderRules {
                 view.initialization() instanceof Initialization.Done
                         ? List.of()
                         : List.of(new Action.CompleteInitialization(data.control().system()));
-        Decision synchronous = SynchronousRules.beforePromotion(seen, status, next, before);
+        Decision synchronous = SynchronousRules.beforePromotion(seen, view, status, next, before);
         if (synchronous != null) {
             return synchronous;
         }

@@ -37,6 +37,8 @@ import org.jspecify.annotations.Nullable;
 ///     diverged; null if it has not diverged or has been repaired since.
 /// @param slots the remembered state of the replication slots.
 /// @param synchronous the leader's remembered state of synchronous replication.
+/// @param candidate what this member knows as a candidate for promotion.
+/// @param standbyReturn whether the leader waits for its standbys after a restart.
 /// @param rejoinState what has been tried in order to rejoin the cluster.
 /// @param switchover this leader's progress with a switchover or failover request; null if there is
 ///     none.
@@ -54,6 +56,8 @@ public record LoopMemory(
         @Nullable Timeline divergedFrom,
         SlotMemory slots,
         SynchronousMemory synchronous,
+        CandidateMemory candidate,
+        StandbyReturn standbyReturn,
         RejoinState rejoinState,
         @Nullable SwitchoverProgress switchover,
         @Nullable ServerRequestProgress serverRequest)
@@ -64,6 +68,8 @@ public record LoopMemory(
                 .startedAt(startedAt)
                 .slots(SlotMemory.NONE)
                 .synchronous(SynchronousMemory.FRESH)
+                .candidate(CandidateMemory.NONE)
+                .standbyReturn(StandbyReturn.STARTING)
                 .rejoinState(RejoinState.NONE)
                 .build();
     }
@@ -99,6 +105,8 @@ public record LoopMemory(
                                         postgres,
                                         facts.config().rejoin().rebuildLagBytes(),
                                         now))
+                        .candidate(candidate.seen(facts))
+                        .standbyReturn(standbyReturn.seen(facts))
                         .switchover(SwitchoverProgress.seen(switchover, view))
                         .serverRequest(
                                 ServerRequestProgress.seen(
@@ -157,6 +165,7 @@ public record LoopMemory(
     public LoopMemory after(Decision decision, boolean done, Monotonic at, Duration ttl) {
         LoopMemoryBuilder next = with().synchronous(synchronous.planned(decision.plan(), at));
         RejoinState rejoin = rejoinState.withNote(null);
+        CandidateMemory standing = candidate;
         for (MemoryUpdate what : decision.remember()) {
             switch (what) {
                 case MemoryUpdate.Diverged(Timeline leaders) -> next.divergedFrom(leaders);
@@ -164,6 +173,7 @@ public record LoopMemory(
                         next.switchover(begun);
                 case MemoryUpdate.ServerRequestStep(ServerRequestProgress progress) ->
                         next.serverRequest(progress);
+                case MemoryUpdate.Candidate(CandidateMemory known) -> standing = known;
                 case MemoryUpdate.Rejoin(RejoinNote note) -> rejoin = rejoin.withNote(note);
                 case MemoryUpdate.Cancelled() -> rejoin = done ? rejoin.cancelled() : rejoin;
                 case MemoryUpdate.Unrecoverable(String reason) ->
@@ -172,6 +182,6 @@ public record LoopMemory(
                         next.raceBarredUntil(done ? at.plus(ttl) : raceBarredUntil);
             }
         }
-        return next.rejoinState(rejoin).build();
+        return next.rejoinState(rejoin).candidate(standing.planned(decision.plan(), done)).build();
     }
 }

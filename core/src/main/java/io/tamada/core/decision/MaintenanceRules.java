@@ -18,7 +18,6 @@ import io.tamada.core.rewind.RewindCheck;
 import io.tamada.core.time.Monotonic;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The rules for a paused cluster (maintenance mode), in which the operator controls the instance.
@@ -105,7 +104,7 @@ final class MaintenanceRules {
         LeaderSource.FollowTarget target = leader.target(seen);
         if (leader.upstream() == null
                 || leader.timeline() == null
-                || Objects.equals(target.upstream(), status.upstream())
+                || target.isFollowed(seen, status)
                 || seen.knowledge().suspicion().isLeaderStale(view)) {
             return null;
         }

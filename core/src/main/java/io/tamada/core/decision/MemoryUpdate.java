@@ -24,6 +24,9 @@ public sealed interface MemoryUpdate {
     /// plan succeeds.
     record Unrecoverable(String reason) implements MemoryUpdate {}
 
+    /// What this member knows as a candidate for promotion.
+    record Candidate(CandidateMemory memory) implements MemoryUpdate {}
+
     /// This leader's progress with a switchover or failover request.
     record SwitchoverStep(SwitchoverProgress progress) implements MemoryUpdate {}
 

@@ -8,6 +8,7 @@ import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.postgres.DataDirectory;
 import io.tamada.core.postgres.LocalPostgres;
+import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.takeover.TakeoverCheck;
 import java.time.Duration;
@@ -58,8 +59,9 @@ public final class PeerPolling {
             boolean byName = request != null && request.isCandidate(self) && postgres.isStandby();
             boolean compares =
                     request != null
-                            && request.leader() != null
-                            && (suspicion.since() != null || view.sync() != null);
+                            && (request.leader() == null
+                                    ? !request.acceptsLoss() || request.isSpent(view)
+                                    : suspicion.since() != null || view.sync() != null);
             return !byName || compares || mayAnotherRun(view, self);
         }
         // The winner of a leader race is promoted first and handles the request afterwards.
@@ -72,6 +74,22 @@ public final class PeerPolling {
                         && !config.pause();
         return ((request != null && !promotes) || isVetoed(view, postgres))
                 && view.leader().name().equals(self);
+    }
+
+    /// Returns whether the leader has to query the other members before its promotion.
+    public static boolean isProofNeeded(
+            ClusterConfig config,
+            @Nullable ClusterView view,
+            LocalPostgres postgres,
+            MemberName self,
+            LoopMemory memory) {
+        ServerStatus status = postgres.status();
+        return view != null
+                && view.leader() != null
+                && view.leader().name().equals(self)
+                && status != null
+                && status.inRecovery()
+                && PromotionRules.lacksProof(self, status, config, view, memory.candidate());
     }
 
     /// Returns whether the queries are skipped because another member is taking over. A query would

@@ -1,7 +1,9 @@
 package io.tamada.core.decision;
 
 import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;
+import io.tamada.core.member.MemberRole;
 import io.tamada.core.member.RejoinStep;
 import io.tamada.core.postgres.ControlData;
 import io.tamada.core.postgres.DataDirectory;
@@ -36,7 +38,7 @@ final class RejoinRules {
         }
         if (control.timeline().isAfter(leader.timeline())
                 && !leader.timeline().equals(seen.memory().divergedFrom())
-                && isRejoining(seen, control)) {
+                && isRejoining(seen, leader.view(), control)) {
             return StandbyRules.steady(seen, RuleId.REJOIN_AWAITS_LEADER, leader.name());
         }
         if (control.timeline().isBefore(leader.timeline())
@@ -85,9 +87,13 @@ final class RejoinRules {
 
     /// Returns whether this is a standby cluster in which this member is, or may be, further along
     /// the remote cluster's timeline history than the leader.
-    private static boolean isRejoining(Observation seen, ControlData control) {
+    private static boolean isRejoining(Observation seen, ClusterView view, ControlData control) {
         if (Upstream.of(seen.config().remote()) == null) {
-            return false;
+            // The leader of a standby cluster may have been promoted since it wrote its record.
+            Member leader = view.leaderMember();
+            return leader != null
+                    && leader.role() == MemberRole.STANDBY_LEADER
+                    && control.timeline().equals(view.claimedTimeline());
         }
         RecoveryProgress.RemotePrimary there = seen.postgres().recoveryProgress().remote();
         return there == null

@@ -88,9 +88,15 @@ public enum RuleId {
 
     // L6: This member holds the leader lock.
     LEADER_STEADY("L610", "this member is the leader"),
+    LEADER_VERIFIED("L612", "holding the leader lock; this member has every acknowledged commit"),
+    LEADER_FETCHES_WAL(
+            "L615", "holding the leader lock; fetching missing WAL before the promotion"),
     LEADER_PROMOTES("L620", "holding the leader lock; promoting PostgreSQL"),
     LEADER_SERVER_SILENT("L630", "holding the leader lock; PostgreSQL is not responding"),
     LEADER_CANNOT_PROMOTE("L640", "promotion failed; stepping down"),
+    LEADER_LACKS_COMMITS(
+            "L645",
+            "this leader may lack acknowledged commits; stepping down instead of promoting"),
     LEADER_ADOPTS_FORMER_LIFE(
             "L650", "taking over the leader lock from the previous run of this agent"),
     LEADER_TOO_LATE("L660", "the lease could not be renewed in time; stopping the primary"),
@@ -125,6 +131,7 @@ public enum RuleId {
     SYNC_PREPARES("C1055", "setting synchronous_standby_names before promotion"),
     SYNC_ENDS("C1060", "synchronous mode is off; clearing the sync key"),
     GATE_SHUT("C1070", "recovered commits are not replicated yet; client connections are blocked"),
+    SYNC_AWAITS_RETURN("C1075", "waiting for a standby to return before accepting writes"),
     GATE_OPENS("C1080", "all visible commits are safe; accepting client connections"),
     SYNC_RESTARTS("C1090", "the synchronous leader's server is down; restarting it in place"),
 
@@ -140,6 +147,7 @@ public enum RuleId {
             "E731",
             "no leader; letting a standby with the collation versions of the last leader go first"),
     RACE_PREFERS_SITE("E732", "no leader; letting a standby in a preferred site go first"),
+    RACE_FETCHES_WAL("E735", "no leader; fetching the WAL that this member needs to be eligible"),
     RACE_OUTDATED_PRIMARY("E740", "no leader, and this primary may be outdated; stopping it"),
     RACE_SERVER_NOT_READY("E750", "no leader; the local server is not ready"),
     RACE_UNFENCED(

@@ -38,6 +38,10 @@ final class StandbyClusterRules {
             return LeaseHolderRules.complete(
                     seen, view, leading.data(), LeaseHolderRules.RoleProvisioning.PROVIDED);
         }
+        Decision first = PromotionRules.asStandbyLeader(seen, view, status);
+        if (first != null) {
+            return first;
+        }
         Decision requested = stepsDown(seen, view, status);
         if (requested == null) {
             requested = ServerRequestRules.leader(seen);

@@ -103,7 +103,7 @@ final class StandbyRules {
             return steady(seen, RuleId.LEADER_NOT_READY, leader.name());
         }
         LeaderSource.FollowTarget target = leader.target(seen);
-        boolean right = Objects.equals(target.upstream(), status.upstream());
+        boolean right = target.isFollowed(seen, status);
         String unrecoverable =
                 right && !status.replayWaitsOnPurpose()
                         ? StandbyStall.unrecoverable(seen, leader.view(), status)

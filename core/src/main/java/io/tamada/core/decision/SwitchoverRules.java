@@ -6,6 +6,8 @@ import io.tamada.core.cluster.Initialization;
 import io.tamada.core.cluster.StopOptions;
 import io.tamada.core.failover.LeaderRace;
 import io.tamada.core.failover.PeerReport;
+import io.tamada.core.failover.PromotionVerdict;
+import io.tamada.core.failover.SyncRace;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.postgres.ControlData;
@@ -261,6 +263,10 @@ final class SwitchoverRules {
         if (request.isCandidate(self)) {
             return self + " is already the leader";
         }
+        ClusterView view = seen.view();
+        if (view != null && request.isSpent(view)) {
+            return self + " has become the leader since the failover was requested";
+        }
         return seen.config().pause() && request.candidate() == null
                 ? "a candidate must be named while the cluster is paused"
                 : null;
@@ -291,8 +297,8 @@ final class SwitchoverRules {
         boolean doubted =
                 seen.knowledge().suspicion().since() != null
                         || view.initialization() instanceof Initialization.Absent;
-        if (request == null || (isSwitchover && doubted)) {
-            // Only a manual failover, which names a candidate but no leader, overrides a stale DCS.
+        if (request == null || request.isSpent(view) || (doubted && !request.acceptsLoss())) {
+            // Only a manual failover that accepts the loss of commits overrides a stale DCS.
             return null;
         }
         MemberName self = seen.self().name();
@@ -300,11 +306,21 @@ final class SwitchoverRules {
             // The operator can override a stale DCS, but not the lease of a primary that may still
             // be running.
             String unsafe = LeaderlessRules.whyTooEarly(seen);
-            if (unsafe == null) {
-                unsafe = whyUnsafe(seen, view, status, request);
-            }
             if (unsafe != null) {
                 return awaits(seen, request, unsafe);
+            }
+            unsafe = whyUnsafe(seen, view, status, request);
+            if (unsafe != null) {
+                Decision fetches =
+                        seen.self().tags().neverLeads()
+                                ? null
+                                : WalFetchRules.asCandidate(
+                                        seen,
+                                        view,
+                                        status,
+                                        /* isRequested= */ true,
+                                        then -> whyUnsafe(seen, view, then, request) == null);
+                return fetches == null ? awaits(seen, request, unsafe) : fetches;
             }
             return seen.self().tags().neverLeads()
                     ? null
@@ -354,14 +370,14 @@ final class SwitchoverRules {
     /// Returns why the candidate could lose commits, or null if it may take over. A switchover in
     /// synchronous mode guarantees that no commit is lost, but a leader that crashed during the
     /// switchover may have acknowledged more than the candidate has. A failover that names only a
-    /// candidate is the operator's own decision and is not checked.
+    /// candidate is checked only if the operator has not accepted the loss of commits.
     private static @Nullable String whyUnsafe(
             Observation seen, ClusterView view, ServerStatus status, FailoverRequest request) {
-        boolean promised =
-                request.leader() != null
-                        && seen.config().synchronous().isOn()
-                        && view.sync() != null;
-        return promised
+        if (request.leader() == null) {
+            PromotionVerdict verdict = PromotionRules.verdict(seen, view, status);
+            return request.acceptsLoss() || verdict.isSafe() ? null : verdict.reasons();
+        }
+        return SyncRace.active(seen.config(), view) != null
                 ? LeaderRace.whyStandbyMayNotLead(
                         seen.self().name(),
                         seen.self().tags(),

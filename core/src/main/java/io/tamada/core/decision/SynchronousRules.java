@@ -36,8 +36,6 @@ import org.jspecify.annotations.Nullable;
 /// healthy.
 final class SynchronousRules {
 
-    private static final SyncState NOTHING = new SyncState(null, List.of(), 0);
-
     /// Until the standbys are listed, none of them can replace the leader.
     private static final Duration SETTLING_POLL_INTERVAL = Duration.ofMillis(60);
 
@@ -60,7 +58,7 @@ final class SynchronousRules {
         if (seen.writes().unconfirmedRenewals() > 0) {
             return null;
         }
-        SyncSettings settings = seen.config().synchronous();
+        SyncSettings settings = settings(seen, view);
         if (!settings.isOn()) {
             return off(seen, view, status);
         }
@@ -101,8 +99,27 @@ final class SynchronousRules {
                 sites.hasOtherSite()
                         && target.standbys().stream()
                                 .noneMatch(name -> isElsewhere(name, view, sites));
-        return explained(
-                nextStep(seen, view, status, step, target, server, shut), status, lacksSite);
+        SyncPlan plan = nextStep(seen, view, status, step, target, server, shut);
+        boolean isBlocked =
+                plan != null
+                        && (plan.rule() == RuleId.GATE_SHUT || plan.rule() == RuleId.SYNC_BLOCKED);
+        return isBlocked && awaitsStandbys(seen)
+                ? new SyncPlan(RuleId.SYNC_AWAITS_RETURN, "", server, List.of(), Plans.SOON)
+                : explained(plan, status, lacksSite);
+    }
+
+    /// Returns the settings with the values that depend on the state of the cluster.
+    private static SyncSettings settings(Observation seen, ClusterView view) {
+        SyncSettings configured = seen.config().synchronous();
+        return configured
+                .withNodeCount(configured.nodeCountAmong(view.members().size()))
+                .withStrict(configured.strict() || awaitsStandbys(seen));
+    }
+
+    /// In strict mode, the leader waits for its standbys anyway.
+    private static boolean awaitsStandbys(Observation seen) {
+        return !seen.config().synchronous().strict()
+                && seen.memory().standbyReturn().isAwaited(seen.now());
     }
 
     static SyncSites sites(Observation seen, ClusterView view) {
@@ -180,7 +197,7 @@ final class SynchronousRules {
 
     private static @Nullable SyncPlan off(Observation seen, ClusterView view, ServerStatus status) {
         List<Action> store =
-                view.sync() == null ? List.of() : List.of(new Action.WriteSync(NOTHING));
+                view.sync() == null ? List.of() : List.of(new Action.WriteSync(SyncState.NONE));
         if (status.synchronous().admission() == ClientAdmission.SHUT) {
             return new SyncPlan(
                     RuleId.GATE_OPENS,
@@ -276,7 +293,7 @@ final class SynchronousRules {
     }
 
     /// Returns why client connections must stay blocked, or null if they may be accepted. The block
-    /// is set only when a server starts. This method keeps it until every member that can be
+    /// is set only when a primary begins. This method keeps it until every member that can be
     /// elected has the commits that clients would see.
     private static @Nullable String whyConnectionsBlocked(
             Observation seen,
@@ -292,6 +309,9 @@ final class SynchronousRules {
             return "the sync key in etcd does not name this leader yet";
         }
         boolean alone = published.standbys().isEmpty();
+        if (alone && seen.memory().standbyReturn().isAwaited(seen.now())) {
+            return "no standby could take over yet";
+        }
         if (alone && target.waitsForAnyone()) {
             return "synchronous_mode_strict is on, and no synchronous standby has the recovered commits";
         }
@@ -308,10 +328,20 @@ final class SynchronousRules {
     /// @param before the writes that must precede the promotion in any mode.
     /// @return null if synchronous mode is off.
     static @Nullable Decision beforePromotion(
-            Observation seen, ServerStatus status, Timeline next, List<Action> before) {
+            Observation seen,
+            ClusterView view,
+            ServerStatus status,
+            Timeline next,
+            List<Action> before) {
         SyncSettings settings = seen.config().synchronous();
         if (!settings.isOn()) {
             return null;
+        }
+        boolean awaits = seen.memory().standbyReturn().isAwaited(seen.now());
+        if (awaits && view.memberNames(it -> !it.name().equals(seen.self().name())).isEmpty()) {
+            // Until the promotion, the other members remain eligible. A member that is present does
+            // not start its server before the leader is a primary, so only its agent is awaited.
+            return new Decision(RuleId.SYNC_AWAITS_RETURN, "", Plans.alive(seen), Plans.SOON);
         }
         StandbyNames alone = alone(settings);
         if (!StandbyNames.parse(status.synchronous().standbyNames()).equals(alone)) {
@@ -327,7 +357,10 @@ final class SynchronousRules {
         plan.addAll(before);
         plan.add(new Action.ClaimTimeline(next));
         plan.addAll(SlotRules.dropsBeforePromotion(seen, status));
-        plan.add(Plans.instance(new PostgresCommand.Promote(next)));
+        plan.add(
+                Plans.instance(
+                        new PostgresCommand.Promote(
+                                next, awaits ? ClientAdmission.SHUT : ClientAdmission.OPEN)));
         plan.add(new Action.PublishMember(Plans.self(seen)));
         return new Decision(RuleId.SYNC_CLAIMS, "", plan, Plans.loopWait(seen));
     }
@@ -392,7 +425,7 @@ final class SynchronousRules {
     ///
     /// @return null if synchronous mode is off, or if the cluster is not initialized yet.
     static @Nullable Decision beforeStart(Observation seen, ClusterView view) {
-        SyncSettings settings = seen.config().synchronous();
+        SyncSettings settings = settings(seen, view);
         if (!settings.isOn() || !(view.initialization() instanceof Initialization.Done)) {
             return null;
         }

@@ -7,6 +7,8 @@ import io.tamada.core.cluster.TakeoverState;
 import io.tamada.core.cluster.TakeoverState.TakeoverPhase;
 import io.tamada.core.cluster.TakeoverState.TakeoverPledge;
 import io.tamada.core.failover.FailsafeRaceRule;
+import io.tamada.core.failover.PromotionFacts;
+import io.tamada.core.failover.PromotionRule;
 import io.tamada.core.fencing.FencingStatus;
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.member.Member;
@@ -108,7 +110,7 @@ final class TakeoverRules {
                         position);
         List<TakeoverPledge> pledges = view.takeover().pledges();
         if (mayLead(seen, view)
-                && TakeoverCheck.hasEnoughPledges(sync, own, pledges)
+                && PromotionRule.decide(new PromotionFacts.Takeover(sync, own, pledges)).isSafe()
                 && !isOtherPreferred(seen, view, own, age)) {
             return new Decision(
                     RuleId.TAKEOVER_DEPOSES, "", List.of(new Action.TakeOver()), Plans.NO_DELAY);

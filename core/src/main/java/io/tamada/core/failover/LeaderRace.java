@@ -2,13 +2,13 @@ package io.tamada.core.failover;
 
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.failover.PromotionFacts.WalPoint;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberTags;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.site.SitePreference;
 import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -61,8 +61,7 @@ public final class LeaderRace {
         if (lacks != null) {
             return lacks;
         }
-        List<MemberName> notAhead = new ArrayList<>();
-        List<MemberName> unknown = new ArrayList<>();
+
         for (PeerReport peer : peers) {
             if (peer instanceof PeerReport.Answered answered) {
                 boolean counts = SyncRace.counts(self, answered.name(), config, view);
@@ -72,14 +71,12 @@ public final class LeaderRace {
                 if (behind != null) {
                     return behind;
                 }
-                if (answered.replaysOwn()) {
-                    unknown.add(answered.name());
-                } else if (compare(answered, own) <= 0) {
-                    notAhead.add(answered.name());
-                }
             }
         }
-        return SyncRace.whyTooFewVotes(self, config, view, notAhead, unknown);
+        PromotionVerdict verdict =
+                PromotionRule.decide(
+                        new PromotionFacts.Election(self, WalPoint.of(own), config, view, peers));
+        return verdict.isSafe() || SyncRace.active(config, view) == null ? null : verdict.reasons();
     }
 
     /// Returns why a standby's own data disqualifies it: its lag behind the leader's last published
@@ -155,7 +152,7 @@ public final class LeaderRace {
         if (peer.runsAsPrimary()) {
             return peer.name() + " is reachable and running as a primary";
         }
-        if (!counts || peer.tags().neverLeads() || peer.watchdogFailed()) {
+        if (!counts || !isAbleToLead(peer)) {
             return null;
         }
         int order = compare(peer, own);
@@ -178,9 +175,17 @@ public final class LeaderRace {
         return null;
     }
 
+    static boolean isAbleToLead(PeerReport.Answered peer) {
+        return !peer.tags().neverLeads() && !peer.watchdogFailed();
+    }
+
     /// A newer timeline outranks any position on an older one. The extra WAL on the older timeline
     /// was abandoned by the failover that started the newer one.
     public static int compare(PeerReport.Answered peer, ServerStatus own) {
+        return compare(peer, WalPoint.of(own));
+    }
+
+    static int compare(PeerReport.Answered peer, WalPoint own) {
         Timeline timeline = peer.timeline();
         if (timeline != null && !timeline.equals(own.timeline())) {
             return timeline.compareTo(own.timeline());

@@ -1,9 +1,15 @@
 package io.tamada.core.failover;
 
+import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.cluster.FailoverRequest;
+import io.tamada.core.cluster.LeaderKey;
+import io.tamada.core.cluster.SyncState;
+import io.tamada.core.cluster.TakeoverState.TakeoverPledge;
 import io.tamada.core.failover.PromotionFacts.Source;
-import io.tamada.core.failover.PromotionFacts.WalEnd;
+import io.tamada.core.failover.PromotionFacts.WalPoint;
 import io.tamada.core.failover.PromotionVerdict.Risk;
 import io.tamada.core.failover.PromotionVerdict.RiskKind;
+import io.tamada.core.member.MemberName;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -20,9 +26,113 @@ public final class PromotionRule {
 
     public static PromotionVerdict decide(PromotionFacts facts) {
         return switch (facts) {
+            case PromotionFacts.Election election ->
+                    verdict(
+                            SyncRace.whyCommitsMayBeMissing(election),
+                            runningPrimary(election.peers()));
+            case PromotionFacts.ManualFailover manual -> manualFailover(manual);
+            case PromotionFacts.Takeover takeover -> takeover(takeover);
             case PromotionFacts.RecoveredEtcd recovered -> recoveredEtcd(recovered);
             case PromotionFacts.StandbyCluster standby -> standbyCluster(standby);
         };
+    }
+
+    private static @Nullable String runningPrimary(List<PeerReport> peers) {
+        for (PeerReport peer : peers) {
+            if (peer instanceof PeerReport.Answered answered && answered.runsAsPrimary()) {
+                return peer.name() + " is reachable and running as a primary";
+            }
+        }
+        return null;
+    }
+
+    private static PromotionVerdict manualFailover(PromotionFacts.ManualFailover facts) {
+        LeaderKey leader = facts.view().leader();
+        // The leader lock keeps the candidate waiting until its holder has stopped.
+        return verdict(whyCandidateMayLack(facts), leader == null ? whyPrimaryMayRun(facts) : null);
+    }
+
+    private static @Nullable String whyCandidateMayLack(PromotionFacts.ManualFailover facts) {
+        MemberName candidate = facts.candidate();
+        ClusterView view = facts.view();
+        if (SyncRace.active(facts.config(), view) == null) {
+            return SyncRace.whyInactive(facts.config());
+        }
+        if (view.leader() != null) {
+            return "%s still holds the leader lock, and may acknowledge commits that do not reach %s"
+                    .formatted(view.leader().name(), candidate);
+        }
+        FailoverRequest pending = view.failover();
+        if (pending != null && pending.isCandidate(candidate) && pending.options().lossless()) {
+            return candidate + " has not been able to verify that it has them all";
+        }
+        if (!(reportOf(candidate.value(), facts) instanceof PeerReport.Answered own)
+                || own.timeline() == null) {
+            return candidate + " has not reported its WAL position";
+        }
+        String why =
+                SyncRace.whyCommitsMayBeMissing(
+                        new PromotionFacts.Election(
+                                candidate,
+                                new WalPoint(own.timeline(), own.position()),
+                                facts.config(),
+                                view,
+                                facts.reports().stream().filter(it -> !it.equals(own)).toList()));
+        return why == null
+                ? null
+                : "%s is not known to have them all: %s".formatted(candidate, why);
+    }
+
+    /// A primary outlasts its lease during a pause, and in failsafe mode if the members that it
+    /// asks do not include the candidate.
+    private static @Nullable String whyPrimaryMayRun(PromotionFacts.ManualFailover facts) {
+        String running = runningPrimary(facts.reports());
+        if (running != null) {
+            return running;
+        }
+        ClusterView view = facts.view().withFailover(null);
+        if (FailsafeRaceRule.whyNotAsked(facts.candidate(), facts.config(), view) != null) {
+            return "the last leader may continue in failsafe mode without asking "
+                    + facts.candidate();
+        }
+        SyncState sync = view.sync();
+        return facts.config().pause()
+                        && !(sync != null
+                                && reportOf(sync.leader(), facts) instanceof PeerReport.Answered)
+                ? "the cluster is paused, so the last primary is not stopped when its lease expires"
+                : null;
+    }
+
+    private static @Nullable PeerReport reportOf(
+            @Nullable String name, PromotionFacts.ManualFailover facts) {
+        return facts.reports().stream()
+                .filter(it -> it.name().value().equalsIgnoreCase(name))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /// Commits wait for all but `quorum` of the listed standbys. If the candidate and `quorum`
+    /// others receive no WAL, too few are left for another commit, and one of them has every
+    /// acknowledged commit. The candidate must therefore not be behind any standby that it counts.
+    private static PromotionVerdict takeover(PromotionFacts.Takeover facts) {
+        SyncState sync = facts.sync();
+        TakeoverPledge candidate = facts.candidate();
+        long others =
+                facts.pledges().stream()
+                        .filter(
+                                it ->
+                                        !it.member().equals(candidate.member())
+                                                && sync.lists(it.member()))
+                        .filter(
+                                it ->
+                                        it.timeline().equals(candidate.timeline())
+                                                && !it.position().isAfter(candidate.position()))
+                        .count();
+        return sync.lists(candidate.member()) && others >= sync.quorum()
+                ? PromotionVerdict.SAFE
+                : verdict(
+                        "too few synchronous standbys have pledged at or behind its position",
+                        "the other synchronous standbys can still confirm commits");
     }
 
     private static PromotionVerdict recoveredEtcd(PromotionFacts.RecoveredEtcd facts) {
@@ -36,8 +146,8 @@ public final class PromotionRule {
     private static PromotionVerdict standbyCluster(PromotionFacts.StandbyCluster facts) {
         String source = facts.sourceName();
         return switch (facts.source()) {
-            case Source.Stopped(WalEnd end) -> verdict(whyLacking(facts, end), null);
-            case Source.Writable(WalEnd written) ->
+            case Source.Stopped(WalPoint end) -> verdict(whyLacking(facts, end), null);
+            case Source.Writable(WalPoint written) ->
                     verdict(whyLacking(facts, written), source + " continues to accept writes");
             case Source.Unknown(String state) ->
                     verdict(
@@ -47,8 +157,8 @@ public final class PromotionRule {
         };
     }
 
-    private static @Nullable String whyLacking(PromotionFacts.StandbyCluster facts, WalEnd end) {
-        WalEnd own = facts.own();
+    private static @Nullable String whyLacking(PromotionFacts.StandbyCluster facts, WalPoint end) {
+        WalPoint own = facts.own();
         if (!own.timeline().equals(end.timeline())) {
             return "%s is on timeline %s, and this cluster is on timeline %s"
                     .formatted(facts.sourceName(), end.timeline(), own.timeline());

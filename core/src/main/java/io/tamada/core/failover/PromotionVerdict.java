@@ -27,6 +27,10 @@ public record PromotionVerdict(List<Risk> risks) {
         return risks.isEmpty();
     }
 
+    public boolean hasEveryCommit() {
+        return risks.stream().noneMatch(risk -> risk.kind() == RiskKind.MISSING_COMMITS);
+    }
+
     /// Returns the reasons as one clause, for a line of the log.
     public String reasons() {
         return risks.stream().map(Risk::reason).collect(Collectors.joining("; "));

@@ -5,7 +5,10 @@ import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.cluster.SynchronousMode;
 import io.tamada.core.member.MemberName;
+import io.tamada.core.wal.Timeline;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -21,8 +24,31 @@ public final class SyncRace {
     /// Returns the content of the `sync` key if it applies. Returns null if synchronous mode is
     /// off, or if no leader has written the key since the mode was turned on, so that nothing is
     /// guaranteed yet.
-    static @Nullable SyncState active(ClusterConfig config, ClusterView view) {
-        return config.synchronous().isOn() ? view.sync() : null;
+    ///
+    /// The key also applies to a cluster that has been demoted to a standby cluster, because the
+    /// demotion can be undone until the cluster has followed another primary.
+    public static @Nullable SyncState active(ClusterConfig config, ClusterView view) {
+        return isWanted(config, view) ? view.sync() : null;
+    }
+
+    /// Returns whether the `sync` key would apply if it existed.
+    public static boolean isWanted(ClusterConfig config, ClusterView view) {
+        return config.electionMode() != SynchronousMode.OFF
+                && !(config.standbyCluster() && hasFollowedAnotherPrimary(view));
+    }
+
+    /// Returns whether a timeline that no member has claimed has begun since the key was written.
+    private static boolean hasFollowedAnotherPrimary(ClusterView view) {
+        Timeline claimed = Objects.requireNonNullElse(view.claimedTimeline(), Timeline.FIRST);
+        return view.history().current().isAfter(claimed)
+                && view.historyRevision() > view.syncRevision();
+    }
+
+    /// Returns why nothing is guaranteed, if the key does not apply.
+    static String whyInactive(ClusterConfig config) {
+        return config.synchronous().isOn()
+                ? "etcd has no record of the synchronous standbys (etcd key 'sync')"
+                : "replication is asynchronous";
     }
 
     /// Returns why this member is not eligible, regardless of its data, or null if it is eligible.
@@ -32,10 +58,14 @@ public final class SyncRace {
         if (sync == null || sync.isLeader(self)) {
             return null;
         }
-        boolean quorumMode = config.synchronous().mode() == SynchronousMode.QUORUM;
+        boolean quorumMode = config.electionMode() == SynchronousMode.QUORUM;
         if (sync.lists(self) || (quorumMode && !sync.standbys().isEmpty())) {
             return null;
         }
+        return notListed(sync);
+    }
+
+    private static String notListed(SyncState sync) {
         return "it is not a synchronous standby: etcd lists %s for the most recent leader, %s (etcd key 'sync')"
                 .formatted(
                         sync.standbys().isEmpty() ? "none" : String.join(", ", sync.standbys()),
@@ -70,25 +100,40 @@ public final class SyncRace {
         // If the key lists no standby, only its leader is eligible, and that leader waits for no
         // other member.
         boolean anybody =
-                config.synchronous().mode() == SynchronousMode.QUORUM && !sync.standbys().isEmpty();
+                config.electionMode() == SynchronousMode.QUORUM && !sync.standbys().isEmpty();
         return anybody || sync.lists(peer);
     }
 
-    /// Returns why there are too few votes, or null if there are enough.
-    ///
+    /// Returns why the candidate may lack an acknowledged commit, or null if it has them all.
+    static @Nullable String whyCommitsMayBeMissing(PromotionFacts.Election facts) {
+        MemberName self = facts.candidate();
+        SyncState sync = active(facts.config(), facts.view());
+        if (sync == null) {
+            return whyInactive(facts.config());
+        }
+        List<MemberName> notAhead = new ArrayList<>();
+        List<MemberName> unknown = new ArrayList<>();
+        for (PeerReport peer : facts.peers()) {
+            if (peer instanceof PeerReport.Answered answered && answered.replaysOwn()) {
+                unknown.add(answered.name());
+            } else if (peer instanceof PeerReport.Answered answered
+                    && LeaderRace.compare(answered, facts.own()) <= 0) {
+                notAhead.add(answered.name());
+            }
+        }
+        if (sync.isLeader(self)) {
+            return null;
+        }
+        return sync.standbys().isEmpty()
+                ? notListed(sync)
+                : whyTooFewVotes(self, sync, notAhead, unknown);
+    }
+
     /// @param notAhead the peers that responded and are not ahead of this member.
     /// @param unknown the peers that responded but do not know the end of their WAL yet. They may
     ///     be ahead of this member, so they have no vote.
-    static @Nullable String whyTooFewVotes(
-            MemberName self,
-            ClusterConfig config,
-            ClusterView view,
-            List<MemberName> notAhead,
-            List<MemberName> unknown) {
-        SyncState sync = active(config, view);
-        if (sync == null || sync.isLeader(self)) {
-            return null;
-        }
+    private static @Nullable String whyTooFewVotes(
+            MemberName self, SyncState sync, List<MemberName> notAhead, List<MemberName> unknown) {
         int votes = sync.lists(self) ? 0 : -1;
         for (MemberName peer : notAhead) {
             votes += sync.lists(peer) ? 1 : 0;

@@ -10,6 +10,7 @@ import io.tamada.core.cluster.SystemIdentifier;
 import io.tamada.core.decision.LocalKnowledge;
 import io.tamada.core.failover.PeerReport;
 import io.tamada.core.failover.StaleDcsCheck;
+import io.tamada.core.failover.SyncRace;
 import io.tamada.core.failsafe.FailsafeState;
 import io.tamada.core.lease.LeaseTiming;
 import io.tamada.core.member.Member;
@@ -197,7 +198,7 @@ final class ClusterRecorder {
                         optime.equals(Lsn.ZERO) || (known && goesOn && !growth)
                                 ? before.optime()
                                 : optime,
-                        config.synchronous().isOn() ? sync : null,
+                        SyncRace.isWanted(config, view) ? sync : null,
                         before.highestTimeline())
                 .withTimeline(mayBeTaken(view));
     }

@@ -8,6 +8,7 @@ import io.tamada.core.decision.Observation;
 import io.tamada.core.decision.PeerPolling;
 import io.tamada.core.decision.RunMode;
 import io.tamada.core.failover.PeerReport;
+import io.tamada.core.failover.SyncRace;
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.lease.WriteDeadline;
 import io.tamada.core.member.MemberProfile;
@@ -138,14 +139,15 @@ final class FactReader {
         Duration dueIn = dueIn(view);
         Duration pauseEndsIn = pauseEndsIn();
         List<PeerReport> peers =
-                !awaitsTakeover
-                                && PeerPolling.areNeeded(
-                                        view,
-                                        dueIn,
-                                        pauseEndsIn,
-                                        postgres,
-                                        self.name(),
-                                        records.suspicion())
+                PeerPolling.isProofNeeded(config.current(), view, postgres, self.name(), memory)
+                                || (!awaitsTakeover
+                                        && PeerPolling.areNeeded(
+                                                view,
+                                                dueIn,
+                                                pauseEndsIn,
+                                                postgres,
+                                                self.name(),
+                                                records.suspicion()))
                         ? ports.peers().query(rivals.members(), peerTimeout(postgres, lease))
                         : List.of();
         records.heard(peers);
@@ -202,7 +204,9 @@ final class FactReader {
         ClusterView view =
                 lostKeys.withSlots(
                         lostKeys.complete(
-                                believed, wanted.synchronous().isOn(), records.suspicion().since()),
+                                believed,
+                                SyncRace.isWanted(wanted, believed),
+                                records.suspicion().since()),
                         wanted.slots());
         rivals.seen(view, self.name(), config.timing(self, view).ttl(), now);
         failsafe.seen(view);

@@ -61,6 +61,7 @@ final class Ineligibility {
         String whyNot =
                 switch (decision.rule()) {
                     case RACE_NOT_OURS,
+                            RACE_FETCHES_WAL,
                             RACE_CONSENTED,
                             REQUESTED_AWAITED,
                             RACE_STORE_DOUBTED,

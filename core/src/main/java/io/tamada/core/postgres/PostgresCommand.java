@@ -50,7 +50,17 @@ public sealed interface PostgresCommand {
     ///
     /// @param timeline the number that was claimed for the timeline that begins; PostgreSQL is
     ///     made to skip those before it that it does not know of.
-    record Promote(Timeline timeline) implements PostgresCommand {}
+    /// @param admission if it is `SHUT`, the new primary accepts no clients and acknowledges no
+    ///     commits until {@link SetSynchronousStandbys} allows that.
+    record Promote(Timeline timeline, ClientAdmission admission) implements PostgresCommand {
+
+        public Promote(Timeline timeline) {
+            this(timeline, ClientAdmission.OPEN);
+        }
+    }
+
+    /// Like {@link Follow}, but without a replication slot, which another standby may not have.
+    record FetchWal(Upstream source) implements PostgresCommand {}
 
     /// Points a running standby at another upstream, by reload; at none, so that it lives on the
     /// archive, when there is no upstream. With the upstream it has already, makes the WAL

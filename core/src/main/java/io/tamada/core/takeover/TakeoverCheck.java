@@ -4,7 +4,6 @@ import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.cluster.TakeoverState;
-import io.tamada.core.cluster.TakeoverState.TakeoverPledge;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.member.TakeoverSupport;
@@ -101,27 +100,6 @@ public final class TakeoverCheck {
         return primary == null || primary.name().equals(self)
                 ? null
                 : Upstream.ofConnUrl(primary.connUrl());
-    }
-
-    /// Returns whether the candidate may depose the leader.
-    ///
-    /// Commits wait for all but `quorum` of the listed standbys. If the candidate and `quorum`
-    /// others receive no WAL, too few are left for another commit, and one of them has every
-    /// acknowledged commit. The candidate must therefore not be behind any standby that it counts.
-    public static boolean hasEnoughPledges(
-            SyncState sync, TakeoverPledge candidate, List<TakeoverPledge> pledges) {
-        long others =
-                pledges.stream()
-                        .filter(
-                                it ->
-                                        !it.member().equals(candidate.member())
-                                                && sync.lists(it.member()))
-                        .filter(
-                                it ->
-                                        it.timeline().equals(candidate.timeline())
-                                                && !it.position().isAfter(candidate.position()))
-                        .count();
-        return sync.lists(candidate.member()) && others >= sync.quorum();
     }
 
     /// Returns whether etcd looks as it does between the two transactions of another member's

@@ -43,6 +43,7 @@ import io.tamada.core.Scene;
 import io.tamada.core.SyncFacts;
 import io.tamada.core.cluster.Initialization;
 import io.tamada.core.cluster.SlotSettings;
+import io.tamada.core.cluster.SyncState;
 import io.tamada.core.cluster.SynchronousMode;
 import io.tamada.core.cluster.TakeoverState;
 import io.tamada.core.lease.LeaderLease;
@@ -104,6 +105,14 @@ class EveryRuleTest {
 
     static Scene sceneOf(RuleId rule) {
         return switch (rule) {
+            case RACE_FETCHES_WAL -> PromotionRulesTest.behindNofailover();
+            case LEADER_VERIFIED ->
+                    PromotionRulesTest.holdingLock(PromotionRulesTest.QUORUM)
+                            .peers(Facts.standbyPeer(Facts.C, 1, 5000));
+            case LEADER_FETCHES_WAL -> PromotionRulesTest.electedBehind();
+            case LEADER_LACKS_COMMITS ->
+                    PromotionRulesTest.holdingLock(new SyncState("b", List.of(), 0));
+            case SYNC_AWAITS_RETURN -> PromotionRulesTest.afterRestart(1).members(Facts.replica(A));
             case TAKEOVER_PROPOSES ->
                     TakeoverRulesTest.suspecting(TakeoverState.TakeoverPhase.ARMED);
             case TAKEOVER_AWAITS_VETO -> TakeoverRulesTest.proposed(0, Detachment.NONE);

@@ -12,6 +12,8 @@ import io.tamada.core.cluster.SynchronousMode;
 import io.tamada.core.cluster.TakeoverState;
 import io.tamada.core.cluster.TakeoverState.TakeoverPhase;
 import io.tamada.core.cluster.TakeoverState.TakeoverPledge;
+import io.tamada.core.failover.PromotionFacts;
+import io.tamada.core.failover.PromotionRule;
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.member.TakeoverSupport;
@@ -168,10 +170,12 @@ class TakeoverRulesTest {
                         new MemberName(other), 50, new Timeline(timeline), new Lsn(position));
 
         assertThat(
-                        TakeoverCheck.hasEnoughPledges(
-                                new SyncState("p", List.of("a", "b", "c"), quorum),
-                                candidate,
-                                List.of(pledge)))
+                        PromotionRule.decide(
+                                        new PromotionFacts.Takeover(
+                                                new SyncState("p", List.of("a", "b", "c"), quorum),
+                                                candidate,
+                                                List.of(pledge)))
+                                .isSafe())
                 .isEqualTo(isEnough);
     }
 

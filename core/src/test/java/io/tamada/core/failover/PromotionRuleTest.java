@@ -3,7 +3,7 @@ package io.tamada.core.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.failover.PromotionFacts.Source;
-import io.tamada.core.failover.PromotionFacts.WalEnd;
+import io.tamada.core.failover.PromotionFacts.WalPoint;
 import io.tamada.core.failover.PromotionVerdict.Risk;
 import io.tamada.core.failover.PromotionVerdict.RiskKind;
 import io.tamada.core.wal.Lsn;
@@ -12,11 +12,11 @@ import org.junit.jupiter.api.Test;
 
 class PromotionRuleTest {
 
-    private static WalEnd at(int timeline, long position) {
-        return new WalEnd(new Timeline(timeline), new Lsn(position));
+    private static WalPoint at(int timeline, long position) {
+        return new WalPoint(new Timeline(timeline), new Lsn(position));
     }
 
-    private static PromotionVerdict following(Source source, WalEnd own) {
+    private static PromotionVerdict following(Source source, WalPoint own) {
         return PromotionRule.decide(new PromotionFacts.StandbyCluster("east", source, own));
     }
 

@@ -71,6 +71,7 @@ public final class ClusterConfigCodec {
     private ClusterConfig config(String json) {
         validateFeatureSettings();
         RemoteSource remote = remote();
+        ClusterConfig.SyncSettings synchronous = synchronous();
         return ClusterConfig.DEFAULTS
                 .with()
                 .ttl(values.get(ClusterSettings.TTL))
@@ -91,7 +92,8 @@ public final class ClusterConfigCodec {
                 .pause(values.get(ClusterSettings.PAUSE))
                 .pauseNote(pauseNote())
                 .failsafeMode(values.get(ClusterSettings.FAILSAFE_MODE))
-                .synchronous(remote == null ? synchronous() : ClusterConfig.SyncSettings.OFF)
+                .synchronous(remote == null ? synchronous : ClusterConfig.SyncSettings.OFF)
+                .suspendedMode(remote == null ? SynchronousMode.OFF : synchronous.mode())
                 .remote(remote)
                 .hasOtherRegion(hasOtherRegion())
                 .storageTimeout(values.get(ClusterSettings.STORAGE_TIMEOUT))
@@ -157,7 +159,9 @@ public final class ClusterConfigCodec {
                 ClusterSettings.SYNCHRONOUS_MODE.orDefault(synchronousMode()),
                 values.get(ClusterSettings.SYNCHRONOUS_MODE_STRICT),
                 values.get(ClusterSettings.SYNCHRONOUS_NODE_COUNT),
-                values.get(ClusterSettings.MAXIMUM_LAG_ON_SYNCNODE));
+                values.get(ClusterSettings.MAXIMUM_LAG_ON_SYNCNODE),
+                values.get(ClusterSettings.AUTOMATIC_NODE_COUNT)
+                        && values.node(ClusterSettings.SYNCHRONOUS_NODE_COUNT) == null);
     }
 
     private @Nullable SynchronousMode synchronousMode() {

@@ -70,6 +70,7 @@ public final class ClusterViewCodec {
     public ClusterView decode(long revision, Map<String, KeyValue> keys) {
         KeyValue historyKey = keys.get("history");
         KeyValue syncKey = keys.get("sync");
+        KeyValue claimKey = keys.get("timeline");
         RequestCodec.DecodedRequest<SyncState> syncSaid = sync.of(syncKey);
         RequestCodec.DecodedRequest<FailoverRequest> failoverSaid =
                 failover.of(keys.get("failover"));
@@ -96,7 +97,8 @@ public final class ClusterViewCodec {
                 .syncRevision(syncKey == null ? 0 : syncKey.modRevision())
                 .failover(request(failoverSaid, keys.get("failover")))
                 .failsafe(failsafe(keys.get("failsafe")))
-                .claimedTimeline(claimed.of(keys.get("timeline")))
+                .claimedTimeline(claimed.of(claimKey))
+                .claimRevision(claimKey == null ? 0 : claimKey.modRevision())
                 .rebuilding(rebuilding(keys.get("tamada/rebuild")))
                 .restore(restore(keys))
                 .versionChange(versionChange(keys))

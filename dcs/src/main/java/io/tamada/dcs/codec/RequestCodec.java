@@ -53,7 +53,8 @@ public final class RequestCodec {
                         own.path("abort_transactions").booleanValue()),
                 own.path("allow_slot_loss").booleanValue(),
                 timeline > 0 ? new Timeline(timeline) : null,
-                nonEmpty(DcsJson.scalar(json, "site")));
+                nonEmpty(DcsJson.scalar(json, "site")),
+                own.path("lossless").booleanValue());
     }
 
     /// A request for another leader, as Patroni writes it. The options are in an object of their
@@ -70,11 +71,14 @@ public final class RequestCodec {
         putIfAny(json, "site", options.site());
         if (!options.equals(
                 new FailoverRequest.FailoverOptions(
-                        StopOptions.DEFAULT, false, null, options.site()))) {
+                        StopOptions.DEFAULT, false, null, options.site(), false))) {
             ObjectNode own = json.putObject("tamada");
             own.put("wait_ms", options.stop().waitTime().toMillis());
             own.put("abort_transactions", options.stop().abortTransactions());
             own.put("allow_slot_loss", options.allowSlotLoss());
+            if (options.lossless()) {
+                own.put("lossless", true);
+            }
             if (options.formerPrimaryOff() != null) {
                 own.put("former_primary_off_on_timeline", options.formerPrimaryOff().id());
             }

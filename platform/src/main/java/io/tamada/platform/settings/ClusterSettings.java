@@ -607,6 +607,17 @@ public final class ClusterSettings {
                             synchronous standby immediately.
                             """);
 
+    public static final SettingDefinition<Boolean> AUTOMATIC_NODE_COUNT =
+            CATALOG.declare("tamada.automatic_node_count", SettingType.BOOLEAN)
+                    .withDefault(DEFAULTS.synchronous().followsMembership())
+                    .describedAs(
+                            """
+                            Makes a synchronous commit wait for two standbys while five or more data
+                            nodes are running, and otherwise for one. See [how many failures a
+                            cluster tolerates](../concepts/replication.md#how-many-failures-a-cluster-tolerates).
+                            `synchronous_node_count` overrides this setting.
+                            """);
+
     public static final SettingDefinition<Boolean> AUTOMATIC_FAILOVER =
             CATALOG.declare("tamada.automatic_failover", SettingType.BOOLEAN)
                     .withDefault(DEFAULTS.automaticFailover())

@@ -60,12 +60,13 @@ public final class LiveConfiguration {
     /// This field does not use the lock of [#write], which may be held for seconds. The HA loop
     /// sets it and must not wait for child processes or a disk.
     private final AtomicReference<SyncChoice> choice =
-            new AtomicReference<>(new SyncChoice(null, false));
+            new AtomicReference<>(new SyncChoice(null, false, false));
 
     /// Whether no member of the source cluster has the name of this member.
     private volatile boolean ownNameThere;
 
     private volatile @Nullable Upstream upstream;
+    private volatile boolean usesSlot = true;
     private volatile boolean detached;
     private volatile boolean wasDetached;
     private volatile @Nullable SortedMap<String, String> ofBackup;
@@ -102,7 +103,10 @@ public final class LiveConfiguration {
     ///     off.
     /// @param made false until a choice has been made; a running server keeps its settings until
     ///     then.
-    private record SyncChoice(@Nullable SynchronousFile file, boolean made) {}
+    /// @param isForPromotion whether the settings already apply to the standby, because it is about
+    ///     to be promoted.
+    private record SyncChoice(
+            @Nullable SynchronousFile file, boolean made, boolean isForPromotion) {}
 
     /// Returns whether any setting that affects the server has changed.
     public boolean accept(ClusterConfig fresh) {
@@ -123,7 +127,21 @@ public final class LiveConfiguration {
 
     /// Sets the synchronous replication settings for the next file of a primary. Does not block.
     public void synchronize(StandbyNames names, ClientAdmission admission) {
-        choice.set(new SyncChoice(new SynchronousFile(names.text(), admission), true));
+        choice.set(new SyncChoice(new SynchronousFile(names.text(), admission), true, false));
+    }
+
+    /// Blocks clients and commits from the next write on, although the server is still a standby.
+    public void blockForPromotion() {
+        choice.set(
+                new SyncChoice(
+                        new SynchronousFile(StandbyNames.BLOCKED.text(), ClientAdmission.SHUT),
+                        true,
+                        true));
+    }
+
+    /// Ends that block for a server that remains a standby.
+    public void abandonPromotion() {
+        choice.updateAndGet(it -> new SyncChoice(it.file(), it.made(), false));
     }
 
     /// Returns the synchronous replication settings to write. A primary that the agent finds
@@ -135,13 +153,16 @@ public final class LiveConfiguration {
     private @Nullable SynchronousFile synchronousFile(ServerRole part, SyncChoice before)
             throws IOException {
         SynchronousFile file = null;
-        if (part == ServerRole.PRIMARY) {
+        if (part == ServerRole.PRIMARY || before.isForPromotion()) {
             file = before.made() ? before.file() : files.synchronousFile();
         }
         boolean shut = file != null && file.admission() == ClientAdmission.SHUT;
         // A primary that is being demoted must keep waiting for its standbys until it has stopped.
         boolean counts = synchronous.isOn() || shut || (file != null && remote != null);
-        boolean _ = choice.compareAndSet(before, new SyncChoice(counts ? file : null, true));
+        boolean _ =
+                choice.compareAndSet(
+                        before,
+                        new SyncChoice(counts ? file : null, true, before.isForPromotion()));
         if (!counts) {
             return null;
         }
@@ -216,6 +237,11 @@ public final class LiveConfiguration {
     }
 
     public void follow(@Nullable Upstream newUpstream) {
+        follow(newUpstream, /* withSlot= */ true);
+    }
+
+    public void follow(@Nullable Upstream newUpstream, boolean withSlot) {
+        usesSlot = withSlot;
         upstream = newUpstream;
     }
 
@@ -369,7 +395,7 @@ public final class LiveConfiguration {
     }
 
     private @Nullable String ownSlot() {
-        return dynamic.useSlots() ? SlotName.of(settings.memberName()) : null;
+        return usesSlot && dynamic.useSlots() ? SlotName.of(settings.memberName()) : null;
     }
 
     /// The configured slot is often a member name, so it is converted in the same way.

@@ -1,11 +1,13 @@
 package io.tamada.postgres.operation;
 
+import io.tamada.core.postgres.ClientAdmission;
+import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.wal.Lsn;
-import io.tamada.core.wal.Timeline;
 import io.tamada.platform.os.PosixKill;
 import io.tamada.platform.process.CommandLine;
 import io.tamada.platform.process.ScriptRun;
+import io.tamada.postgres.config.LiveConfiguration.ServerRole;
 import io.tamada.postgres.files.SkippedTimelines;
 import io.tamada.postgres.server.InstanceParts;
 import io.tamada.postgres.server.Postmaster;
@@ -35,7 +37,7 @@ public final class Promotion {
     private static final Duration VETO_LIMIT = Duration.ofMinutes(10);
 
     private final InstanceParts instance;
-    private final Timeline timeline;
+    private final PostgresCommand.Promote command;
 
     /// Waits for earlier commands, which remove what a primary must not have.
     private final Settling settling;
@@ -58,12 +60,12 @@ public final class Promotion {
 
     public Promotion(
             InstanceParts instance,
-            Timeline timeline,
+            PostgresCommand.Promote command,
             Bounds bounds,
             Settling settling,
             Runnable checkpoint) {
         this.instance = instance;
-        this.timeline = timeline;
+        this.command = command;
         this.bounds = bounds;
         this.settling = settling;
         this.checkpoint = checkpoint;
@@ -91,8 +93,33 @@ public final class Promotion {
             return new TaskResult.Vetoed(veto);
         }
         settling.settle();
-        SkippedTimelines.skip(instance.settings().dataDirectory(), before.timeline(), timeline);
+        SkippedTimelines.skip(
+                instance.settings().dataDirectory(), before.timeline(), command.timeline());
         instance.state().noFollower();
+        boolean blocks = command.admission() == ClientAdmission.SHUT;
+        try {
+            if (blocks) {
+                instance.configuration().blockForPromotion();
+                reload(postmaster);
+            }
+            return request(postmaster, before, again, operation);
+        } finally {
+            if (blocks && !bounds.request().isOf(postmaster)) {
+                instance.configuration().abandonPromotion();
+                reload(postmaster);
+            }
+        }
+    }
+
+    private void reload(Postmaster postmaster) throws IOException, InterruptedException {
+        var _ = instance.configuration().write(ServerRole.STANDBY);
+        postmaster.signal(PosixKill.SIGHUP);
+    }
+
+    /// @param again whether the server has been asked before.
+    private TaskResult request(
+            Postmaster postmaster, ServerStatus before, boolean again, RunningTask operation)
+            throws IOException, InterruptedException {
         if (operation.isCancelled()) {
             return TaskResult.CANCELLED;
         }
@@ -159,13 +186,13 @@ public final class Promotion {
     ///
     /// @return why the server must not be promoted, or null if it may be.
     private @Nullable String veto(RunningTask operation) throws InterruptedException {
-        String command = instance.scripts().get().prePromote();
-        if (command == null || command.isBlank()) {
+        String hook = instance.scripts().get().prePromote();
+        if (hook == null || hook.isBlank()) {
             return null;
         }
         operation.progress("running pre_promote");
         try {
-            ScriptRun script = ScriptRun.start("pre_promote", CommandLine.split(command));
+            ScriptRun script = ScriptRun.start("pre_promote", CommandLine.split(hook));
             if (!script.endsWithin(VETO_LIMIT, operation::isCancelled)) {
                 return "pre_promote timed out";
             }

@@ -172,6 +172,7 @@ public final class ServerStart {
         }
         instance.progressCounter().restart();
         instance.configuration().follow(part == ServerRole.STANDBY ? upstream : null);
+        instance.configuration().abandonPromotion();
         instance.configuration().measureNodeAgain();
         ServerParameters parameters = instance.configuration().write(part).parameters();
         if (isBackup && part == ServerRole.STANDBY) {

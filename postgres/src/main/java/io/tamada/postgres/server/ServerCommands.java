@@ -63,7 +63,13 @@ public final class ServerCommands {
     }
 
     public SubmitResult follow(PostgresCommand.Follow command) {
-        return submitResult(commands.add("follow", () -> pointAt(command.upstream())));
+        return submitResult(
+                commands.add("follow", () -> pointAt(command.upstream(), /* withSlot= */ true)));
+    }
+
+    public SubmitResult fetchWal(PostgresCommand.FetchWal command) {
+        return submitResult(
+                commands.add("follow", () -> pointAt(command.source(), /* withSlot= */ false)));
     }
 
     /// Whether a command for the server may be in progress.
@@ -147,7 +153,8 @@ public final class ServerCommands {
                 : new SubmitResult.Refused(CommandQueue.LIMIT + " commands are already queued");
     }
 
-    private void pointAt(@Nullable Upstream upstream) throws IOException, InterruptedException {
+    private void pointAt(@Nullable Upstream upstream, boolean withSlot)
+            throws IOException, InterruptedException {
         Postmaster postmaster = instance.monitor().postmaster();
         ServerStatus status = instance.monitor().status();
         if (postmaster == null || status == null || !status.inRecovery()) {
@@ -156,7 +163,7 @@ public final class ServerCommands {
                     named(upstream));
             return;
         }
-        instance.configuration().follow(upstream);
+        instance.configuration().follow(upstream, withSlot);
         if (instance.configuration().write(ServerRole.STANDBY).changed()) {
             LOG.info("Following {}", named(upstream));
             nudges = 0;

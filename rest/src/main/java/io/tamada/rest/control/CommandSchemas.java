@@ -22,6 +22,7 @@ final class CommandSchemas {
     /// @param abortTransactions proceed although open transactions will be aborted.
     /// @param allowSlotLoss proceed although logical replication slots will be lost.
     /// @param formerPrimaryIsOff confirms that the former primary is powered off.
+    /// @param lossless fail over only if the candidate has every acknowledged commit.
     record LeaderChangeBody(
             @Nullable String leader,
             @Nullable String candidate,
@@ -31,7 +32,8 @@ final class CommandSchemas {
             @JsonProperty(RequestOptions.WAIT) @Nullable String waitTime,
             @Nullable Boolean abortTransactions,
             @Nullable Boolean allowSlotLoss,
-            @Nullable Boolean formerPrimaryIsOff) {}
+            @Nullable Boolean formerPrimaryIsOff,
+            @Nullable Boolean lossless) {}
 
     /// The conditions and options of a restart.
     ///

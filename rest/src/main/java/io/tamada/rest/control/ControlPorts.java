@@ -7,6 +7,7 @@ import io.tamada.core.port.ControlStore;
 import io.tamada.core.port.PeerProbe;
 import io.tamada.core.port.TimeSource;
 import io.tamada.rest.RestServerSettings;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -17,6 +18,7 @@ import java.util.function.Supplier;
 /// @param reload reads the configuration file again.
 /// @param onCommand records who has sent a command. Changes of the configuration have their own
 ///     history.
+/// @param onForcedFailover records who has accepted which risk.
 public record ControlPorts(
         Supplier<RestServerSettings> settings,
         SnapshotHolder snapshots,
@@ -31,4 +33,5 @@ public record ControlPorts(
         RestartSchedule restarts,
         DashboardRequests page,
         PlannedStopReport stopReport,
-        Consumer<Author> onCommand) {}
+        Consumer<Author> onCommand,
+        BiConsumer<Author, String> onForcedFailover) {}

@@ -117,6 +117,7 @@ final class LeaderController {
                                 fields,
                                 Instant.now(),
                                 caller.operator() != null,
-                                caller.account()));
+                                caller.account(),
+                                risk -> ports.onForcedFailover().accept(caller.author(), risk)));
     }
 }

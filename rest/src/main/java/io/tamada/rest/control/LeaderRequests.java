@@ -7,9 +7,14 @@ import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.FailoverRequest;
 import io.tamada.core.cluster.LeaderKey;
 import io.tamada.core.failover.FailsafeRaceRule;
+import io.tamada.core.failover.PeerReport;
+import io.tamada.core.failover.PromotionFacts;
+import io.tamada.core.failover.PromotionRule;
+import io.tamada.core.failover.PromotionVerdict;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.loop.SnapshotHolder;
 import io.tamada.core.member.Member;
+import io.tamada.core.member.MemberName;
 import io.tamada.core.port.ClusterStore.WriteResult;
 import io.tamada.core.port.ControlStore;
 import io.tamada.core.port.ControlStore.ClusterReadResult;
@@ -22,8 +27,10 @@ import io.tamada.rest.api.Account;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,6 +43,7 @@ final class LeaderRequests {
 
     private static final String SCHEDULED_AT = "scheduled_at";
     private static final Duration DCS_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration PEER_TIMEOUT = Duration.ofSeconds(2);
 
     /// The minimum time for which the caller waits for the result of a request, as in Patroni.
     private static final Duration RESULT_TIMEOUT = Duration.ofSeconds(20);
@@ -96,7 +104,8 @@ final class LeaderRequests {
                     RequestOptions.WAIT,
                     RequestOptions.ABORT_TRANSACTIONS,
                     RequestOptions.ALLOW_SLOT_LOSS,
-                    RequestOptions.FORMER_PRIMARY_IS_OFF);
+                    RequestOptions.FORMER_PRIMARY_IS_OFF,
+                    RequestOptions.LOSSLESS);
 
     private static @Nullable String whyNotUnderstood(ObjectNode body) {
         JsonNode at = body.path(SCHEDULED_AT);
@@ -107,8 +116,15 @@ final class LeaderRequests {
 
     /// @param explain whether reasons are appended to Patroni's sentences. Patroni's clients get
     ///     the sentence alone, because some of them compare the whole body.
+    /// @param onRisk receives the description of a failover that may lose commits, before it is
+    ///     requested.
     CommandResponse post(
-            LeaderAction asked, ObjectNode body, Instant now, boolean explain, Account account) {
+            LeaderAction asked,
+            ObjectNode body,
+            Instant now,
+            boolean explain,
+            Account account,
+            Consumer<String> onRisk) {
         String unclear = whyNotUnderstood(body);
         if (unclear != null) {
             return CommandResponse.ofMessage(400, unclear);
@@ -167,7 +183,8 @@ final class LeaderRequests {
                                                 body, RequestOptions.FORMER_PRIMARY_IS_OFF)
                                 ? FailsafeRaceRule.newestTimeline(view)
                                 : null,
-                        candidate == null ? JsonBody.text(body, "site") : null);
+                        candidate == null ? JsonBody.text(body, "site") : null,
+                        leader == null && JsonBody.booleanValue(body, RequestOptions.LOSSLESS));
         RequestedChange wanted =
                 new RequestedChange(action, leader, candidate, scheduled, options, explain);
         // Without a leader, a scheduled switchover promotes its candidate whatever its lag is. A
@@ -185,7 +202,28 @@ final class LeaderRequests {
                     "The operator confirms that the former primary is off; {} may be promoted even if the failsafe key does not name it",
                     candidate);
         }
+        Member named = candidate == null ? null : view.member(candidate);
+        if (named != null && leader == null && !options.lossless()) {
+            reportRisk(named.name(), view, config, onRisk);
+        }
         return write(wanted, view, config);
+    }
+
+    private void reportRisk(
+            MemberName candidate, ClusterView view, ClusterConfig config, Consumer<String> onRisk) {
+        List<PeerReport> reports =
+                view.leader() == null
+                        ? ports.peers().query(view.members(), PEER_TIMEOUT)
+                        : List.of();
+        PromotionVerdict verdict =
+                PromotionRule.decide(
+                        new PromotionFacts.ManualFailover(candidate, config, view, reports));
+        if (!verdict.isSafe()) {
+            String text =
+                    "A failover to %s was requested. %s".formatted(candidate, verdict.warning());
+            LOG.warn("{}", text);
+            onRisk.accept(text);
+        }
     }
 
     private static @Nullable String whyOptionsInvalid(LeaderAction asked, ObjectNode body) {

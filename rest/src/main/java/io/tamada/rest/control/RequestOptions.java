@@ -16,11 +16,14 @@ public final class RequestOptions {
     public static final String ALLOW_SLOT_LOSS = "allow_slot_loss";
     public static final String FORMER_PRIMARY_IS_OFF = "former_primary_is_off";
 
+    public static final String LOSSLESS = "lossless";
+
     private RequestOptions() {}
 
     /// Null if all of these fields are absent or valid.
     static @Nullable String whyInvalid(ObjectNode body) {
-        for (String field : List.of(ABORT_TRANSACTIONS, ALLOW_SLOT_LOSS, FORMER_PRIMARY_IS_OFF)) {
+        for (String field :
+                List.of(ABORT_TRANSACTIONS, ALLOW_SLOT_LOSS, FORMER_PRIMARY_IS_OFF, LOSSLESS)) {
             JsonNode value = body.path(field);
             if (body.hasNonNull(field) && JsonBody.booleanValue(value) == null) {
                 return JsonBody.notBoolean(field, value);

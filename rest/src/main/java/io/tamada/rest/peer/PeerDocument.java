@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A document without a WAL position is unusable, because its member cannot be compared in a leader
 /// race (as in Patroni). A member whose PostgreSQL is not running responds in this way.
-final class PeerDocument {
+public final class PeerDocument {
 
     /// The role of a member that has no instance.
     private static final String WITHOUT_DATA = "uninitialized";
@@ -30,7 +30,7 @@ final class PeerDocument {
 
     private PeerDocument() {}
 
-    static PeerReport report(MemberName name, byte[] body) {
+    public static PeerReport report(MemberName name, byte[] body) {
         JsonNode document;
         try {
             document = JSON.readTree(body);

@@ -3,9 +3,8 @@ package io.tamada.features.sites;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.SyncState;
-import io.tamada.core.failover.SyncRace;
+import io.tamada.core.failover.FailureTolerance;
 import io.tamada.core.member.Member;
-import io.tamada.core.member.MemberState;
 import io.tamada.core.membership.EtcdMember;
 import io.tamada.core.membership.NodeRecord;
 import io.tamada.core.site.SyncSites;
@@ -18,14 +17,13 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Predicts the consequences of the failure of each site. A node without a site is assumed to fail
 /// with any of them.
 final class SiteFailureRules {
 
-    private record Risk(String reason, String remedy) {}
+    private record SiteRisk(String reason, String remedy) {}
 
     private static final String REPAIR =
             "start the standbys of the other sites, or add one; tamada why shows their state";
@@ -114,13 +112,13 @@ final class SiteFailureRules {
 
     private SiteOutlook outlook(String site) {
         Member leader = view.leaderMember();
-        Risk stop =
+        SiteRisk stop =
                 leader == null
-                        ? new Risk("the cluster has no leader now", "run tamada why")
+                        ? new SiteRisk("the cluster has no leader now", "run tamada why")
                         : whyWritesStop(site, leader);
-        Risk loss =
+        SiteRisk loss =
                 leader == null
-                        ? new Risk("it is not known which member has them", "run tamada why")
+                        ? new SiteRisk("it is not known which member has them", "run tamada why")
                         : whyCommitsAreLost(site, leader);
         boolean isStandby = config.remote() != null;
         String writes = isStandby ? "this standby cluster keeps a leader" : "writes continue";
@@ -135,7 +133,7 @@ final class SiteFailureRules {
                 loss == null
                         ? "no commit is lost"
                         : "commits can be lost (%s)".formatted(loss.reason());
-        Risk worst = loss == null ? stop : loss;
+        SiteRisk worst = loss == null ? stop : loss;
         return new SiteOutlook(
                 site,
                 nodesIn(site),
@@ -145,13 +143,13 @@ final class SiteFailureRules {
                 worst == null ? null : worst.remedy());
     }
 
-    private @Nullable Risk whyWritesStop(String site, Member leader) {
+    private @Nullable SiteRisk whyWritesStop(String site, Member leader) {
         long left =
                 voters.stream()
                         .filter(it -> view.hasAgent(it.name()) && survives(it.name().value(), site))
                         .count();
         if (!voters.isEmpty() && left <= voters.size() / 2) {
-            return new Risk(
+            return new SiteRisk(
                     "etcd keeps %d of %d votes, which is no majority"
                             .formatted(left, voters.size()),
                     "etcd needs running nodes in three sites; after such a failure, run tamada node recover-etcd");
@@ -160,25 +158,13 @@ final class SiteFailureRules {
             return whyCommitsWait(site, leader);
         }
         if (config.pause() || !config.automaticFailover()) {
-            return new Risk(
+            return new SiteRisk(
                     config.pause() ? "the cluster is paused" : "automatic failover is off",
                     config.pause() ? "run tamada cluster resume" : "run tamada expand ha");
         }
-        List<Member> successors =
-                standbys(site, leader)
-                        .filter(
-                                it ->
-                                        !it.tags().neverLeads()
-                                                && it.whyNot() == null
-                                                && SyncRace.whyForbidden(it.name(), config, view)
-                                                        == null)
-                        .toList();
-        SyncState sync = sync();
-        if (successors.isEmpty()
-                || (sync != null
-                        && standbys(site, leader).filter(it -> sync.lists(it.name())).count()
-                                <= sync.quorum())) {
-            return new Risk(
+        List<Member> successors = FailureTolerance.successors(survivors(site), config, view);
+        if (successors.isEmpty()) {
+            return new SiteRisk(
                     "no standby in another site could be promoted",
                     config.sites().synchronous() ? REPAIR : "set tamada.sites.synchronous to true");
         }
@@ -189,33 +175,15 @@ final class SiteFailureRules {
                 .orElse(null);
     }
 
-    /// Returns the standbys of a primary that survive the site and are streaming now.
-    private Stream<Member> standbys(String site, Member primary) {
-        return view.members().stream()
-                .filter(
-                        it ->
-                                !it.equals(primary)
-                                        && survives(it, site)
-                                        && it.reportsStreaming()
-                                        && it.state() == MemberState.RUNNING);
+    private List<Member> survivors(String site) {
+        return view.members().stream().filter(it -> survives(it, site)).toList();
     }
 
-    private @Nullable Risk whyCommitsWait(String site, Member primary) {
-        if (!config.synchronous().isOn() || !config.synchronous().strict()) {
-            return null;
-        }
+    private @Nullable SiteRisk whyCommitsWait(String site, Member primary) {
         SyncSites rule = SyncSites.of(primary.name(), primary.site(), view, config.sites());
-        boolean hasStandby =
-                standbys(site, primary)
-                        .anyMatch(
-                                it ->
-                                        rule.hasOtherSite()
-                                                ? rule.isElsewhere(it)
-                                                        && SyncSites.canHold(it, primary.name())
-                                                : !it.tags().neverSynchronous());
-        return hasStandby
+        return FailureTolerance.canCommit(primary, survivors(site), config, view)
                 ? null
-                : new Risk(
+                : new SiteRisk(
                         "in strict mode, commits wait for a standby"
                                 + (rule.hasOtherSite() ? " in a second site" : ""),
                         "add a standby in a third site, or turn synchronous_mode_strict off after such a failure");
@@ -225,13 +193,13 @@ final class SiteFailureRules {
         return config.synchronous().isOn() ? view.sync() : null;
     }
 
-    private @Nullable Risk whyCommitsAreLost(String site, Member leader) {
+    private @Nullable SiteRisk whyCommitsAreLost(String site, Member leader) {
         // The commits of a standby cluster are also in the cluster that it follows.
         if (survives(leader, site) || config.remote() != null) {
             return null;
         }
         if (!config.synchronous().isOn()) {
-            return new Risk(
+            return new SiteRisk(
                     "replication is asynchronous",
                     "run tamada config edit -s synchronous_mode=quorum");
         }
@@ -241,7 +209,7 @@ final class SiteFailureRules {
                         < sync.standbys().size() - sync.quorum()) {
             return null;
         }
-        return new Risk(
+        return new SiteRisk(
                 "they do not wait for a standby in another site",
                 config.sites().synchronous() ? REPAIR : "set tamada.sites.synchronous to true");
     }

@@ -1,7 +1,7 @@
 package io.tamada.features.clusters.lifecycle;
 
 import io.tamada.core.failover.PromotionFacts;
-import io.tamada.core.failover.PromotionFacts.WalEnd;
+import io.tamada.core.failover.PromotionFacts.WalPoint;
 import io.tamada.core.failover.PromotionRule;
 import io.tamada.core.failover.PromotionVerdict;
 import io.tamada.core.wal.Lsn;
@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// @param written the end of the source's WAL; null if the source has no reachable primary.
 /// @param own what the leader of the follower has received.
 /// @param streaming whether that leader is receiving WAL from the source.
-public record FollowerLag(String source, @Nullable WalEnd written, WalEnd own, boolean streaming) {
+public record FollowerLag(
+        String source, @Nullable WalPoint written, WalPoint own, boolean streaming) {
 
     /// The notes with the end of the source's WAL when the wait began.
     private static final String TIMELINE = "source_timeline";
@@ -41,9 +42,9 @@ public record FollowerLag(String source, @Nullable WalEnd written, WalEnd own, b
                 name,
                 written == null
                         ? null
-                        : new WalEnd(
+                        : new WalPoint(
                                 theirs == null ? timeline : new Timeline(theirs), new Lsn(written)),
-                new WalEnd(
+                new WalPoint(
                         timeline, new Lsn(Objects.requireNonNullElse(follower.walPosition(), 0L))),
                 leader != null && leader.isStreaming());
     }
@@ -53,7 +54,7 @@ public record FollowerLag(String source, @Nullable WalEnd written, WalEnd own, b
         return new FollowerLag(
                 source,
                 written,
-                new WalEnd(own.timeline(), Lsn.max(own.position(), received)),
+                new WalPoint(own.timeline(), Lsn.max(own.position(), received)),
                 streaming);
     }
 
@@ -69,7 +70,7 @@ public record FollowerLag(String source, @Nullable WalEnd written, WalEnd own, b
         return verdict(target(notes), own);
     }
 
-    private PromotionVerdict verdict(@Nullable WalEnd target, WalEnd reached) {
+    private PromotionVerdict verdict(@Nullable WalPoint target, WalPoint reached) {
         return PromotionRule.decide(
                 new PromotionFacts.StandbyCluster(
                         "the cluster " + source,
@@ -86,13 +87,13 @@ public record FollowerLag(String source, @Nullable WalEnd written, WalEnd own, b
 
     /// A source keeps writing, so the follower must reach a fixed position. A failover of the
     /// source may have abandoned that position.
-    private @Nullable WalEnd target(Map<String, String> notes) {
+    private @Nullable WalPoint target(Map<String, String> notes) {
         String position = notes.get(POSITION);
         String timeline = notes.get(TIMELINE);
         if (position == null || timeline == null) {
             return written;
         }
-        var noted = new WalEnd(new Timeline(Integer.parseInt(timeline)), Lsn.parse(position));
+        var noted = new WalPoint(new Timeline(Integer.parseInt(timeline)), Lsn.parse(position));
         return written == null || written.timeline().equals(noted.timeline()) ? noted : written;
     }
 
@@ -102,7 +103,7 @@ public record FollowerLag(String source, @Nullable WalEnd written, WalEnd own, b
     /// @param acceptsLoss whether the operator was warned that commits may be lost. The follower is
     ///     then also promoted if it cannot catch up.
     public StepCheck check(Map<String, String> notes, boolean acceptsLoss) {
-        WalEnd target = target(notes);
+        WalPoint target = target(notes);
         int stalled = streaming ? 0 : Integer.parseInt(notes.getOrDefault(STALLED, "0")) + 1;
         boolean isHopeless = written == null || stalled > MAX_STALLED_CHECKS;
         StepCheck check;

@@ -2,7 +2,7 @@ package io.tamada.features.clusters.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.core.failover.PromotionFacts.WalEnd;
+import io.tamada.core.failover.PromotionFacts.WalPoint;
 import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
 import io.tamada.features.operations.model.StepCheck;
@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Test;
 
 class FollowerLagTest {
 
-    private static WalEnd at(int timeline, long position) {
-        return new WalEnd(new Timeline(timeline), new Lsn(position));
+    private static WalPoint at(int timeline, long position) {
+        return new WalPoint(new Timeline(timeline), new Lsn(position));
     }
 
     @Test

@@ -84,7 +84,12 @@ public final class Meters {
                 "Configured number of synchronous standbys, or 0 if synchronous mode is off.",
                 snapshot ->
                         snapshot.config().synchronous().isOn()
-                                ? snapshot.config().synchronous().nodeCount()
+                                ? snapshot.config()
+                                        .synchronous()
+                                        .nodeCountAmong(
+                                                snapshot.view() == null
+                                                        ? 0
+                                                        : snapshot.view().members().size())
                                 : 0);
         gauge(
                 "tamada.fast.failover.enabled",

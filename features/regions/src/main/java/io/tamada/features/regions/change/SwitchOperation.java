@@ -251,9 +251,9 @@ public record SwitchOperation(LocalRegion region) implements OperationKind {
                         new PromotionFacts.StandbyCluster(
                                 "the other region",
                                 new PromotionFacts.Source.Stopped(
-                                        new PromotionFacts.WalEnd(
+                                        new PromotionFacts.WalPoint(
                                                 new Timeline(timeline), new Lsn(end))),
-                                new PromotionFacts.WalEnd(
+                                new PromotionFacts.WalPoint(
                                         new Timeline(server.timeline()), new Lsn(position))))
                 .isSafe();
     }

@@ -32,7 +32,9 @@ public final class TemporaryQuorum {
                         || !sync.lists(name)
                         // A lower synchronous_node_count drops the local standbys first.
                         || (view.siteOf(name) != null
-                                && sync.standbys().size() > config.synchronous().nodeCount()));
+                                && sync.standbys().size()
+                                        > config.synchronous()
+                                                .nodeCountAmong(view.members().size())));
     }
 
     /// Returns whether a switchover to this node needs quorum mode, and can use it.

@@ -1,0 +1,140 @@
+package io.tamada.chaos.simulation;
+
+import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.failover.FailureTolerance;
+import io.tamada.core.member.MemberTags;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+
+/// Makes a healthy cluster prove the tolerance that `doctor` would state for it. The nodes that
+/// fail stay off, and no operator helps, until a commit has been acknowledged.
+final class FailureDrills {
+
+    private static final long MILLI = 1_000_000;
+    private static final long SECOND = 1_000 * MILLI;
+
+    /// Lets the simulated time pass.
+    interface Clockwork {
+        void advanceUntil(long untilNanos, BooleanSupplier isDone);
+    }
+
+    private final SimWorld world;
+    private final SimLedger ledger;
+    private final SplittableRandom random;
+    private final Clockwork time;
+    private final BooleanSupplier heal;
+
+    FailureDrills(
+            SimWorld world,
+            SimLedger ledger,
+            SplittableRandom random,
+            Clockwork time,
+            BooleanSupplier heal) {
+        this.world = world;
+        this.ledger = ledger;
+        this.random = random;
+        this.time = time;
+        this.heal = heal;
+    }
+
+    /// Runs one drill, and returns whether the cluster is healthy again.
+    boolean run() {
+        if (!world.options().promotions()) {
+            return true;
+        }
+        boolean restarts = random.nextInt(3) == 0;
+        for (Node node : world.nodes()) {
+            if (!restarts && !node.instance().acceptsWrites() && random.nextInt(3) == 0) {
+                node.retag(
+                        new MemberTags(new TreeMap<>(Map.<String, Object>of("nofailover", true))));
+            }
+        }
+        pass(4 * world.longestTtlNanos());
+        ClusterView view = world.view();
+        int tolerated =
+                view == null || view.config() == null
+                        ? 0
+                        : FailureTolerance.of(view.config(), view);
+        if (tolerated > 0 && !world.isOver()) {
+            world.report().drills++;
+            world.trace().line("drill", restarts ? "restart" : "failure", "tolerates " + tolerated);
+            if (restarts && world.settings().synchronous().isOn()) {
+                restartThenFail();
+            } else {
+                fail(tolerated);
+            }
+        }
+        return !world.isOver() && heal.getAsBoolean();
+    }
+
+    /// The nodes fail while some standbys have not received the latest WAL.
+    private void fail(int count) {
+        List<Node> nodes = new ArrayList<>(world.nodes());
+        Collections.shuffle(nodes, new Random(random.nextLong()));
+        Node primary = primary();
+        if (random.nextInt(4) > 0) {
+            nodes.remove(primary);
+            nodes.addFirst(primary);
+        }
+        if (world.settings().synchronous().isOn()) {
+            for (Node node : nodes) {
+                if (node != primary && random.nextBoolean()) {
+                    world.network().cut(primary.index(), node.index());
+                }
+            }
+            // The leader gives up a silent standby later than this, which changes the tolerance.
+            pass(random.nextLong(600 * MILLI));
+        }
+        nodes.subList(0, count).forEach(this::powerOff);
+        world.network().healAll();
+        // A commit that had been confirmed before may still be acknowledged.
+        pass(SECOND);
+        requireCommit(
+                "the failure of " + nodes.subList(0, count).stream().map(Node::name).toList());
+    }
+
+    private void restartThenFail() {
+        for (Node node : world.nodes()) {
+            powerOff(node);
+            world.scheduler().after(random.nextLong(15 * SECOND), node::boot);
+        }
+        requireCommit("a restart of all nodes");
+        if (!world.isOver()) {
+            powerOff(primary());
+            requireCommit("the failure of the first primary after a restart");
+        }
+    }
+
+    private Node primary() {
+        return world.nodes().stream()
+                .filter(it -> it.instance().acceptsWrites())
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private void powerOff(Node node) {
+        world.report().fault(FaultKind.NODE_CRASH);
+        world.trace().line("drill", "power off", node.name());
+        node.crash();
+    }
+
+    private void requireCommit(String after) {
+        int before = ledger.count();
+        time.advanceUntil(
+                world.nowNanos() + world.options().livenessBound().toNanos(),
+                () -> ledger.count() > before);
+        if (ledger.count() == before) {
+            world.violation(Violation.Kind.FAILURE_NOT_TOLERATED, "no commit after " + after);
+        }
+    }
+
+    private void pass(long nanos) {
+        time.advanceUntil(world.nowNanos() + nanos, () -> false);
+    }
+}

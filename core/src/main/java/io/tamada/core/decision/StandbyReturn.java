@@ -1,0 +1,68 @@
+package io.tamada.core.decision;
+
+import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.cluster.SyncState;
+import io.tamada.core.lease.LeaderLease;
+import io.tamada.core.postgres.ClientAdmission;
+import io.tamada.core.postgres.LocalPostgres;
+import io.tamada.core.postgres.ServerStatus;
+import io.tamada.core.quorum.SyncCandidates;
+import io.tamada.core.time.Monotonic;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps synchronous replication on while a cluster comes back from a restart.
+///
+/// A leader without standbys commits alone, unless the mode is strict. After a restart, however,
+/// the standbys are merely still starting, and the next failure would find none of them eligible.
+/// The first leader therefore acts as in strict mode until a standby is back, or the timeout ends.
+///
+/// @param isStarting whether this agent has not been part of a running cluster yet.
+/// @param since when this member, as the leader, began to wait; null if it has not.
+public record StandbyReturn(boolean isStarting, @Nullable Monotonic since) {
+
+    static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    static final StandbyReturn STARTING = new StandbyReturn(true, null);
+    static final StandbyReturn RUNNING = new StandbyReturn(false, null);
+
+    boolean isAwaited(Monotonic now) {
+        return since != null && now.isBefore(since.plus(TIMEOUT));
+    }
+
+    StandbyReturn seen(Observation facts) {
+        ClusterView view = facts.view();
+        LocalPostgres postgres = facts.postgres();
+        ServerStatus status = postgres.status();
+        if (view == null) {
+            return this;
+        }
+        SyncState sync = facts.config().synchronous().isOn() ? view.sync() : null;
+        boolean isOwnKey = sync != null && sync.isLeader(facts.self().name());
+        if (status != null && !status.inRecovery()) {
+            boolean isServing = status.synchronous().admission() == ClientAdmission.OPEN;
+            boolean hasStandby =
+                    isOwnKey
+                            && sync != null
+                            && sync.standbys().stream()
+                                    .anyMatch(it -> SyncCandidates.flushed(status, it) != null);
+            return !isAwaited(facts.now()) || (isServing && hasStandby) ? RUNNING : this;
+        }
+        if (facts.lease() instanceof LeaderLease.HeldByOther) {
+            boolean follows = status != null && status.streaming();
+            return isStarting && !follows ? STARTING : RUNNING;
+        }
+        // A leader that was demoted, for example during an outage of etcd, returns in the same way.
+        boolean returns =
+                isStarting
+                        ? postgres.isDown() || postgres.isStandby()
+                        : isOwnKey && postgres.isStandby();
+        return since == null
+                        && returns
+                        && facts.lease() instanceof LeaderLease.Held
+                        && sync != null
+                        && !sync.standbys().isEmpty()
+                ? new StandbyReturn(isStarting, facts.now())
+                : this;
+    }
+}
