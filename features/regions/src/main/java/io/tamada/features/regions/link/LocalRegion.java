@@ -271,7 +271,7 @@ public final class LocalRegion {
     /// @throws ProblemException if the other region refuses the request, or has removed the link.
     public RegionState exchange() throws UnavailableException {
         RegionState other = contact(state()).requireState();
-        if (other.removed()) {
+        if (other.hasRemovedLink()) {
             throw RegionRules.conflict(RegionText.removed(other.link().name()));
         }
         return other;

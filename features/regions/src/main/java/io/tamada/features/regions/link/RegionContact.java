@@ -29,7 +29,7 @@ public sealed interface RegionContact {
     /// Whether the other region has removed the link on its side.
     default boolean isUnlinked() {
         return switch (this) {
-            case StateReceived(RegionState state) -> state.removed();
+            case StateReceived(RegionState state) -> state.hasRemovedLink();
             case StateWithheld(Problem problem, _) -> RegionRules.isUnknownLink(problem);
             case NoResponse _ -> false;
         };

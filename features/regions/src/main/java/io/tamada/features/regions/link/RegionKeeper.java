@@ -96,7 +96,7 @@ public final class RegionKeeper {
     private void exchange(RegionState state) throws UnavailableException {
         boolean hasEtcd = !region.host().isEtcdUnreachable();
         own = state;
-        if (hasEtcd && !state.removed()) {
+        if (hasEtcd && !state.hasRemovedLink()) {
             keepOwnRole(state);
         }
         Monotonic sent = clock.now();
@@ -111,14 +111,14 @@ public final class RegionKeeper {
                                     ? last.server()
                                     : other.leader());
         }
-        if (!state.removed()) {
+        if (!state.hasRemovedLink()) {
             publish(new LatestPass(response, sent, problem(state.link(), response)));
         }
         RegionState now = region.stateToSend();
         own = now;
         // The HA loop may not have read yet that the exchange has made this region read-only.
         if (hasEtcd && (now == null || !now.readOnly())) {
-            inquiry.report(sent, answer(response, state.removed()));
+            inquiry.report(sent, answer(response, state.hasRemovedLink()));
         }
     }
 
@@ -139,7 +139,7 @@ public final class RegionKeeper {
     private static @Nullable String problem(RegionLink link, RegionContact response) {
         return switch (response) {
             case RegionContact.StateReceived(RegionState other) ->
-                    other.removed() ? RegionText.removed(link.other()) : null;
+                    other.hasRemovedLink() ? RegionText.removed(link.other()) : null;
             case RegionContact.StateWithheld(Problem problem, _) -> problem.detail();
             case RegionContact.NoResponse(String reason) -> reason;
         };

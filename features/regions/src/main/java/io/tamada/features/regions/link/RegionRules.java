@@ -60,7 +60,7 @@ public final class RegionRules {
         }
         if (config.isRemoved(own)) {
             if (!isOverridden || !own.mayAcceptWrites() || config.isReadOnly()) {
-                boolean isOver = other.removed() || own.addresses().isEmpty();
+                boolean isOver = other.hasRemovedLink() || own.addresses().isEmpty();
                 updateRemoved(config, isOver ? own.withAddresses(List.of()) : merged(own, other));
                 return;
             }
@@ -73,7 +73,7 @@ public final class RegionRules {
         enforce(config);
         LeaderServer primary = other.primary();
         if (primary != null
-                && !other.removed()
+                && !other.hasRemovedLink()
                 && config.role() == RegionRole.STANDBY
                 && !own.overrides(theirs)) {
             config.streamFrom(primary.host(), primary.port());
@@ -106,7 +106,7 @@ public final class RegionRules {
                         .term(term)
                         .primary(own.other())
                         .handover("")
-                        .promotedAt("")
+                        .promotedAt(null)
                         .superseded(!hasConsented)
                         .build());
         if (!hasConsented) {
@@ -241,7 +241,7 @@ public final class RegionRules {
     public static void completeSwitch(RegionConfig config, int term, String handover) {
         RegionLink link = config.requireLink();
         if (link.term() == term) {
-            promote(config, link.with().term(term + 1).handover(handover).promotedAt("").build());
+            promote(config, link.with().term(term + 1).handover(handover).promotedAt(null).build());
         }
     }
 

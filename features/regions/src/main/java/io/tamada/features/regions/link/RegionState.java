@@ -24,7 +24,7 @@ public record RegionState(
         @Nullable LeaderServer leader,
         @Nullable String settings,
         Map<String, String> secrets,
-        boolean removed) {
+        @Nullable Boolean removed) {
 
     public static final String PATH = "/v1/region/exchange";
 
@@ -33,6 +33,10 @@ public record RegionState(
             throw ProblemException.invalidRequest(
                     "found an incomplete document, expected link, addresses and secrets");
         }
+    }
+
+    public boolean hasRemovedLink() {
+        return Boolean.TRUE.equals(removed);
     }
 
     public RegionRole role() {

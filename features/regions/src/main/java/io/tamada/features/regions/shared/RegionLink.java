@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// @param term increases whenever the right to accept writes is granted.
 /// @param primary the name of the region that has this right in this term.
 /// @param handover the ID of the planned switch that is ending or has begun the term, or empty.
-/// @param promotedAt when a forced promotion has begun the term, or empty.
+/// @param promotedAt when a forced promotion has begun the term; absent if none has.
 @RecordBuilder
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record RegionLink(
@@ -36,7 +36,7 @@ public record RegionLink(
         String primary,
         String handover,
         boolean superseded,
-        String promotedAt)
+        @Nullable String promotedAt)
         implements RegionLinkBuilder.With {
 
     public static final String SECTION = "tamada.region";
@@ -104,11 +104,10 @@ public record RegionLink(
                     PROMOTED_AT,
                     REMOVED);
 
-    /// The stored form omits empty texts, and an earlier release sends no time.
+    /// The stored form omits an empty `handover`.
     public RegionLink {
         addresses = List.copyOf(Objects.requireNonNullElse(addresses, List.of()));
         handover = Objects.requireNonNullElse(handover, "");
-        promotedAt = Objects.requireNonNullElse(promotedAt, "");
     }
 
     /// Creates a link whose term has not begun with a forced promotion.
@@ -121,7 +120,7 @@ public record RegionLink(
             String primary,
             String handover,
             boolean superseded) {
-        this(id, name, other, addresses, term, primary, handover, superseded, "");
+        this(id, name, other, addresses, term, primary, handover, superseded, null);
     }
 
     private static <T> SettingDefinition<T> setting(
@@ -152,7 +151,7 @@ public record RegionLink(
                         primary,
                         Objects.requireNonNullElse(values.find(HANDOVER), ""),
                         Boolean.TRUE.equals(values.find(SUPERSEDED)),
-                        Objects.requireNonNullElse(values.find(PROMOTED_AT), ""));
+                        values.find(PROMOTED_AT));
     }
 
     /// Reads an item of [#REMOVED], and returns null if it is not valid.
@@ -207,7 +206,9 @@ public record RegionLink(
 
     private boolean isKnownToBeLaterThan(RegionLink theirs) {
         try {
-            return Instant.parse(promotedAt).isAfter(Instant.parse(theirs.promotedAt));
+            return promotedAt != null
+                    && theirs.promotedAt != null
+                    && Instant.parse(promotedAt).isAfter(Instant.parse(theirs.promotedAt));
         } catch (DateTimeParseException _) {
             return false;
         }

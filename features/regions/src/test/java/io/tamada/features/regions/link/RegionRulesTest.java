@@ -10,14 +10,18 @@ import io.tamada.dcs.codec.ClusterConfigCodec;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.features.api.Diagnosis;
 import io.tamada.features.regions.change.SwitchOperation;
+import io.tamada.features.regions.shared.RegionLink;
 import io.tamada.features.regions.shared.RegionRole;
 import io.tamada.platform.http.WebRequests;
 import io.tamada.rest.api.UnavailableException;
+import java.lang.reflect.RecordComponent;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -92,7 +96,7 @@ class RegionRulesTest {
     void aRegionYieldsToAPromotionInTheSameTermThatHasNoTime() throws UnavailableException {
         change(east, it -> RegionRules.force(it, 1, Instant.EPOCH));
         change(west, it -> RegionRules.force(it, 1, Instant.EPOCH));
-        change(west, it -> it.setLink(it.requireLink().withPromotedAt("")));
+        change(west, it -> it.setLink(it.requireLink().withPromotedAt(null)));
         var _ = west.region.exchange();
         assertThat(east.config().role()).isEqualTo(RegionRole.SUPERSEDED);
         assertThat(west.config().role()).isEqualTo(RegionRole.PRIMARY);
@@ -313,5 +317,30 @@ class RegionRulesTest {
                                         .containsOnlyKeys("kept", RemoteSource.REGION_SLOT));
         assertThat(config.forStandby(List.of(), "db1", 5432).json().toString())
                 .doesNotContain("kept");
+    }
+
+    /// The REST API refuses a request that lacks a field, unless that field is nullable.
+    @Test
+    void anExchangeRequiresOnlyTheFieldsThatTheFirstReleaseSends() {
+        assertThat(
+                        Stream.of(RegionState.class, RegionLink.class)
+                                .flatMap(it -> Stream.of(it.getRecordComponents()))
+                                .filter(
+                                        it ->
+                                                !it.getAnnotatedType()
+                                                        .isAnnotationPresent(Nullable.class))
+                                .map(RecordComponent::getName))
+                .containsOnly(
+                        "link",
+                        "readOnly",
+                        "addresses",
+                        "secrets",
+                        "id",
+                        "name",
+                        "other",
+                        "term",
+                        "primary",
+                        "handover",
+                        "superseded");
     }
 }
