@@ -84,6 +84,24 @@ class RequestOptionsTest {
     }
 
     @Test
+    void aFailoverThatMayLoseCommitsIsRecorded() throws IOException {
+        world.store.thenShows(ledByB());
+        assertThat(post("/failover", TO_B).status()).isEqualTo(200);
+        assertThat(world.forcedFailovers)
+                .containsExactly(
+                        "A failover to node-b was requested. Acknowledged commits may be lost, because replication is asynchronous.");
+    }
+
+    @Test
+    void aLosslessFailoverIsLeftToTheCandidateToVerify() throws IOException {
+        world.store.thenShows(ledByB());
+        assertThat(post("/failover", "{\"candidate\":\"node-b\",\"lossless\":true}").status())
+                .isEqualTo(200);
+        assertThat(world.store.options.lossless()).isTrue();
+        assertThat(world.forcedFailovers).isEmpty();
+    }
+
+    @Test
     void aMemberMissingFromTheFailsafeKeyNeedsTheConfirmation() throws IOException {
         loseTheLeaderInFailsafeMode();
         world.store.thenShows(ledByB());

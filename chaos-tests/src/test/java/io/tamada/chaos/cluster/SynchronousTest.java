@@ -142,6 +142,86 @@ class SynchronousTest {
         killUnderLoad(cluster, old);
     }
 
+    /// The rows are too large for the buffers of the frozen WAL receiver's connection.
+    @Test
+    void aCandidateFetchesTheCommitsThatOnlyANofailoverStandbyHas() throws SQLException {
+        TestCluster cluster = cluster("quorum", false);
+        TestNode old = cluster.awaitOnePrimaryAndStreaming(3, BACK);
+        TestNode candidate = cluster.others(old).getFirst();
+        TestNode tagged = cluster.others(old).getLast();
+        String tag = "tags: {nofailover: true}\n";
+        tagged.editConfig(text -> text + tag);
+        TestSignal.HUP.to(tagged.agent().pid());
+        Await.until(
+                "the tag",
+                BACK,
+                () -> tagged.rest("/patroni").json().at("/tags/nofailover").asBoolean(),
+                () -> tagged.agentTail(5));
+        awaitListed(cluster, old, 2);
+
+        long receiver =
+                Long.parseLong(
+                        Sql.column(candidate.postgresPort(), "SELECT pid FROM pg_stat_wal_receiver")
+                                .getFirst());
+        TestSignal.STOP.to(receiver);
+        try {
+            Sql.execute(
+                    old.postgresPort(),
+                    "CREATE TABLE fetched AS SELECT repeat('x', 1000) FROM generate_series(1, 20000)");
+            old.killHard();
+        } finally {
+            TestSignal.CONT.to(receiver);
+        }
+
+        assertThat(cluster.awaitPrimaryOtherThan(old, BACK)).isSameAs(candidate);
+        assertThat(candidate.agentTail(200)).contains("[E735]");
+        assertThat(Sql.column(candidate.postgresPort(), "SELECT count(*) FROM fetched"))
+                .containsExactly("20000");
+        tagged.editConfig(text -> text.replace(tag, ""));
+        TestSignal.HUP.to(tagged.agent().pid());
+        old.start();
+        assertThat(cluster.awaitOnePrimaryAndStreaming(3, BACK)).isSameAs(candidate);
+    }
+
+    @Test
+    void afterARestartOfAllNodesTheFirstClientFindsAStandbyListed() throws SQLException {
+        TestCluster cluster = cluster("quorum", false);
+        TestNode first = cluster.awaitOnePrimaryAndStreaming(3, BACK);
+        awaitListed(cluster, first, 2);
+        Sql.execute(first.postgresPort(), "CREATE ROLE returning_client LOGIN PASSWORD 'x'");
+        first.signalAll(TestSignal.STOP);
+        cluster.others(first).forEach(it -> it.signalAll(TestSignal.STOP));
+        cluster.nodes().forEach(TestNode::killHard);
+
+        first.start();
+        Await.until(
+                "the wait for a standby",
+                BACK,
+                () -> first.agentTail(5).contains("[C1075]"),
+                () -> first.agentTail(10));
+        assertThat(listed(cluster)).hasSize(2);
+        cluster.others(first).forEach(TestNode::start);
+
+        Await.until(
+                "a client on a primary",
+                BACK,
+                () -> admitsWriter(first),
+                () -> first.agentTail(10));
+        assertThat(listed(cluster)).isNotEmpty();
+        assertThat(cluster.awaitOnePrimaryAndStreaming(3, BACK)).isSameAs(first);
+    }
+
+    private static boolean admitsWriter(TestNode node) {
+        String url =
+                "jdbc:postgresql://127.0.0.1:%d/postgres?targetServerType=primary"
+                        .formatted(node.postgresPort());
+        try (Connection _ = DriverManager.getConnection(url, "returning_client", "x")) {
+            return true;
+        } catch (SQLException _) {
+            return false;
+        }
+    }
+
     @Test
     void whenAgentAndServerDieTheGuardReleasesTheKey() {
         TestCluster cluster = cluster("on", false);

@@ -322,4 +322,30 @@ final class ClusterConfigCodecTest {
         assertThat(Objects.requireNonNull(config).postgres().hba()).containsExactly("valid");
         assertThat(reported).hasSize(1000);
     }
+
+    @Test
+    void anExplicitNodeCountOverridesTheAutomaticOne() {
+        String automatic =
+                "{\"synchronous_mode\":\"quorum\",\"tamada\":{\"automatic_node_count\":true}%s}";
+        ClusterConfig.SyncSettings follows =
+                Objects.requireNonNull(
+                                ClusterConfigCodec.decode(
+                                        Bytes.utf8(automatic.formatted("")), _ -> {}))
+                        .synchronous();
+        ClusterConfig.SyncSettings fixed =
+                Objects.requireNonNull(
+                                ClusterConfigCodec.decode(
+                                        Bytes.utf8(
+                                                automatic.formatted(
+                                                        ",\"synchronous_node_count\":1")),
+                                        _ -> {}))
+                        .synchronous();
+
+        assertThat(
+                        List.of(
+                                follows.nodeCountAmong(4),
+                                follows.nodeCountAmong(5),
+                                fixed.nodeCountAmong(5)))
+                .containsExactly(1, 2, 1);
+    }
 }
