@@ -12,6 +12,7 @@ import io.tamada.core.failover.StaleDcsCheck;
 import io.tamada.core.lease.LeaseTiming;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
+import io.tamada.core.member.MemberRole;
 import io.tamada.core.member.MemberState;
 import io.tamada.core.time.Monotonic;
 import io.tamada.core.wal.Timeline;
@@ -231,7 +232,9 @@ final class StaleDcsWatch {
         }
         boolean isOnRecordedLine =
                 leader.timeline() != null && !leader.timeline().isBefore(record.timeline());
-        return isOnRecordedLine || !suspicion.isLeaderStale(view);
+        // A standby cluster that is rewound against its source may continue on a lower timeline.
+        boolean followsSource = leader.role() == MemberRole.STANDBY_LEADER && leader.isStreaming();
+        return isOnRecordedLine || followsSource || !suspicion.isLeaderStale(view);
     }
 
     /// Records the latest timeline that the other members reported while the DCS is stale.
