@@ -1,5 +1,7 @@
 package io.tamada.chaos.regions;
 
+import java.time.Duration;
+
 /// Injects power losses, outages of etcd and network faults, each of which ends by itself.
 final class RegionFaults {
 
@@ -73,6 +75,29 @@ final class RegionFaults {
                 () -> {
                     world.trace.line("fault", fault.name(), "ends");
                     repair.run();
+                });
+    }
+
+    /// Lets the standbys of the primary fall behind.
+    void stallStandbys(RegionCluster cluster) {
+        for (RegionNode node : cluster.nodes) {
+            if (!isOver && !node.server.isPrimary()) {
+                world.trace.line(node.name, "fault", "receives no WAL");
+                world.withoutWal.add(node);
+                world.after(Duration.ofSeconds(40), () -> world.withoutWal.remove(node));
+            }
+        }
+    }
+
+    void killPrimarySoon(RegionCluster cluster) {
+        RegionNode primary = cluster.primary();
+        world.after(
+                world.upTo(2000),
+                () -> {
+                    if (!isOver && primary != null) {
+                        primary.losePower();
+                        world.after(world.upTo(120_000), primary::boot);
+                    }
                 });
     }
 

@@ -58,7 +58,17 @@ final class RegionOperator {
                         isCareful || world.random.nextInt(3) > 0
                                 ? advice(features.status())
                                 : anyCommand();
-                run(command, cluster, view, features);
+                if (command.equals("switch")
+                        && world.attacksSwitches
+                        && cluster.config().isReadOnly()) {
+                    faults.stallStandbys(world.other(cluster));
+                    thread.pass(world.upTo(15_000));
+                    faults.killPrimarySoon(world.other(cluster));
+                }
+                if (features.equals(world.node(member.name().value()).features())
+                        && cluster.hasEtcd) {
+                    run(command, cluster, Objects.requireNonNull(cluster.view()), features);
+                }
             }
         }
     }

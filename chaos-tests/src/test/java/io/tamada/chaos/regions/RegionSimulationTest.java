@@ -15,6 +15,9 @@ class RegionSimulationTest {
 
     private static final int SEEDS = 40;
 
+    /// These seeds have failed once.
+    private static final long[] REMEMBERED = {346};
+
     private static RegionResult run(long seed) {
         return RegionSimulation.run(seed, /* skipsHold= */ false, /* echo= */ false);
     }
@@ -22,7 +25,9 @@ class RegionSimulationTest {
     @Test
     void everyInvariantHolds() {
         List<RegionResult> results =
-                LongStream.rangeClosed(1, SEEDS).mapToObj(RegionSimulationTest::run).toList();
+                LongStream.concat(LongStream.of(REMEMBERED), LongStream.rangeClosed(1, SEEDS))
+                        .mapToObj(RegionSimulationTest::run)
+                        .toList();
 
         for (RegionResult result : results) {
             assertThat(result.violation()).withFailMessage(result::report).isNull();

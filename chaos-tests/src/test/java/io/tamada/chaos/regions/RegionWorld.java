@@ -32,6 +32,9 @@ final class RegionWorld implements TimeSource {
     /// Whether `west` is a follower of `east` instead of its standby region.
     final boolean hasFollower;
 
+    /// Whether the primary often fails during a switch, which random faults would seldom achieve.
+    final boolean attacksSwitches;
+
     /// A planted mistake, which shows that the invariants can fail.
     final boolean skipsHold;
 
@@ -50,6 +53,7 @@ final class RegionWorld implements TimeSource {
     RegionWorld(long seed, boolean skipsHold, boolean echo) {
         this.random = new SplittableRandom(seed);
         this.skipsHold = skipsHold;
+        this.attacksSwitches = seed % 3 == 0;
         this.hasFollower = random.nextInt(5) == 0;
         this.trace = new Trace(scheduler, echo ? Trace.Echo.ALL : Trace.Echo.NONE);
         this.invariants = new RegionInvariants(this);
