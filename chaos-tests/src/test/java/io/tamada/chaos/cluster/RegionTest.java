@@ -102,7 +102,9 @@ class RegionTest {
                 .contains("Acknowledged commits may be lost");
         lab.await(
                 "the event",
-                () -> lab.tamada(3, "events").contains("Acknowledged commits may be lost"));
+                () ->
+                        lab.tamada(3, "events --shared")
+                                .contains("Acknowledged commits may be lost"));
         lab.tamada(3, "cluster region remove --yes");
 
         boot(List.of(1));

@@ -222,7 +222,13 @@ final class RegionInvariants {
                 long shared = wal.sharedWith(commit.record());
                 if (isExpected && shared < commit.record().end) {
                     world.count("commits lost");
-                    if (wal.warnedAt <= shared) {
+                    // The commit may also belong to a forced promotion that a later one has
+                    // replaced.
+                    boolean isWarned =
+                            wal.hasLeftAfterWarning(shared)
+                                    || (commit.record().hasLeftAfterWarning(shared)
+                                            && wal.warnedAt > shared);
+                    if (!isWarned) {
                         fail(
                                 "COMMIT_LOST_WITHOUT_WARNING",
                                 "%s lacks %s, which %s has acknowledged at %s"

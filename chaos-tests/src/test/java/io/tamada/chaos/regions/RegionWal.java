@@ -62,6 +62,17 @@ final class RegionWal {
         return own == null || theirs == null ? 0 : own.end;
     }
 
+    /// Whether the first promotion after this position has followed a warning.
+    boolean hasLeftAfterWarning(long position) {
+        boolean isWarned = false;
+        for (RegionWal it = this; it.end > position && it.previous != null; it = it.previous) {
+            if (!it.timeline.equals(it.previous.timeline)) {
+                isWarned = it.warnedAt == it.end;
+            }
+        }
+        return isWarned;
+    }
+
     boolean contains(RegionWal other) {
         return sharedWith(other) == other.end;
     }
