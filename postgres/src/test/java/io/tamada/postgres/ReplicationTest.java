@@ -33,6 +33,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import io.tamada.postgres.diverged.KeptWal;
+import io.tamada.postgres.diverged.KeptWalStore;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Two nodes on real PostgreSQL.
@@ -223,6 +226,8 @@ class ReplicationTest {
             a.control.configure(TestInstance.config(Map.of("restore_command", "false"), null));
             a.succeed(new PostgresCommand.Rewind(b.name, b.upstream()));
             assertThat(archive.resolve(segment)).exists();
+            KeptWal kept = new KeptWalStore(a.settings.stateDirectory()).list().getFirst();
+            assertThat(kept.directory().resolve(segment)).content(ISO_8859_1).contains("lost");
             assertThat(ready(a).standbySignal()).isTrue();
             b.begin(new PostgresCommand.CreateSlot("node_a"));
             b.awaitStatus(s -> !s.slots().isEmpty());

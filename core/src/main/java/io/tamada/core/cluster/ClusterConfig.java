@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// @param storageTimeout how long a primary's storage may refuse or hold up writes before it hands
 ///     over; zero means for ever. Ours; Patroni does not look at the storage.
 /// @param rejoin settings of the way back, under `tamada`.
+/// @param divergedWal the limits of the WAL that a rewind or a re-clone keeps.
 /// @param restartsInPlace whether a primary that has died starts again though a synchronous standby
 ///     could take over.
 /// @param automaticFailover whether a standby replaces a failed leader without a request.
@@ -52,6 +53,7 @@ public record ClusterConfig(
         boolean hasOtherRegion,
         Duration storageTimeout,
         RejoinSettings rejoin,
+        DivergedWalSettings divergedWal,
         ClusterPoolingSettings pooling,
         boolean restartsInPlace,
         boolean automaticFailover,
@@ -207,6 +209,7 @@ public record ClusterConfig(
                     false,
                     Duration.ofSeconds(30),
                     RejoinSettings.DEFAULTS,
+                    DivergedWalSettings.DEFAULTS,
                     ClusterPoolingSettings.OFF,
                     false,
                     true,

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import io.tamada.core.cluster.DivergedWalSettings;
 import org.jspecify.annotations.Nullable;
 
 /// Decodes the `config` key according to [ClusterSettings]. An absent setting has its default. So
@@ -102,6 +103,10 @@ public final class ClusterConfigCodec {
                                 values.get(ClusterSettings.REBUILD_STANDBY),
                                 values.get(ClusterSettings.REBUILD_LAG),
                                 values.get(ClusterSettings.REJOIN_TIMEOUT)))
+                .divergedWal(
+                        new DivergedWalSettings(
+                                values.get(ClusterSettings.DIVERGED_WAL_MAX_SIZE),
+                                values.get(ClusterSettings.DIVERGED_WAL_MAX_AGE)))
                 .pooling(pooling())
                 .restartsInPlace(values.get(ClusterSettings.RESTART_IN_PLACE))
                 .automaticFailover(values.get(ClusterSettings.AUTOMATIC_FAILOVER))

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import io.tamada.core.cluster.DivergedWalSettings;
 import org.junit.jupiter.api.Test;
 
 final class ClusterConfigCodecTest {
@@ -115,6 +116,7 @@ final class ClusterConfigCodecTest {
                          "synchronous_node_count":2,"maximum_lag_on_syncnode":"1MB",
                          "synchronous_mode_strict":true,
                          "tamada":{"rebuild_standby":"off","rebuild_lag":"1GB",
+                          "diverged_wal_max_size":"64MB","diverged_wal_max_age":"2d",
                           "rejoin_patience":"10min"},
                          "postgresql":{"use_pg_rewind":true,"use_slots":false,
                           "remove_data_directory_on_rewind_failure":true,
@@ -142,6 +144,8 @@ final class ClusterConfigCodecTest {
                 .isEqualTo(
                         new ClusterConfig.SyncSettings(SynchronousMode.QUORUM, true, 2, 1 << 20));
         assertThat(config.standbyCluster()).isFalse();
+        assertThat(config.divergedWal())
+                .isEqualTo(new DivergedWalSettings(64L << 20, Duration.ofDays(2)));
         assertThat(config.rejoin())
                 .isEqualTo(
                         new ClusterConfig.RejoinSettings(false, 1L << 30, Duration.ofMinutes(10)));

@@ -597,6 +597,26 @@ public final class ClusterSettings {
                             value is `1GB`. The value 0 disables the limit.
                             """);
 
+    public static final SettingDefinition<Long> DIVERGED_WAL_MAX_SIZE =
+            CATALOG.declare("tamada.diverged_wal_max_size", SettingType.SIZE)
+                    .withDefault(DEFAULTS.divergedWal().maxBytes())
+                    .describedAs(
+                            """
+                            Limits the [diverged WAL](../concepts/rejoin.md#diverged-wal) that each
+                            member keeps when it is rewound or re-cloned. With the value 0, none is
+                            kept, and lost transactions are not reported.
+                            """);
+
+    public static final SettingDefinition<Duration> DIVERGED_WAL_MAX_AGE =
+            CATALOG.declare("tamada.diverged_wal_max_age", SettingType.POSITIVE_DURATION)
+                    .withDefault(DEFAULTS.divergedWal().maxAge())
+                    .describedAs(
+                            """
+                            Sets how long a member keeps
+                            [diverged WAL](../concepts/rejoin.md#diverged-wal), from which lost
+                            transactions can be restored.
+                            """);
+
     public static final SettingDefinition<Boolean> RESTART_IN_PLACE =
             CATALOG.declare("tamada.restart_in_place", SettingType.BOOLEAN)
                     .withDefault(DEFAULTS.restartsInPlace())

@@ -26,6 +26,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import io.tamada.core.cluster.DivergedWalSettings;
 import org.slf4j.LoggerFactory;
 
 /// The effective configuration: the dynamic settings, the upstream that the server follows, and the
@@ -51,6 +52,7 @@ public final class LiveConfiguration {
     private final StateDirectory state;
     private final Supplier<Scripts> scripts;
     private volatile PostgresSection dynamic = ClusterConfig.DEFAULTS.postgres();
+    private volatile DivergedWalSettings divergedWal = DivergedWalSettings.DEFAULTS;
     private volatile ClusterConfig.SyncSettings synchronous = ClusterConfig.SyncSettings.OFF;
     private volatile @Nullable RemoteSource remote;
     private volatile boolean feedback;
@@ -121,6 +123,7 @@ public final class LiveConfiguration {
         feedback = fresh.slots().feedback();
         remote = fresh.remote();
         dynamic = fresh.postgres();
+        divergedWal = fresh.divergedWal();
         synchronous = fresh.synchronous();
         return changed;
     }
@@ -181,6 +184,10 @@ public final class LiveConfiguration {
 
     public PostgresSection dynamic() {
         return dynamic;
+    }
+
+    public DivergedWalSettings divergedWal() {
+        return divergedWal;
     }
 
     /// The cluster that this one follows; null for none.

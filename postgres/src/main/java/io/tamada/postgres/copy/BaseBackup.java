@@ -28,6 +28,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
+import io.tamada.postgres.diverged.DivergedWalKeeper;
+import io.tamada.postgres.server.UpstreamWal;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
@@ -54,6 +56,8 @@ public final class BaseBackup {
     private static final Duration LIMIT = Duration.ofDays(7);
 
     private static final DataDirectory NO_DATA = new DataDirectory.Empty();
+
+    static final String NO_SPACE = "No space left on device";
 
     private static final String DUPLICATE_OBJECT = "42710";
 
@@ -153,6 +157,12 @@ public final class BaseBackup {
         if (refused != null) {
             return new TaskResult.Failed(refused);
         }
+        if (!ownRemains && directory instanceof DataDirectory.Ready data) {
+            refused = keepDivergedWal(operation, data);
+            if (refused != null) {
+                return new TaskResult.Failed(refused);
+            }
+        }
         boolean isDelta = plan != null && plan.facts().hasOldFiles();
         prepareDirectory(operation, methods, ownRemains, isDelta);
         if (restore != null && plan != null && isDelta && !ownRemains) {
@@ -175,6 +185,31 @@ public final class BaseBackup {
         }
         finish(/* isRestored= */ false);
         return TaskResult.DONE;
+    }
+
+    /// Compares the local timeline with that of the server that the clone will follow, because the
+    /// source of the files may be a standby that lags.
+    ///
+    /// @return why the timelines cannot be compared, or null.
+    private @Nullable String keepDivergedWal(RunningTask operation, DataDirectory.Ready data)
+            throws InterruptedException {
+        DatabaseRole role = instance.settings().roles().replication();
+        String failure = null;
+        for (Upstream server : slotOn == null ? List.of(upstream) : List.of(slotOn, upstream)) {
+            UpstreamWal followed;
+            try (Connection connection =
+                    instance.sessions()
+                            .remote(server, role, SessionKind.REPLICATION, SLOT_TIMEOUT)) {
+                followed = UpstreamWal.read(connection);
+            } catch (SQLException unreachable) {
+                failure = Sessions.explain(unreachable, role, "replication", server);
+                continue;
+            }
+            new DivergedWalKeeper(instance)
+                    .keep(operation, data, followed.timeline(), followed.history());
+            return null;
+        }
+        return failure;
     }
 
     /// A standby cluster follows WAL that its own repository lacks, and so may a member that does
@@ -238,8 +273,9 @@ public final class BaseBackup {
             if (!keep && !isDelta) {
                 wipe();
             }
-            if (ranOutOfSpace()) {
-                instance.old().discardForSpace();
+            // The old directory is much larger than the diverged WAL, so it is given up first.
+            if (ranOutOfSpace() && !instance.old().discardForSpace()) {
+                new DivergedWalKeeper(instance).releaseSpace();
             }
         } else if (keep) {
             LOG.info(
@@ -299,7 +335,7 @@ public final class BaseBackup {
 
     /// pg_basebackup also relays errors about the disk of the source.
     private static boolean isLocalDiskFull(String line) {
-        return line.contains("No space left on device")
+        return line.contains(NO_SPACE)
                 && !(line.startsWith("pg_basebackup:") && line.contains("ERROR: "));
     }
 

@@ -40,7 +40,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.ResultSet;
+import java.nio.charset.StandardCharsets;
+import io.tamada.core.wal.TimelineHistory;
+import io.tamada.postgres.diverged.DivergedWalKeeper;
+import io.tamada.postgres.files.TimelineFiles;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
@@ -74,6 +79,8 @@ public final class PgRewind {
 
     private static final String RECLONE_ADVICE =
             "move the data directory away, so that the agent clones it again";
+
+    private static final long MAX_HISTORY_BYTES = 4 << 20;
 
     private static final int FIRST_WITH_CONFIG_FILE_OPTION = 15;
 
@@ -114,8 +121,12 @@ public final class PgRewind {
                     "there is no usable data directory to rewind: " + directory.description());
         }
         Timeline timeline;
+        TimelineHistory history;
         switch (checkSource(operation)) {
-            case RewindSource.Fit fit -> timeline = fit.timeline();
+            case RewindSource.Fit fit -> {
+                timeline = fit.timeline();
+                history = fit.history();
+            }
             case RewindSource.Unfit unfit -> {
                 return operation.isCancelled()
                         ? TaskResult.CANCELLED
@@ -129,6 +140,10 @@ public final class PgRewind {
                     "pg_rewind is not needed: {} has all WAL that was written on this member",
                     source);
             return follows();
+        }
+        var keeper = new DivergedWalKeeper(instance);
+        if (!continued && directory instanceof DataDirectory.Ready data) {
+            keeper.keep(operation, data, timeline, history);
         }
         Path standby = instance.settings().dataDirectory().resolve("standby.signal");
         boolean halfRewound = continued && hasChangedFiles(state);
@@ -165,6 +180,9 @@ public final class PgRewind {
             DurableFiles.remove(stand);
         }
         if (!result.succeeded()) {
+            if (result.lastLines().contains(BaseBackup.NO_SPACE)) {
+                keeper.releaseSpace();
+            }
             if (!continued && !rewind.outputText().contains(CHANGES_BEGIN)) {
                 if (wasStandby) {
                     DurableFiles.replace(standby, "");
@@ -358,7 +376,7 @@ public final class PgRewind {
     }
 
     private sealed interface RewindSource {
-        record Fit(Timeline timeline) implements RewindSource {}
+        record Fit(Timeline timeline, TimelineHistory history) implements RewindSource {}
 
         record Unfit(String reason) implements RewindSource {}
     }
@@ -386,7 +404,8 @@ public final class PgRewind {
                             source + " (" + upstream + ") is a standby, not the leader");
                 }
                 if (timelines.current() == timelines.checkpoint()) {
-                    return new RewindSource.Fit(new Timeline(timelines.current()));
+                    Timeline current = new Timeline(timelines.current());
+                    return new RewindSource.Fit(current, readHistory(connection, current));
                 }
                 if (!asked) {
                     asked = true;
@@ -424,6 +443,27 @@ public final class PgRewind {
             String current = row.getString(1);
             return new Timelines(
                     current == null ? 0 : Integer.parseInt(current, 16), row.getInt(2));
+        }
+    }
+
+    /// Reads the file that pg_rewind is going to read, with the same privilege.
+    private static TimelineHistory readHistory(Connection connection, Timeline timeline)
+            throws SQLException {
+        if (timeline.equals(Timeline.FIRST)) {
+            return TimelineHistory.EMPTY;
+        }
+        try (PreparedStatement statement =
+                connection.prepareStatement(
+                        "SELECT pg_catalog.pg_read_binary_file(?, 0, ?, true)")) {
+            statement.setLong(2, MAX_HISTORY_BYTES);
+            statement.setString(1, "pg_wal/%08X.history".formatted(timeline.id()));
+            try (ResultSet row = statement.executeQuery()) {
+                row.next();
+                byte[] file = row.getBytes(1);
+                return file == null
+                        ? TimelineHistory.EMPTY
+                        : TimelineFiles.parse(new String(file, StandardCharsets.UTF_8));
+            }
         }
     }
 

@@ -1,0 +1,4 @@
+@NullMarked
+package io.tamada.postgres.diverged;
+
+import org.jspecify.annotations.NullMarked;
