@@ -130,6 +130,7 @@ class OpenApiDocumentTest {
                         "get /v1/databases",
                         "get /v1/databases/{name}",
                         "get /v1/health/details",
+                        "get /why/diverged-wal/details",
                         "get /v1/imports",
                         "get /v1/imports/{name}");
         assertThat(protectedEndpoints("operator"))

@@ -21,7 +21,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Starts a member that needs WAL which the primary has removed.
+/// Starts a member that needs WAL which the primary has removed, or has WAL which the primary
+/// lacks.
 @Tag("slow")
 @SuppressWarnings("NullAway.Init") // Each test calls start() first.
 class MissingWalTest {
@@ -152,11 +153,38 @@ class MissingWalTest {
     }
 
     @Test
-    void aFormerPrimaryFetchesTheWalOfTheNextTimeline() throws SQLException {
+    void aFormerPrimaryFetchesTheNextTimelineAndKeepsWhatAFailoverLoses() throws SQLException {
         start(false);
         stopFormerPrimary();
         absent.start();
         awaitRejoin();
+        assertThat(backups.events()).doesNotContain("wal_diverged");
+
+        loseRowsInAFailover();
+        absent.start();
+        awaitRejoin();
+
+        var lost = new LostTransactions(backups, absent);
+        String report = lost.awaitReport("public.entries");
+        assertThat(List.of(report, backups.events()))
+                .allMatch(it -> it.contains(absent.name() + " had 3 committed transactions"));
+        assertThat(report).contains("3 transactions; rows: 3 inserted, 0 updated, 0 deleted");
+        assertThat(lost.restoreAndQuery(report, ROWS)).isEqualTo("kept lost1 lost2 lost3");
+    }
+
+    /// Only the first two rows are in complete segments, which the primary can archive.
+    private void loseRowsInAFailover() throws SQLException {
+        backups.succeed("edit-config", "--force", "-s", "maximum_lag_on_failover=10000000000");
+        assertThat(absent.stop(TIMEOUT)).isZero();
+        insert("lost1");
+        insert("lost2");
+        Sql.execute(primary.postgresPort(), "SELECT pg_switch_wal()");
+        insert("lost3");
+        TestNode former = primary;
+        var _ = former.killHard();
+        absent.start();
+        primary = cluster.awaitPrimaryOtherThan(former, TIMEOUT);
+        absent = former;
     }
 
     @Test

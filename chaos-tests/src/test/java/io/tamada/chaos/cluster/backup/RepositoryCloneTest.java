@@ -339,5 +339,9 @@ class RepositoryCloneTest {
         assertThat(newLog())
                 .contains(DELTA, RESTORED, "Moved %s to".formatted(standby.dataDirectory()));
         awaitLog("Removed the old data directory");
+        var lost = new LostTransactions(backups, standby);
+        String report = lost.awaitReport("public.t1");
+        assertThat(report).contains("had 1 committed transaction ", "5000 updated");
+        assertThat(lost.restoreAndQuery(report, SUM)).isEqualTo("0");
     }
 }

@@ -1,5 +1,7 @@
 package io.tamada.features.backup;
 
+import io.tamada.features.backup.diverged.DivergedWalReporter;
+import io.tamada.features.backup.diverged.DivergedWalWatch;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.loop.Snapshot;
@@ -58,7 +60,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Runs the background work of backups in an agent. An agent of a cluster without a repository
-/// starts no thread for this feature.
+/// starts no thread for this feature, unless it has kept diverged WAL.
 final class BackupFeature
         implements Feature,
                 OperationKindSource,
@@ -80,6 +82,7 @@ final class BackupFeature
     private final BackupMeters meters;
     private final StandbyServer standbyServer;
     private final StandbyCloner cloner;
+    private final DivergedWalWatch divergedWal;
 
     private @Nullable ClusterConfig observedConfig;
     private boolean hasThreads;
@@ -101,6 +104,7 @@ final class BackupFeature
         this.standbyServer = new StandbyServer(services);
         this.meters = new BackupMeters(services, archive::status);
         this.cloner = new StandbyCloner(services);
+        this.divergedWal = new DivergedWalWatch(context);
     }
 
     BackupServices services(RepositoryNumber repositoryNumber) {
@@ -116,6 +120,10 @@ final class BackupFeature
 
     StandbyServer standbyServer() {
         return standbyServer;
+    }
+
+    DivergedWalReporter divergedWal() {
+        return new DivergedWalReporter(divergedWal, services);
     }
 
     ReadinessProbe readiness() {
@@ -148,6 +156,7 @@ final class BackupFeature
     @Override
     public void observe(Snapshot snapshot) {
         automaticSetup.observe(snapshot);
+        divergedWal.observe(snapshot);
         if (hasSecondThreads || snapshot.config().equals(observedConfig)) {
             return;
         }

@@ -62,6 +62,14 @@ public final class ArchiveIndex {
         return copy;
     }
 
+    /// Returns a copy that also has these segments.
+    ArchiveIndex plus(List<WalSegment> segments) {
+        var copy = new ArchiveIndex();
+        runs.forEach((timeline, all) -> copy.runs.put(timeline, new TreeMap<>(all)));
+        segments.forEach(copy::add);
+        return copy;
+    }
+
     /// Returns the timelines that have at least one segment.
     public NavigableSet<Integer> timelines() {
         return new TreeSet<>(runs.keySet());

@@ -79,6 +79,9 @@ public final class RestorePlanner {
                                         _ -> true,
                                         target);
                         case RestoreTarget.AtBackup(String label) -> ofBackup(version, label);
+                        case RestoreTarget.EndOfDivergedWal _ ->
+                                throw new IllegalArgumentException(
+                                        "the archive alone does not reach " + target);
                     };
             if (choice != null) {
                 return choice;

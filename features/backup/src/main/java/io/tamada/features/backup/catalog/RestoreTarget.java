@@ -1,5 +1,6 @@
 package io.tamada.features.backup.catalog;
 
+import java.nio.file.Path;
 import io.tamada.core.wal.Lsn;
 import java.time.Instant;
 
@@ -18,6 +19,13 @@ public sealed interface RestoreTarget {
     /// Includes all archived WAL.
     record Latest() implements RestoreTarget {}
 
+    /// Includes every transaction of the diverged WAL that a member has kept. No text selects this
+    /// target, and [DivergedTimeline] plans it.
+    ///
+    /// @param directory has WAL files that override those in the archive.
+    /// @param lastRecord the position of the last record that is replayed.
+    record EndOfDivergedWal(Path directory, Lsn lastRecord) implements RestoreTarget {}
+
     /// Returns the form that [RestoreTargets#parse] reads back, whatever the time and the zone.
     default String text() {
         return switch (this) {
@@ -25,6 +33,7 @@ public sealed interface RestoreTarget {
             case AtLsn(Lsn position) -> position.toString();
             case AtBackup(String label) -> label;
             case Latest() -> "latest";
+            case EndOfDivergedWal(_, Lsn lastRecord) -> lastRecord.toString();
         };
     }
 }

@@ -22,8 +22,8 @@ final class CatalogReplica {
     static final int INSERT = 0x00;
 
     static final int DELETE = 0x10;
-    private static final int UPDATE = 0x20;
-    private static final int HOT_UPDATE = 0x40;
+    static final int UPDATE = 0x20;
+    static final int HOT_UPDATE = 0x40;
     private static final int IN_PLACE = 0x70;
 
     /// No column that is needed lies beyond this offset.
@@ -79,15 +79,32 @@ final class CatalogReplica {
     }
 
     String databaseName(int oid) {
-        String name = names.get(new DatabaseObject(0, oid));
-        return shown(name == null ? live.database(oid) : name, oid);
+        return shown(database(oid), oid);
     }
 
-    String tableName(int database, Relation table) {
+    private @Nullable String database(int oid) {
+        String name = names.get(new DatabaseObject(0, oid));
+        return name == null ? live.database(oid) : name;
+    }
+
+    /// @param table null if the relation in the file is unknown.
+    String tableName(RelationFile file, @Nullable Relation table) {
+        return table == null
+                ? "(file node %s)".formatted(Integer.toUnsignedString(file.node()))
+                : shown(schema(file.database(), table), table.schema())
+                        + "."
+                        + shown(table.name(), table.oid());
+    }
+
+    private @Nullable String schema(int database, Relation table) {
         String schema = names.get(new DatabaseObject(database, table.schema()));
         schema = schema == null ? live.schema(database, table.schema()) : schema;
-        schema = schema == null && table.schema() == PUBLIC_SCHEMA ? "public" : schema;
-        return shown(schema, table.schema()) + "." + shown(table.name(), table.oid());
+        return schema == null && table.schema() == PUBLIC_SCHEMA ? "public" : schema;
+    }
+
+    /// Whether the names of the table's database and schema are known.
+    boolean knowsNames(int database, Relation table) {
+        return database(database) != null && schema(database, table) != null;
     }
 
     /// A name can contain characters that a terminal would execute.

@@ -346,9 +346,7 @@ final class ChangeFinder {
             return null;
         }
         Relation table = loss.relation() == null ? catalogs.relation(loss.file()) : loss.relation();
-        return table == null
-                ? "(file node %s)".formatted(Integer.toUnsignedString(loss.file().node()))
-                : catalogs.tableName(loss.file().database(), table);
+        return catalogs.tableName(loss.file(), table);
     }
 
     private static Lsn earlier(Lsn a, Lsn b) {

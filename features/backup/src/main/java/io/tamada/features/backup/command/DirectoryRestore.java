@@ -1,5 +1,6 @@
 package io.tamada.features.backup.command;
 
+import io.tamada.features.backup.diverged.DivergedRestore;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.OperatorCommand;
@@ -44,9 +45,16 @@ final class DirectoryRestore {
                     "With --to-dir: keep the temporary server in recovery, so that it can move forward to a later target without another restore. Default: it accepts writes.")
     private boolean readOnly;
 
+    @Option(
+            names = DivergedRestore.OPTION,
+            paramLabel = "NAME",
+            description =
+                    "With --to-dir: restore the transactions that this member lost when it was rewound or re-cloned, from the WAL that it has kept. tamada why prints the command with the NAME.")
+    private @Nullable String divergedWal;
+
     /// Whether any option of this form was given.
     boolean isRequested() {
-        return directory != null || remove || readOnly;
+        return directory != null || remove || readOnly || divergedWal != null;
     }
 
     void run(
@@ -64,10 +72,11 @@ final class DirectoryRestore {
             var scratch = new ScratchDirectory(realPath(directory.toAbsolutePath()));
             if (!remove) {
                 restore(command, store, repositoryNumber, target, scratch);
-            } else if (target.given() != null || readOnly) {
+            } else if (target.given() != null || readOnly || divergedWal != null) {
                 throw CommandException.invalid(
                         "--remove",
-                        Objects.requireNonNullElse(target.given(), "--read-only"),
+                        Objects.requireNonNullElse(
+                                target.given(), readOnly ? "--read-only" : DivergedRestore.OPTION),
                         "only --to-dir DIR");
             } else {
                 remove(command, scratch);
@@ -88,6 +97,12 @@ final class DirectoryRestore {
             throws CommandException, IOException, BackupException {
         var restore =
                 new TemporaryRestore(command, LocalNode.program(store), target, scratch, readOnly);
+        if (divergedWal != null && (target.hasTarget() || target.timeline() != null)) {
+            throw CommandException.invalid(
+                    DivergedRestore.OPTION,
+                    target.hasTarget() ? "--at" : "--timeline",
+                    "no other target, because the restore ends with the last transaction of that WAL");
+        }
         boolean moves = target.hasTarget() && scratch.isClaimed();
         LocalNode node = LocalNode.open(command, store, repositoryNumber);
         InstanceSettings member = node.member();
@@ -107,6 +122,8 @@ final class DirectoryRestore {
                                     ? ". Use --remove first, or move that server to another target with --at."
                                     : ""));
         }
+        DivergedRestore diverged =
+                divergedWal == null ? null : DivergedRestore.find(member, divergedWal);
         boolean exists = Files.exists(root);
         int owner = CleanEnvironment.owner(configFile);
         if (exists && isShared(root, owner)) {
@@ -123,7 +140,7 @@ final class DirectoryRestore {
         if (!moves) {
             scratch.claim(exists);
         }
-        restore.run(node, moves);
+        restore.run(node, moves, diverged);
     }
 
     private static boolean isShared(Path root, int owner) throws IOException {

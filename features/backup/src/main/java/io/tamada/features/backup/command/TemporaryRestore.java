@@ -1,5 +1,7 @@
 package io.tamada.features.backup.command;
 
+import io.tamada.features.backup.diverged.DivergedRestore;
+import io.tamada.features.backup.catalog.RestorePlanner.RestoreChoice;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.OperatorCommand;
 import io.tamada.command.ReadableUnits;
@@ -75,7 +77,9 @@ final class TemporaryRestore {
     }
 
     /// @param moves whether the directory has the server of an earlier run.
-    void run(LocalNode node, boolean moves) throws CommandException, BackupException, IOException {
+    /// @param diverged replaces the target of the options; null for an ordinary restore.
+    void run(LocalNode node, boolean moves, @Nullable DivergedRestore diverged)
+            throws CommandException, BackupException, IOException {
         isIntact = moves;
         Thread worker = Thread.currentThread();
         CountDownLatch ended = new CountDownLatch(1);
@@ -86,7 +90,7 @@ final class TemporaryRestore {
                 throw new CommandException(
                         1, "Another tamada restore is using " + directory.root() + ".");
             }
-            restore(node);
+            restore(node, diverged);
         } catch (InterruptedException _) {
             throw new CommandException(1, "The restore was interrupted.");
         } finally {
@@ -112,7 +116,7 @@ final class TemporaryRestore {
         }
     }
 
-    private void restore(LocalNode node)
+    private void restore(LocalNode node, @Nullable DivergedRestore diverged)
             throws CommandException, BackupException, IOException, InterruptedException {
         InstanceSettings member = node.member();
         PgBackRest pgBackRest = directory.pgBackRest(node.repository());
@@ -125,7 +129,11 @@ final class TemporaryRestore {
             command.warn("The primary's latest WAL has not reached the repository.");
             marker = null;
         }
-        RestorePlan plan = choose(node, catalog, marker);
+        RestoreChoice choice =
+                diverged == null ? choose(node, catalog, marker) : diverged.plan(catalog);
+        RestorePlan plan =
+                RestorePlanner.startingFrom(choice, choices.baseBackup())
+                        .orElseThrow(CommandException::usage);
         boolean isPaused = isIntact && directory.isInRecovery();
         var site =
                 RecoverySite.nextTo(
@@ -162,6 +170,12 @@ final class TemporaryRestore {
             RecoveryResult result =
                     DiskSpaceWatch.run(
                             directory.root(), missingBytes, () -> recovery.run(replayed));
+            if (diverged != null) {
+                command.print(diverged.verify(result) + "\n");
+                for (String omission : diverged.contents().omissions()) {
+                    command.warn(omission);
+                }
+            }
             Instant commit =
                     result.lastCommit() == null && replayed != null && earlier != null
                             ? earlier.lastCommit()
@@ -235,8 +249,7 @@ final class TemporaryRestore {
         }
     }
 
-    private RestorePlan choose(LocalNode node, Catalog catalog, @Nullable WalMarker marker)
-            throws CommandException {
+    private RestoreChoice choose(LocalNode node, Catalog catalog, @Nullable WalMarker marker) {
         RestoreTarget wanted = target;
         // The clock of the primary may be behind the clock from which "now" was taken.
         if (marker != null
@@ -246,11 +259,8 @@ final class TemporaryRestore {
             wanted = new RestoreTarget.AtTime(marker.time());
         }
         int current = marker == null ? catalog.newestTimeline() : marker.segment().timeline();
-        var choice =
-                RestorePlanner.plan(
-                        node.repositoryNumber(), catalog, wanted, current, timeline, marker);
-        return RestorePlanner.startingFrom(choice, choices.baseBackup())
-                .orElseThrow(CommandException::usage);
+        return RestorePlanner.plan(
+                node.repositoryNumber(), catalog, wanted, current, timeline, marker);
     }
 
     private void showProgress(long totalBytes) {

@@ -242,6 +242,7 @@ record NodeRestore(
                             case RestoreTarget.AtLsn(Lsn position) -> "the position " + position;
                             case RestoreTarget.AtBackup(String label) -> "the end of " + label;
                             case RestoreTarget.Latest() -> "the end of the archive";
+                            case RestoreTarget.EndOfDivergedWal _ -> "the end of the diverged WAL";
                         },
                         plan.timeline());
     }

@@ -1,5 +1,6 @@
 package io.tamada.features.backup.recovery;
 
+import io.tamada.features.backup.catalog.RestoreTarget;
 import io.tamada.command.PathCheck;
 import io.tamada.command.ShellWord;
 import io.tamada.core.wal.Timeline;
@@ -185,7 +186,8 @@ final class RecoveryConfiguration {
     /// PostgreSQL takes any exit code below 126 for the end of the archive, and promotes. Only the
     /// code 1 of pgBackRest means that the file does not exist.
     private String script() {
-        return """
+        return keptWalScript()
+                + """
         %s --log-level-console=off --log-level-stderr=error archive-get "$1" "$2"
         case $? in
         0) ;;
@@ -193,10 +195,21 @@ final class RecoveryConfiguration {
         *) echo "%s$1" >&2; exit 255 ;;
         esac
         """
-                .formatted(
-                        site.pgBackRest().shellCommand(),
-                        RecoveryLog.ABSENT,
-                        RecoveryLog.UNREADABLE);
+                        .formatted(
+                                site.pgBackRest().shellCommand(),
+                                RecoveryLog.ABSENT,
+                                RecoveryLog.UNREADABLE);
+    }
+
+    /// Kept WAL comes first, because the archive may have other files with the same names.
+    private String keptWalScript() {
+        return plan.target() instanceof RestoreTarget.EndOfDivergedWal(Path directory, _)
+                ? """
+                  kept=%s/"$1"
+                  if [ -f "$kept" ]; then cp "$kept" "$2" || exit 255; exit 0; fi
+                  """
+                        .formatted(ShellWord.of(directory))
+                : "";
     }
 
     /// Returns the original's settings that the isolated server has not tried, and that would keep

@@ -176,7 +176,8 @@ public final class RecoveryEngine implements AutoCloseable {
         // A test restore has no target of its own choosing, so a concurrent drop is no fault.
         boolean needsAll =
                 site.purpose() != RecoveryPurpose.TEST
-                        && !(plan.target() instanceof RestoreTarget.Latest);
+                        && !(plan.target() instanceof RestoreTarget.Latest)
+                        && !(plan.target() instanceof RestoreTarget.EndOfDivergedWal);
         Lsn damage =
                 (destroyed.isEmpty() && tablespaces.isEmpty()) || !needsAll
                         ? null
@@ -285,7 +286,7 @@ public final class RecoveryEngine implements AutoCloseable {
                     boolean _ = configuration.write(stop);
                     continue;
                 }
-            } else if (lastRecord != null) {
+            } else if (lastRecord != null && !(stop instanceof RecoveryStop.AfterRecord)) {
                 // The planner has accepted the target, so the archive is known to reach it.
                 stop = new RecoveryStop.AfterRecord(lastRecord);
                 if (plan.target() instanceof RestoreTarget.AtTime) {

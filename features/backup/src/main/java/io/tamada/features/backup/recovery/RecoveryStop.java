@@ -30,6 +30,7 @@ sealed interface RecoveryStop {
         return switch (plan.target()) {
             case RestoreTarget.AtTime(Instant time) -> new AfterTime(time);
             case RestoreTarget.AtLsn(Lsn position) -> new BeforeRecord(position);
+            case RestoreTarget.EndOfDivergedWal(_, Lsn lastRecord) -> new AfterRecord(lastRecord);
             case RestoreTarget.AtBackup _ -> new EndOfBackup();
             case RestoreTarget.Latest _ ->
                     pauses ? new BeforeRecord(plan.end()) : new EndOfArchive();

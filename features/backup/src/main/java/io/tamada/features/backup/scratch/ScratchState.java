@@ -31,7 +31,7 @@ public record ScratchState(
                     case RestoreTarget.AtTime(Instant time) ->
                             lastCommit == null || !time.isBefore(lastCommit);
                     case RestoreTarget.AtLsn(Lsn lsn) -> !lsn.isBefore(reached);
-                    case RestoreTarget.AtBackup _ -> false;
+                    case RestoreTarget.AtBackup _, RestoreTarget.EndOfDivergedWal _ -> false;
                     case RestoreTarget.Latest _ -> true;
                 };
         return isLater

@@ -63,6 +63,11 @@ public record WalRecord(Lsn position, int magic, ByteBuffer bytes) {
         return bytes.getInt(4);
     }
 
+    /// Returns the position of the record that this one follows.
+    public Lsn previous() {
+        return new Lsn(bytes.getLong(8));
+    }
+
     /// Whether the record is longer than [#bytes].
     public boolean isCutOff() {
         return bytes.getInt(0) > bytes.limit();

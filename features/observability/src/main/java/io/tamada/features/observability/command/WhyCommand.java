@@ -1,5 +1,8 @@
 package io.tamada.features.observability.command;
 
+import io.tamada.command.ApiClient;
+import io.tamada.command.ApiResult;
+import io.tamada.features.api.DivergedWalReport;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.command.CommandGroup;
 import io.tamada.command.DcsCommand;
@@ -58,6 +61,7 @@ public final class WhyCommand extends DcsCommand {
     ///
     /// @param members the response of each member to `GET /why`.
     /// @param unreachable the reason for each member that has not responded.
+    /// @param divergedWal the report of each member that has kept diverged WAL.
     /// @param explanation the text that the default format prints.
     record WhyOutput(
             String cluster,
@@ -65,6 +69,7 @@ public final class WhyCommand extends DcsCommand {
             boolean etcdReachable,
             Map<String, JsonNode> members,
             Map<String, String> unreachable,
+            Map<String, DivergedWalReport> divergedWal,
             String explanation) {}
 
     private String introduction = "";
@@ -128,13 +133,18 @@ public final class WhyCommand extends DcsCommand {
                             + ", and no record shows it as a former leader");
         }
         IncidentList causes = new IncidentList(Instant.now());
+        Map<String, DivergedWalReport> diverged = new TreeMap<>();
         for (Member member : why.view().members()) {
             String each = member.name().value();
             if (why.responses().containsKey(each) && (name == null || name.equals(each))) {
                 causes.add(each, api.get(member, "/events?limit=" + Journal.SHOWN).text());
+                DivergedWalReport report = divergedWal(new ApiClient(api), member);
+                if (report != null) {
+                    diverged.put(each, report);
+                }
             }
         }
-        String text = why.of(name, causes.text());
+        String text = why.of(name, causes.text() + DivergedWalText.of(diverged));
         LeaderKey leader = why.view().leader();
         var document =
                 new WhyOutput(
@@ -143,8 +153,24 @@ public final class WhyCommand extends DcsCommand {
                         !why.withoutEtcd(),
                         new TreeMap<>(why.responses()),
                         new TreeMap<>(why.unreachable()),
+                        diverged,
                         introduction + text);
         print(output.write(document, text));
+    }
+
+    /// Returns null if the member has kept none, or runs a release that keeps none. The details are
+    /// requested only if there are any, because a refusal is logged and audited.
+    private static @Nullable DivergedWalReport divergedWal(ApiClient client, Member member) {
+        if (!(client.get(member, DivergedWalReport.PATH, DivergedWalReport.class)
+                        instanceof ApiResult.Succeeded(var report))
+                || report.timelines() == null
+                || report.timelines().isEmpty()) {
+            return null;
+        }
+        return client.get(member, DivergedWalReport.DETAILS_PATH, DivergedWalReport.class)
+                        instanceof ApiResult.Succeeded(var details)
+                ? details
+                : report;
     }
 
     /// @param responses the members' responses to `GET /why`, by name.

@@ -1,0 +1,85 @@
+package io.tamada.features.backup.diverged;
+
+import io.tamada.features.backup.changes.CommitSummary;
+import io.tamada.platform.runtime.IsoTimestamp;
+import io.tamada.postgres.diverged.KeptWal;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Describes the transactions in diverged WAL. The text names no database or table, because events
+/// can be read without credentials.
+final class LossText {
+
+    private LossText() {}
+
+    /// @param contents null while the WAL has not been read.
+    static String of(String member, KeptWal kept, @Nullable WalContents contents) {
+        String place = "on timeline %s after %s".formatted(kept.timeline(), kept.fork());
+        if (contents == null) {
+            return "%s had WAL %s that the cluster does not have. The agent is examining it."
+                    .formatted(member, place);
+        }
+        CommitSummary commits = contents.commits();
+        boolean isComplete = contents.omissions().isEmpty();
+        List<String> sentences = new ArrayList<>();
+        String amount =
+                commits.transactions() == 0 && !isComplete
+                        ? "an unknown number of committed transactions"
+                        : (isComplete ? "" : "at least ")
+                                + count(commits.transactions(), "committed transaction");
+        sentences.add(
+                "%s had %s %s that the cluster %s have."
+                        .formatted(
+                                member,
+                                amount,
+                                place,
+                                kept.isForkExact() ? "does not" : "may not"));
+        Instant first = commits.firstCommit();
+        Instant last = commits.lastCommit();
+        if (first != null && last != null) {
+            sentences.add(
+                    (commits.transactions() == 1
+                                    ? "It committed at %s%3$s."
+                                    : "They committed from %s to %s%s.")
+                            .formatted(
+                                    IsoTimestamp.utc(first),
+                                    IsoTimestamp.utc(last),
+                                    tables(commits)));
+        }
+        if (commits.withoutTable() > 0) {
+            sentences.add(
+                    "Of these, %d changed only system catalogs or data that the kept WAL does not identify."
+                            .formatted(commits.withoutTable()));
+        }
+        if (commits.unchanged() > 0) {
+            sentences.add(
+                    "The count omits %s that changed no data."
+                            .formatted(count(commits.unchanged(), "commit")));
+        }
+        if (commits.prepared() > 0) {
+            sentences.add(
+                    "The WAL also has %s."
+                            .formatted(count(commits.prepared(), "prepared transaction")));
+        }
+        if (!kept.isForkExact()) {
+            sentences.add("The timeline histories do not show exactly where the WAL has diverged.");
+        }
+        sentences.addAll(contents.omissions());
+        return String.join(" ", sentences);
+    }
+
+    /// A file whose name is unknown may be the TOAST table of another one.
+    private static String tables(CommitSummary commits) {
+        return commits.tables().isEmpty() || !commits.hasAllNames()
+                ? ""
+                : ", and changed "
+                        + (commits.hasMoreTables() ? "more than " : "")
+                        + count(commits.tables().size(), "table");
+    }
+
+    private static String count(long number, String noun) {
+        return number + " " + noun + (number == 1 ? "" : "s");
+    }
+}
