@@ -149,7 +149,8 @@ final class RegionServer implements PostgresControl {
                         : null;
         // The other cluster is far away, so its last records are often still under way.
         if (sender != null
-                && (sender.node.cluster.equals(node.cluster) || world.random.nextInt(3) == 0)) {
+                && (sender.node.cluster.equals(node.cluster)
+                        || world.random.nextInt(world.hasFollower ? 15 : 3) == 0)) {
             wal = sender.wal;
         }
     }
