@@ -1,5 +1,6 @@
 package io.tamada.node;
 
+import org.jspecify.annotations.Nullable;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tamada.config.AgentSettings;
 import io.tamada.core.cluster.ClusterConfig;
@@ -15,13 +16,17 @@ public final class LastKnownConfig {
 
     private LastKnownConfig() {}
 
+    /// Returns what the node has last recorded of its cluster; null if there is nothing.
+    public static @Nullable ClusterRecord record(AgentSettings agent) {
+        return ClusterRecordFile.stored(
+                InstanceSettings.stateDirectoryOf(agent.postgresql().dataDirectory()),
+                agent.scope(),
+                agent.name());
+    }
+
     /// Returns the configuration that the node has last recorded, or else `bootstrap.dcs`.
     public static ClusterConfig of(AgentSettings agent) {
-        ClusterRecord record =
-                ClusterRecordFile.stored(
-                        InstanceSettings.stateDirectoryOf(agent.postgresql().dataDirectory()),
-                        agent.scope(),
-                        agent.name());
+        ClusterRecord record = record(agent);
         String json = record == null ? null : record.configJson();
         if (json == null) {
             json = new ObjectMapper().valueToTree(agent.bootstrap().dynamic()).toString();

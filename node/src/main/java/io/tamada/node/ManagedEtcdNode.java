@@ -1,5 +1,7 @@
 package io.tamada.node;
 
+import io.tamada.core.failover.RecoveredEtcdRules;
+import java.util.concurrent.atomic.AtomicReference;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.NodeDirectory;
 import io.tamada.config.mapping.SettingsMapping;
@@ -71,6 +73,7 @@ final class ManagedEtcdNode implements NodeServices, AutoCloseable {
     private final SystemClock clock = new SystemClock();
     private final PrimaryUptime uptime = new PrimaryUptime();
     private final NodeSettings settings;
+    private final AgentSettings agent;
     private final NodeId id;
     private final MemberName name;
     private final @Nullable String site;
@@ -93,6 +96,8 @@ final class ManagedEtcdNode implements NodeServices, AutoCloseable {
     private final @Nullable StableHostName lasting = ContainerName.find();
 
     private final BootstrapMarker mark;
+    private final AtomicReference<@Nullable ForcedPromotion> forcedPromotion =
+            new AtomicReference<>();
 
     private volatile Runnable reload = () -> {};
     private volatile boolean ended;
@@ -104,6 +109,7 @@ final class ManagedEtcdNode implements NodeServices, AutoCloseable {
             throws IOException {
         VolumeFiles files = parts.files();
         this.settings = parts.settings();
+        this.agent = parts.agent();
         this.id = files.identity();
         this.name = parts.agent().name();
         this.site = parts.agent().site();
@@ -131,20 +137,10 @@ final class ManagedEtcdNode implements NodeServices, AutoCloseable {
                                 connection.cluster())
                         .start();
         parts.secret().attach(new EtcdTrust(etcd, connection.cluster(), id, membershipStatus));
-        requests =
-                new OperatorRequests(
-                        settings.places().volume(),
-                        name,
-                        new EtcdLeaveCheck(connection.cluster(), id, this::nameOf),
-                        new MajorityRecovery(
-                                connection.cluster(), etcd::standAlone, files, id, this::nameOf));
-        voteHandover =
-                new VoteHandover(
-                        connection.cluster(),
-                        new PatroniControlStore(
-                                connection.kv(), parts.agent().namespace(), settings.application()),
-                        id,
-                        name);
+        PatroniControlStore store =
+                new PatroniControlStore(
+                        connection.kv(), parts.agent().namespace(), settings.application());
+        voteHandover = new VoteHandover(connection.cluster(), store, id, name);
         maintenance =
                 new EtcdMaintenanceLoop(
                         connection.cluster(),
@@ -166,6 +162,7 @@ final class ManagedEtcdNode implements NodeServices, AutoCloseable {
                                         parts.agent().rest().tls() != null,
                                         SettingsMapping.peers(parts.agent())),
                                 etcd,
+                                new LocalEtcdRecovery(etcd, agent, this::recovered),
                                 connection.cluster(),
                                 new EtcdNodeRecords(
                                         connection.kv(),
@@ -187,6 +184,12 @@ final class ManagedEtcdNode implements NodeServices, AutoCloseable {
                                 ? new MembershipLoop.Planners(
                                         EtcdBootstrapPlanner::plan, this::planMembership)
                                 : MembershipLoop.Planners.DRY);
+        requests =
+                new OperatorRequests(
+                        settings.places().volume(),
+                        name,
+                        new EtcdLeaveCheck(connection.cluster(), id, this::nameOf),
+                        new MajorityRecovery(loop, store, isWitness ? null : name));
         NodeSettings.Proxy ports = settings.proxy();
         proxy =
                 ports == null
@@ -246,8 +249,22 @@ final class ManagedEtcdNode implements NodeServices, AutoCloseable {
                 StoredSystem.identifier(settings.places().data()),
                 view == null || view.leader() == null ? null : view.leader().name(),
                 synchronous,
+                RecoveredEtcdRules.synchronousPeers(name, LastKnownConfig.record(agent)),
                 site,
                 isWitness);
+    }
+
+    private void recovered() {
+        forcedPromotion.set(
+                new ForcedPromotion(
+                        "etcd was recovered with %s as its only member. %s"
+                                .formatted(name, RecoveryWarning.of(agent)),
+                        OperatorRequest.recoverEtcd(directory()).requester()));
+    }
+
+    @Override
+    public @Nullable ForcedPromotion takeForcedPromotion() {
+        return forcedPromotion.getAndSet(null);
     }
 
     @Override
@@ -379,8 +396,11 @@ final class ManagedEtcdNode implements NodeServices, AutoCloseable {
             if (!membershipStatus.latest().members().isEmpty()) {
                 requests.pollLeave(snapshot());
             }
-            requests.pollRecovery();
-            woken = waker.sleep(OPERATOR_POLL_INTERVAL) || !circumstances().equals(before);
+            Duration left =
+                    Duration.ofNanos(
+                            Math.clamp(
+                                    end - System.nanoTime(), 0, OPERATOR_POLL_INTERVAL.toNanos()));
+            woken = requests.pollRecovery() || waker.sleep(left) || !circumstances().equals(before);
         }
     }
 

@@ -30,6 +30,10 @@ public interface NodeServices {
     /// Returns the latest known membership of the cluster. This method does not block.
     MembershipStatus membership();
 
+    /// Returns a recovery of etcd whose event has not been recorded yet, or null. Each recovery is
+    /// returned once.
+    @Nullable ForcedPromotion takeForcedPromotion();
+
     /// Joins the node to its cluster. Returns immediately if the node is already a member from a
     /// previous run.
     ///

@@ -48,6 +48,11 @@ public final class OperatorRequest {
         return new OperatorRequest(volume.resolve("recover-etcd"));
     }
 
+    /// Returns the request to make only the checks of a recovery.
+    public static OperatorRequest checkRecovery(Path volume) {
+        return new OperatorRequest(volume.resolve("check-recover-etcd"));
+    }
+
     /// @param message the message for the operator.
     public record OperatorResponse(boolean done, String message) {}
 
@@ -56,7 +61,26 @@ public final class OperatorRequest {
     }
 
     public void submit(boolean forced) throws IOException {
-        DurableFiles.replace(file, forced ? FORCED : ASKED);
+        write(file, forced ? FORCED : ASKED);
+    }
+
+    /// Also names the operator, in a second file because earlier releases accept no other request.
+    public void submit(boolean forced, String requester) throws IOException {
+        write(requesterFile(), requester + "\n");
+        submit(forced);
+    }
+
+    /// Returns who has submitted the request; empty if that is not known.
+    String requester() {
+        return text(requesterFile()).strip();
+    }
+
+    private Path requesterFile() {
+        return file.resolveSibling(file.getFileName() + ".requester");
+    }
+
+    private static void write(Path file, String text) throws IOException {
+        DurableFiles.replace(file, text);
         // In a container, the command may run as root although the node does not.
         Path volume = file.toAbsolutePath().getParent();
         if (volume != null
@@ -80,7 +104,7 @@ public final class OperatorRequest {
 
     /// Returns whether the pending request is forced, or null if no request is pending.
     public @Nullable Boolean isForced() {
-        return switch (text()) {
+        return switch (text(file)) {
             case ASKED -> false;
             case FORCED -> true;
             default -> null;
@@ -97,7 +121,7 @@ public final class OperatorRequest {
 
     /// Returns the response, or null if there is none yet.
     public @Nullable OperatorResponse respond() {
-        String text = text().strip();
+        String text = text(file).strip();
         if (text.equals(FORMERLY_DONE)) {
             return new OperatorResponse(true, "it has left its cluster");
         }
@@ -128,9 +152,10 @@ public final class OperatorRequest {
     /// Deletes the request or its response.
     public void forget() throws IOException {
         Files.deleteIfExists(file);
+        Files.deleteIfExists(requesterFile());
     }
 
-    private String text() {
+    private static String text(Path file) {
         try {
             String text = DurableFiles.readOrNull(file);
             return text == null ? "" : text;

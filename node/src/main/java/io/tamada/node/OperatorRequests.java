@@ -24,6 +24,7 @@ final class OperatorRequests {
     private final MemberName name;
     private final OperatorRequest leave;
     private final OperatorRequest recoverEtcd;
+    private final OperatorRequest checkRecovery;
     private final EtcdLeaveCheck etcdCheck;
     private final MajorityRecovery majorityLost;
     private volatile boolean leaving;
@@ -34,6 +35,7 @@ final class OperatorRequests {
         this.name = name;
         this.leave = OperatorRequest.leave(volume);
         this.recoverEtcd = OperatorRequest.recoverEtcd(volume);
+        this.checkRecovery = OperatorRequest.checkRecovery(volume);
         this.etcdCheck = etcdCheck;
         this.majorityLost = majorityLost;
     }
@@ -94,17 +96,24 @@ final class OperatorRequests {
         Thread.sleep(RESPONSE_PICKUP_TIMEOUT);
     }
 
-    void pollRecovery() throws InterruptedException {
-        // An abandoned request must not create a second cluster at a later start.
-        Boolean forced =
-                recoverEtcd.isWaitedFor(OperatorRequest.RECOVERY_AWAITED)
-                        ? recoverEtcd.isForced()
-                        : null;
+    /// @return whether a recovery was requested.
+    boolean pollRecovery() throws InterruptedException {
+        Boolean forced = awaited(checkRecovery);
+        if (forced != null) {
+            checkRecovery.respond(majorityLost.check(forced));
+        }
+        forced = awaited(recoverEtcd);
         if (forced != null) {
             LOG.warn("received a request to recover etcd with this node as its only member");
             OperatorRequest.OperatorResponse answer = majorityLost.standAlone(forced);
-            LOG.warn("{}", answer.message());
+            answer.message().lines().forEach(line -> LOG.warn("{}", line));
             recoverEtcd.respond(answer);
         }
+        return forced != null;
+    }
+
+    /// An abandoned request must not create a second cluster at a later start.
+    private static @Nullable Boolean awaited(OperatorRequest request) {
+        return request.isWaitedFor(OperatorRequest.RECOVERY_AWAITED) ? request.isForced() : null;
     }
 }

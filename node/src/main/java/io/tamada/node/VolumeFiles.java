@@ -1,5 +1,6 @@
 package io.tamada.node;
 
+import io.tamada.core.membership.EtcdGenerations;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -93,6 +94,10 @@ final class VolumeFiles implements NodeFiles {
         root.put("member", known.memberId());
         NodeId founder = known.founder();
         root.put("founder", founder == null ? null : founder.value());
+        root.putObject("generations")
+                .put("own", known.generations().own())
+                .put("newest", known.generations().newest())
+                .put("pending", known.generations().pending());
         ArrayNode members = root.putArray("members");
         for (EtcdMember member : known.members()) {
             ObjectNode one = members.addObject();
@@ -143,12 +148,17 @@ final class VolumeFiles implements NodeFiles {
                                     node.path("etcd_client").asInt(),
                                     node.path("etcd_peer").asInt())));
         }
+        JsonNode generations = root.path("generations");
         return new KnownCluster(
                 root.path("cluster").asLong(),
                 root.path("member").asLong(),
                 members,
                 nodes,
-                root.hasNonNull("founder") ? new NodeId(root.path("founder").asText()) : null);
+                root.hasNonNull("founder") ? new NodeId(root.path("founder").asText()) : null,
+                new EtcdGenerations(
+                        generations.path("own").asLong(),
+                        generations.path("newest").asLong(),
+                        generations.path("pending").asLong()));
     }
 
     private static List<String> texts(JsonNode list) {

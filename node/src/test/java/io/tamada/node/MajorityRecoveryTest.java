@@ -2,11 +2,15 @@ package io.tamada.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.stream.Stream;
+import io.tamada.core.member.MemberName;
+import io.tamada.core.cluster.SynchronousMode;
+import io.tamada.core.cluster.SyncState;
+import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.membership.EtcdMember;
-import io.tamada.core.membership.KnownCluster;
-import io.tamada.core.membership.NodeId;
 import io.tamada.core.port.EtcdCluster;
-import io.tamada.core.port.NodeFiles;
+import io.tamada.core.port.EtcdCluster.Members;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,34 +18,20 @@ import org.junit.jupiter.api.Test;
 
 class MajorityRecoveryTest {
 
-    private static final NodeId SELF = new NodeId("1".repeat(32));
     private static final EtcdMember OWN = member(1, false);
-    private static final List<EtcdMember> BEFORE =
-            List.of(OWN, member(2, false), member(3, false), member(4, true));
 
     private static EtcdMember member(int id, boolean learner) {
         return new EtcdMember(
                 id, Integer.toString(id).repeat(32), List.of("p" + id), List.of("c" + id), learner);
     }
 
-    /// One whose majority is lost until a member stands alone.
+    /// What `--force-new-cluster` leaves when a learner stands in the last snapshot.
     private static final class Etcd implements EtcdCluster {
-        private final List<EtcdMember> members = new ArrayList<>(BEFORE);
-        private boolean answers;
-
-        /// What `--force-new-cluster` does when a learner stands in the last snapshot.
-        private boolean standAlone(boolean learner) {
-            assertThat(learner).isFalse();
-            members.removeIf(member -> !member.learner() && !member.equals(OWN));
-            answers = true;
-            return true;
-        }
+        private final List<EtcdMember> members = new ArrayList<>(List.of(OWN, member(4, true)));
 
         @Override
         public EtcdResult<Members> members(Duration timeout) {
-            return answers
-                    ? new EtcdResult.Done<>(new Members(7, members))
-                    : new EtcdResult.Unknown<>("no leader");
+            return new EtcdResult.Done<>(new Members(7, members));
         }
 
         @Override
@@ -78,30 +68,35 @@ class MajorityRecoveryTest {
         }
     }
 
-    private static final class Files implements NodeFiles {
-        @Override
-        public StoredCluster read() {
-            return new StoredCluster.Known(new KnownCluster(7, OWN.id(), BEFORE, List.of(), null));
-        }
+    @Test
+    void aLearnerThatOutlivesTheOthersInTheSnapshotHasToJoinAnewToo() {
+        Etcd etcd = new Etcd();
 
-        @Override
-        public boolean write(KnownCluster known) {
-            throw new AssertionError("nothing is written");
-        }
+        assertThat(LocalEtcdRecovery.membersIfAlone(etcd)).isNull();
+        assertThat(LocalEtcdRecovery.membersIfAlone(etcd)).isEqualTo(new Members(7, List.of(OWN)));
+    }
+
+    private static String report(SyncState sync, String... remaining) {
+        ClusterConfig config =
+                ClusterConfig.DEFAULTS.withSynchronous(
+                        ClusterConfig.SyncSettings.OFF.withMode(SynchronousMode.QUORUM));
+        return MajorityRecovery.report(
+                ClusterView.EMPTY.withConfig(config).withSync(sync),
+                Stream.of(remaining).map(MemberName::new).toList());
     }
 
     @Test
-    void aLearnerThatOutlivesTheOthersInTheSnapshotHasToJoinAnewToo() throws Exception {
-        Etcd etcd = new Etcd();
-        OperatorRequest.OperatorResponse answer =
-                new MajorityRecovery(
-                                etcd,
-                                etcd::standAlone,
-                                new Files(),
-                                SELF,
-                                member -> "db" + member.id())
-                        .standAlone(false);
-        assertThat(answer.done()).as(answer.message()).isTrue();
-        assertThat(etcd.members).containsExactly(OWN);
+    void theReportSaysWhatToRunIfTheSyncKeyAllowsNoElection() {
+        SyncState oneOfTwo = new SyncState("n1", List.of("n2", "n3"), 1);
+
+        assertThat(report(oneOfTwo, "n2"))
+                .contains("No leader will be elected: n2 cannot", "tamada failover --candidate n2");
+        assertThat(report(new SyncState("n1", List.of(), 0), "n2"))
+                .contains("No leader will be elected", "not a synchronous standby");
+        assertThat(report(oneOfTwo)).contains("Start such a node").doesNotContain("--candidate");
+        assertThat(report(oneOfTwo, "n2", "n3")).contains("A leader is elected");
+        assertThat(report(oneOfTwo, "n1")).contains("A leader is elected");
+        assertThat(report(new SyncState("n1", List.of("n2"), 0), "n2"))
+                .contains("A leader is elected");
     }
 }

@@ -3,6 +3,7 @@ package io.tamada.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tamada.core.membership.EtcdGenerations;
 import io.tamada.core.membership.EtcdMember;
 import io.tamada.core.membership.KnownCluster;
 import io.tamada.core.membership.NodeAddress;
@@ -52,7 +53,8 @@ class VolumeFilesTest {
                         List.of(
                                 new KnownCluster.KnownNode(
                                         id, new NodeAddress("10.0.0.1", 8008, 5432, 2379, 2380))),
-                        id);
+                        id,
+                        new EtcdGenerations(1, 179_000_000_002L, 3));
         assertThat(files.write(known)).isTrue();
         assertThat(new VolumeFiles(volume).read())
                 .isEqualTo(new NodeFiles.StoredCluster.Known(known));

@@ -27,6 +27,8 @@ class NodeReplacementTest {
             "SELECT count(*) FROM pg_stat_replication WHERE sync_state = 'sync'";
     private static final String SLOTS =
             "SELECT string_agg(slot_name, ',' ORDER BY slot_name) FROM pg_replication_slots";
+    private static final String TIMELINE = "SELECT left(pg_walfile_name(pg_current_wal_lsn()), 8)";
+    private static final String WARNING = "Acknowledged commits may be lost";
     private static final String IN_RECOVERY = "SELECT pg_is_in_recovery()";
 
     private final TestMachines nodes = new TestMachines();
@@ -98,10 +100,37 @@ class NodeReplacementTest {
         nodes.await(1, SYNCHRONOUS, "1");
         nodes.awaitMembership(1, "db1 voter", "db2 learner");
         nodes.powerOff(1);
-        nodes.succeed(2, "recover-etcd", "--force");
+        assertThat(nodes.succeed(2, "recover-etcd", "--dry-run")).contains(WARNING, "dry run");
+        assertThat(nodes.query(2, IN_RECOVERY)).isEqualTo("t");
+        assertThat(nodes.succeed(2, "recover-etcd", "--force")).contains(WARNING);
         awaitWrites();
+        assertThat(Integer.parseInt(nodes.query(2, TIMELINE), 16)).isGreaterThan(25);
+        assertThat(nodes.succeed(2, "events", "--cluster"))
+                .contains("etcd was recovered with db2", WARNING);
 
         // The former primary was the only voter. It must not start a second cluster.
+        nodes.start(1);
+        nodes.await(2, STANDBYS, "1");
+        nodes.awaitMembership(2, "db1 learner", "db2 voter");
+
+        // The primary boots alone. Its standby may have been promoted in the meantime.
+        nodes.await(2, SYNCHRONOUS, "1");
+        awaitWritesAfterALease();
+        nodes.powerOff(2);
+        nodes.powerOff(1);
+        nodes.start(2);
+        Await.until(
+                "doctor to print the override",
+                TIMEOUT,
+                () ->
+                        nodes.tamada(2, "doctor")
+                                .output()
+                                .contains("run on db2: tamada node recover-etcd"),
+                nodes::tails);
+        assertThat(nodes.query(2, IN_RECOVERY)).isNotEqualTo("f");
+        assertThat(nodes.succeed(2, "recover-etcd", "--yes"))
+                .contains("another node may have been promoted");
+        awaitWrites();
         nodes.start(1);
         nodes.await(2, STANDBYS, "1");
         nodes.awaitMembership(2, "db1 learner", "db2 voter");

@@ -43,6 +43,18 @@ enum MembershipMutation {
     /// The first nodes get the votes, wherever they are.
     IGNORES_SITES("would take etcd's majority with it"),
 
+    /// The only voter of two starts after a delay, although a synchronous standby is on record.
+    STARTS_WITHOUT_CONFIRMATION("nobody has overridden"),
+
+    /// A recovered node does not tell the others.
+    HIDES_RECOVERY("recovered|still serves"),
+
+    /// Only the learner's etcd member can confirm, which needs the voter to start first.
+    NEVER_CONFIRMS("does not come to rest"),
+
+    /// A node knows only until its next start that its etcd was replaced.
+    FORGETS_REPLACEMENT("knows to be replaced"),
+
     /// A new member has a vote before it has run.
     ADDS_VOTERS("without a majority"),
 
@@ -60,7 +72,7 @@ enum MembershipMutation {
         this.harm = harm;
     }
 
-    /// What the violation has to say.
+    /// A regular expression for what the violation has to say.
     String harm() {
         return harm;
     }

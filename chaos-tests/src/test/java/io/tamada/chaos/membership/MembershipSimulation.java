@@ -51,6 +51,7 @@ final class MembershipSimulation {
             long faults,
             long slowestJoin,
             long slowestLeave,
+            long slowestStop,
             List<String> lastLines) {}
 
     private final MembershipWorld world;
@@ -85,6 +86,7 @@ final class MembershipSimulation {
                 world.faults,
                 simulation.slowestJoin / SECOND,
                 simulation.slowestLeave / SECOND,
+                world.recoveries.slowestStop / SECOND,
                 world.lastLines());
     }
 
@@ -98,6 +100,11 @@ final class MembershipSimulation {
                     && world.etcd.records.size() == 2
                     && alive().stream().noneMatch(it -> it.witness)) {
                 switchOver();
+            }
+            if (alive().size() > 1
+                    && world.etcd.records.size() == alive().size()
+                    && world.happens(alive().size() == 2 ? 60 : 15)) {
+                recover();
             }
             world.leap(world.between(0, MAX_REST));
             world.log("--- " + alive().size() + " nodes, after a rest");
@@ -199,6 +206,15 @@ final class MembershipSimulation {
             }
         }
         world.primary = null;
+    }
+
+    private void recover() {
+        new RecoveryEpisode(world, this::go, this::disturb).run();
+        clear();
+        // Faults and requests of the episode may still be due.
+        go(6 * MINUTE);
+        settle(LIMIT);
+        alive().forEach(node -> node.synchronousPeer = null);
     }
 
     /// The operator runs `tamada node remove NAME`. The machine may be switched on again
@@ -402,6 +418,8 @@ final class MembershipSimulation {
         long until = world.scheduler.nowNanos() + nanos;
         while (world.scheduler.nowNanos() < until) {
             world.runFor(Math.min(10 * SECOND, until - world.scheduler.nowNanos()));
+            world.forgetUnusedClusters();
+            world.recoveries.check();
             for (SimNode node : List.copyOf(world.nodes)) {
                 node.checkHealth();
                 if (node.isUp() && node.leaves() && hasLeft(node)) {
@@ -433,6 +451,9 @@ final class MembershipSimulation {
     private @Nullable String problem() {
         if (world.etcd.leader() == null) {
             return "etcd has no leader";
+        }
+        if (!world.replaced.isEmpty()) {
+            return "a node still has the data of a replaced etcd";
         }
         List<SimNode> all = alive();
         int votes = 0;
@@ -562,12 +583,13 @@ final class MembershipSimulation {
 
     static String text(List<Result> results) {
         return String.format(
-                "%d clusters, %.0f virtual days, %d turns, %d faults; slowest join %d s, leave %d s",
+                "%d clusters, %.0f virtual days, %d turns, %d faults; slowest join %d s, leave %d s, stop of a replaced etcd %d s",
                 results.size(),
                 results.stream().mapToDouble(Result::days).sum(),
                 results.stream().mapToLong(Result::ticks).sum(),
                 results.stream().mapToLong(Result::faults).sum(),
                 results.stream().mapToLong(Result::slowestJoin).max().orElse(0),
-                results.stream().mapToLong(Result::slowestLeave).max().orElse(0));
+                results.stream().mapToLong(Result::slowestLeave).max().orElse(0),
+                results.stream().mapToLong(Result::slowestStop).max().orElse(0));
     }
 }

@@ -22,7 +22,8 @@ class MembershipSimulationTest {
     private static final int DAYS = 200;
 
     /// They have failed once.
-    private static final List<Long> REMEMBERED = List.of(120L, 197L, 687L);
+    private static final List<Long> REMEMBERED =
+            List.of(120L, 197L, 223L, 687L, 1220L, 1459L, 1508L);
 
     /// A mistake that so many clusters survive would not be found in the field's first year either.
     private static final int SEEDS_FOR_A_MISTAKE = 40;
@@ -52,7 +53,7 @@ class MembershipSimulationTest {
 
     /// The seeds above 6 have failed once.
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 628, 949})
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 571, 628, 949, 1070})
     void noSiteKeepsAMajorityOfTheVotes(long seed) {
         Result result =
                 MembershipSimulation.run(
@@ -89,6 +90,6 @@ class MembershipSimulationTest {
         assertThat(found).as("%s was not found", error).isNotNull();
         Objects.requireNonNull(found);
         System.out.printf("%s: seed %d: %s%n", error, found.seed(), found.violation());
-        assertThat(found.violation()).contains(error.harm());
+        assertThat(found.violation()).containsPattern(error.harm());
     }
 }

@@ -29,7 +29,14 @@ final class MembershipWorld {
     final List<SimNode> nodes = new ArrayList<>();
     final List<SimNode> gone = new ArrayList<>();
     final Map<String, SimNode> places = new HashMap<>();
-    final SimEtcdCluster etcd = new SimEtcdCluster(this);
+
+    /// The etcd cluster of the highest generation.
+    SimEtcdCluster etcd = new SimEtcdCluster(this);
+
+    /// The clusters that a recovery has replaced, as long as a node has their data.
+    final List<SimEtcdCluster> replaced = new ArrayList<>();
+
+    final RecoveryInvariants recoveries = new RecoveryInvariants(this);
     final SimDiscovery locations = new SimDiscovery(this);
     private final Deque<String> lines = new ArrayDeque<>();
     private final boolean echo;
@@ -37,15 +44,24 @@ final class MembershipWorld {
     /// The node that runs the primary; null while that is somebody who is in nobody's way.
     @Nullable SimNode primary;
 
+    /// Whether every etcd member takes as long as it may to start and to catch up.
+    boolean isEtcdSlow;
+
     /// Of a hundred messages so many are lost.
     int lossPercent;
 
     /// Quiet hours that were leapt over; every clock has gone on meanwhile.
     private long leapt;
 
+    long lastFaultAt = Long.MIN_VALUE;
+
+    /// When the node whose request etcd is handling began to check the other members.
+    long checkedAt;
+
     long ticks;
     long faults;
     private int hosts;
+    private long memberIds;
 
     MembershipWorld(long seed, MembershipMutation error, boolean hasSites, boolean echo) {
         this.hasSites = hasSites;
@@ -74,6 +90,10 @@ final class MembershipWorld {
         return random.nextLong(least, most + 1);
     }
 
+    long etcdDelay(long least, long most) {
+        return isEtcdSlow ? most : between(least, most);
+    }
+
     boolean areLinked(SimNode a, SimNode b) {
         return a == b || (a.isUp() && b.isUp() && a.side == b.side);
     }
@@ -85,6 +105,39 @@ final class MembershipWorld {
 
     String newHost() {
         return "10.0.0." + hosts++;
+    }
+
+    long newMemberId() {
+        return ++memberIds;
+    }
+
+    void addRecovered(SimEtcdCluster recovered) {
+        boolean isNewest = recovered.raftTerm() > etcd.raftTerm();
+        replaced.add(isNewest ? etcd : recovered);
+        etcd = isNewest ? recovered : etcd;
+    }
+
+    /// Returns the cluster that a client reaches first through these URLs. A real client rejects a
+    /// lower Raft term than it has seen, but a new one has seen none.
+    @Nullable SimEtcdCluster serving(SimNode client, List<String> urls) {
+        if (replaced.isEmpty()) {
+            return etcd.serves(client, urls) ? etcd : null;
+        }
+        for (String url : urls) {
+            for (SimNode node : nodes) {
+                SimNode.Data data = node.data();
+                if (data != null
+                        && node.clientUrl().equals(url)
+                        && data.cluster().serves(client, List.of(url))) {
+                    return data.cluster();
+                }
+            }
+        }
+        return null;
+    }
+
+    void forgetUnusedClusters() {
+        replaced.removeIf(cluster -> nodes.stream().allMatch(node -> cluster != node.cluster()));
     }
 
     void runFor(long nanos) {
@@ -107,6 +160,7 @@ final class MembershipWorld {
 
     void fault(String line) {
         faults++;
+        lastFaultAt = now();
         log("* " + line);
     }
 

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// The one etcd cluster that there may be: its members, who of them can talk to whom, and the few
+/// One generation of the etcd cluster: its members, who of them can talk to whom, and the few
 /// keys that membership needs. A change that would harm it is a violation when it is asked for,
 /// whether or not the real etcd would refuse it.
 final class SimEtcdCluster {
@@ -33,6 +33,9 @@ final class SimEtcdCluster {
         long caughtUpAt = Long.MAX_VALUE;
         long startedAt;
 
+        /// etcd responds to no client until it has reached a leader after its start.
+        boolean isReady;
+
         Voter(long id, SimNode node, String peerUrl, boolean learner, long addedAt) {
             this.id = id;
             this.node = node;
@@ -48,7 +51,7 @@ final class SimEtcdCluster {
     private final Set<NodeId> banned = new TreeSet<>();
     private long clusterId;
     private long foundedAt;
-    private long nextId = 1;
+    private long raftTerm = 1;
     private long leader;
     private @Nullable NodeId lockHolder;
     private long lockHeldUntil;
@@ -76,7 +79,7 @@ final class SimEtcdCluster {
 
     @Nullable Voter memberOf(SimNode node) {
         SimNode.Data data = node.data();
-        return data == null ? null : members.get(data.memberId());
+        return data == null || data.cluster() != this ? null : members.get(data.memberId());
     }
 
     Voter found(SimNode node) {
@@ -88,8 +91,36 @@ final class SimEtcdCluster {
         return add(node, node.peerUrl(), false);
     }
 
+    long raftTerm() {
+        return raftTerm;
+    }
+
+    /// Returns what `--force-new-cluster` makes of one member's copy.
+    SimEtcdCluster recoveredOn(SimNode node, long memberId, long term) {
+        SimEtcdCluster recovered = new SimEtcdCluster(world);
+        recovered.clusterId = clusterId;
+        recovered.foundedAt = foundedAt;
+        recovered.raftTerm = Math.max(raftTerm, term) + 1;
+        recovered.records.putAll(records);
+        recovered.banned.addAll(banned);
+        Voter only = new Voter(memberId, node, node.peerUrl(), false, world.now());
+        recovered.members.put(memberId, only);
+        recovered.started(only);
+        return recovered;
+    }
+
+    boolean isOnlyVoter(SimNode node) {
+        Voter member = memberOf(node);
+        return member != null && !member.learner && voters() == 1;
+    }
+
+    /// The health of nodes is measured against the newest generation only.
+    private boolean isReplaced() {
+        return world.etcd != this;
+    }
+
     private Voter add(SimNode node, String url, boolean learner) {
-        Voter member = new Voter(nextId++, node, url, learner, world.now());
+        Voter member = new Voter(world.newMemberId(), node, url, learner, world.now());
         members.put(member.id, member);
         listed = null;
         return member;
@@ -99,9 +130,10 @@ final class SimEtcdCluster {
         if (member.name.isEmpty()) {
             // There is next to nothing to be caught up with at first.
             long seconds = world.now() - foundedAt < MembershipWorld.MINUTE ? 2 : 15;
-            member.caughtUpAt = world.now() + world.between(0, seconds * MembershipWorld.SECOND);
+            member.caughtUpAt = world.now() + world.etcdDelay(0, seconds * MembershipWorld.SECOND);
         }
         member.startedAt = world.now();
+        member.isReady = false;
         member.name = member.node.id().value();
         member.clientUrl = member.node.clientUrl();
         listed = null;
@@ -121,7 +153,10 @@ final class SimEtcdCluster {
 
     private boolean runs(Voter member) {
         SimNode.Data data = member.node.data();
-        return member.node.runsEtcd() && data != null && data.memberId() == member.id;
+        return member.node.runsEtcd()
+                && data != null
+                && data.cluster() == this
+                && data.memberId() == member.id;
     }
 
     /// One of two has to know the other's address; the other then answers on the same connection.
@@ -218,7 +253,7 @@ final class SimEtcdCluster {
                                 member.clientUrl.isEmpty() ? List.of() : List.of(member.clientUrl),
                                 member.learner));
             }
-            known = new Members(clusterId, all);
+            known = new Members(clusterId, all, raftTerm);
             listed = known;
         }
         return known;
@@ -231,6 +266,10 @@ final class SimEtcdCluster {
                     && world.areLinked(client, member.node)) {
                 Voter leading = leader();
                 boolean follows = leading != null && areConnected(leading, member);
+                member.isReady |= follows;
+                if (!member.isReady) {
+                    return null;
+                }
                 return new EtcdMemberStatus(
                         clusterId,
                         member.id,
@@ -308,7 +347,13 @@ final class SimEtcdCluster {
             return new EtcdResult.Refused<>("member not found");
         }
         SimNode.Data data = member.node.data();
-        boolean lives = data != null && data.memberId() == id && !member.node.leaves();
+        // A learner holds nothing if its node has failed before the first start.
+        boolean isAbandoned =
+                member.name.isEmpty()
+                        && !member.node.isUp()
+                        && world.now() - member.addedAt >= MembershipWorld.MINUTE;
+        boolean lives =
+                data != null && data.memberId() == id && !member.node.leaves() && !isAbandoned;
         long silence = world.now() - member.node.lastHealthy();
         long least =
                 member.learner
@@ -330,6 +375,7 @@ final class SimEtcdCluster {
                                                         && Objects.equals(
                                                                 it.node.site, member.node.site));
         if (lives
+                && !isReplaced()
                 && silence < least
                 && !hasMoved
                 && !yieldsVote
@@ -348,8 +394,10 @@ final class SimEtcdCluster {
         return new EtcdResult.Done<>(list());
     }
 
+    /// No node can foresee a fault between its check of the members and its request. Such a fault
+    /// has the same effect as one that follows the change.
     private void checkQuorum(String act) {
-        if (leader() == null) {
+        if (leader() == null && world.lastFaultAt < world.checkedAt) {
             throw new MembershipViolation(act + " leaves etcd without a majority");
         }
     }
@@ -394,6 +442,7 @@ final class SimEtcdCluster {
         for (SimNode node : world.nodes) {
             long silence = world.now() - node.lastHealthy();
             if (node.id().equals(record.id())
+                    && !isReplaced()
                     && !node.leaves()
                     && !isBanned(node.id())
                     && silence < MembershipSimulation.SILENCE.toNanos() * 9 / 10) {

@@ -1,5 +1,9 @@
 package io.tamada.chaos.membership;
 
+import java.util.Objects;
+import java.util.function.Function;
+import io.tamada.core.membership.EtcdGenerations;
+import io.tamada.core.port.EtcdRecovery;
 import io.tamada.chaos.simulation.Coroutine;
 import io.tamada.core.loop.MembershipLoop;
 import io.tamada.core.loop.MembershipStatusHolder;
@@ -35,7 +39,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A container with its volume: the real loop, and everything below its ports.
@@ -45,7 +48,7 @@ final class SimNode {
     private static final MemberName PRIMARY = new MemberName("primary");
 
     /// What lies in etcd's directory.
-    record Data(long memberId) {}
+    record Data(SimEtcdCluster cluster, long memberId) {}
 
     private final MembershipWorld world;
     private final int number;
@@ -73,6 +76,28 @@ final class SimNode {
     private @Nullable Handshake answer;
     private MembershipStatusHolder membershipStatus = new MembershipStatusHolder();
     private @Nullable Coroutine process;
+    private @Nullable SimEtcdCluster lastAsked;
+    private long checkedAt;
+
+    private long etcdDownSince;
+    private boolean hasBooted;
+    private long etcdBrokenUntil;
+    private boolean isEtcdWanted;
+    private long recoveryRequestedAt = Long.MIN_VALUE;
+
+    /// The data that a completed recovery on this node has produced, and when.
+    private @Nullable Data recovered;
+
+    private long recoveredAt;
+
+    /// The data that a failed recovery may have changed.
+    private @Nullable Data damaged;
+
+    /// The data of which the loop has reported that they are replaced.
+    private @Nullable Data knownAsReplaced;
+
+    /// The other node of the `sync` key on record; null with asynchronous replication.
+    @Nullable SimNode synchronousPeer;
 
     /// Only nodes on the same side reach each other.
     int side;
@@ -120,6 +145,37 @@ final class SimNode {
 
     @Nullable Data data() {
         return data;
+    }
+
+    @Nullable SimEtcdCluster cluster() {
+        return data == null ? null : data.cluster();
+    }
+
+    private SimEtcdCluster.@Nullable Voter member() {
+        return data == null ? null : data.cluster().memberOf(this);
+    }
+
+    boolean isRecoveredAfter(SimEtcdCluster other) {
+        return data != null
+                && data.equals(recovered)
+                && data.cluster().raftTerm() > other.raftTerm();
+    }
+
+    long recoveredAt() {
+        return recoveredAt;
+    }
+
+    boolean wasToldOfReplacement() {
+        return data != null && data.equals(knownAsReplaced);
+    }
+
+    boolean shows(MembershipRule rule) {
+        MembershipStep last = membershipStatus.latest().last();
+        return runsAgent() && last != null && last.rule() == rule;
+    }
+
+    boolean runsAgent() {
+        return up && process != null;
     }
 
     boolean isUp() {
@@ -174,6 +230,8 @@ final class SimNode {
     void start() {
         if (!up && world.nodes.contains(this)) {
             up = true;
+            hasBooted = true;
+            etcdDownSince = world.now();
             startAgent();
         }
     }
@@ -189,6 +247,24 @@ final class SimNode {
         agentRun++;
         process = null;
         answer = null;
+        isEtcdWanted = false;
+    }
+
+    /// The etcd member exits, and cannot be started for some time.
+    void failEtcd(long nanos) {
+        etcdBrokenUntil = world.now() + nanos;
+        endEtcdProcess();
+        world.scheduler.after(
+                nanos + MembershipWorld.SECOND,
+                () -> {
+                    if (isEtcdWanted) {
+                        resumeEtcd(host);
+                    }
+                });
+    }
+
+    void requestRecovery() {
+        recoveryRequestedAt = world.now();
     }
 
     void leave() {
@@ -241,6 +317,7 @@ final class SimNode {
                                 new Lists(),
                                 new SimHandshakePeers(),
                                 new Etcd(),
+                                new Recovery(),
                                 new Cluster(),
                                 new Records(),
                                 new Files(),
@@ -253,6 +330,14 @@ final class SimNode {
         while (true) {
             world.ticks++;
             pass(loop.tick().toNanos());
+            if (recoveryRequestedAt > world.now() - MembershipWorld.MINUTE) {
+                recoveryRequestedAt = Long.MIN_VALUE;
+                world.log(
+                        this
+                                + ": "
+                                + Objects.requireNonNullElse(
+                                        loop.beginRecovery(false), "the recovery begins"));
+            }
         }
     }
 
@@ -268,6 +353,10 @@ final class SimNode {
                 null,
                 world.primary == null ? PRIMARY : new MemberName(world.primary.toString()),
                 List.of(),
+                synchronousPeer == null
+                                || world.error == MembershipMutation.STARTS_WITHOUT_CONFIRMATION
+                        ? List.of()
+                        : List.of(synchronousPeer.toString()),
                 world.error == MembershipMutation.IGNORES_SITES ? null : site,
                 witness);
     }
@@ -292,20 +381,40 @@ final class SimNode {
         etcdStarts = true;
         etcdHost = at;
         world.scheduler.after(
-                world.between(MembershipWorld.SECOND / 2, 3 * MembershipWorld.SECOND),
+                world.etcdDelay(MembershipWorld.SECOND / 2, 3 * MembershipWorld.SECOND),
                 () -> {
-                    SimEtcdCluster.Voter member = world.etcd.memberOf(this);
+                    SimEtcdCluster.Voter member = member();
                     if (etcdRun == now && up) {
                         etcdStarts = false;
                         etcdRuns = member != null;
                         if (member != null) {
-                            world.etcd.started(member);
+                            hasBooted = false;
+                            Objects.requireNonNull(cluster()).started(member);
                         }
                     }
                 });
     }
 
+    private void resumeEtcd(String at) {
+        if (data != null
+                && world.now() >= etcdBrokenUntil
+                && !etcdStarts
+                && (!etcdRuns || !etcdHost.equals(at))) {
+            if (!etcdRuns) {
+                world.recoveries.starting(this, data.cluster(), etcdDownSince, hasBooted);
+            }
+            etcdRuns = false;
+            startEtcd(at);
+        }
+    }
+
     private void stopEtcd() {
+        isEtcdWanted = false;
+        endEtcdProcess();
+    }
+
+    private void endEtcdProcess() {
+        etcdDownSince = etcdRuns ? world.now() : etcdDownSince;
         etcdRun++;
         etcdRuns = false;
         etcdStarts = false;
@@ -336,7 +445,30 @@ final class SimNode {
     private final class SimHandshakePeers implements HandshakePeers {
         @Override
         public void setOwnHandshake(Handshake own) {
-            answer = own;
+            EtcdGenerations known = Objects.requireNonNull(own.generations());
+            if (known.isReplaced()) {
+                knownAsReplaced = data;
+            }
+            answer =
+                    switch (world.error) {
+                        case HIDES_RECOVERY -> reporting(own, EtcdGenerations.NONE);
+                        case NEVER_CONFIRMS ->
+                                reporting(own, new EtcdGenerations(known.own(), known.newest(), 1));
+                        default -> own;
+                    };
+        }
+
+        private static Handshake reporting(Handshake own, EtcdGenerations generations) {
+            return new Handshake(
+                    own.id(),
+                    own.name(),
+                    own.address(),
+                    own.etcdClusterId(),
+                    own.systemIdentifier(),
+                    own.sees(),
+                    own.founder(),
+                    own.wantsVote(),
+                    generations);
         }
 
         @Override
@@ -372,7 +504,7 @@ final class SimNode {
 
         @Override
         public Observed observe() {
-            boolean removed = data != null && world.etcd.memberOf(SimNode.this) == null;
+            boolean removed = data != null && member() == null;
             if (removed && etcdRuns) {
                 stopEtcd();
             }
@@ -396,7 +528,7 @@ final class SimNode {
         public void createCluster(NodeAddress self) {
             if (data == null) {
                 world.log(SimNode.this + " founds the cluster");
-                data = new Data(world.etcd.found(SimNode.this).id);
+                data = new Data(world.etcd, world.etcd.found(SimNode.this).id);
                 startEtcd(self.host());
             }
         }
@@ -406,12 +538,13 @@ final class SimNode {
             if (data != null || etcdStarts) {
                 return;
             }
-            if (members.size() != world.etcd.members().size()) {
+            SimEtcdCluster cluster = Objects.requireNonNull(lastAsked);
+            if (members.size() != cluster.members().size()) {
                 return;
             }
-            for (SimEtcdCluster.Voter member : world.etcd.members()) {
+            for (SimEtcdCluster.Voter member : cluster.members()) {
                 if (member.peerUrl.equals(peerUrl) && member.name.isEmpty()) {
-                    data = new Data(member.id);
+                    data = new Data(cluster, member.id);
                     startEtcd(self.host());
                 }
             }
@@ -419,10 +552,8 @@ final class SimNode {
 
         @Override
         public void resume(NodeAddress self) {
-            if (data != null && !etcdStarts && (!etcdRuns || !etcdHost.equals(self.host()))) {
-                etcdRuns = false;
-                startEtcd(self.host());
-            }
+            isEtcdWanted = true;
+            resumeEtcd(self.host());
         }
 
         @Override
@@ -433,7 +564,7 @@ final class SimNode {
 
         @Override
         public boolean setAside(String proof) {
-            if (world.etcd.memberOf(SimNode.this) != null) {
+            if (world.etcd.memberOf(SimNode.this) != null && !Objects.equals(data, damaged)) {
                 throw new MembershipViolation(
                         SimNode.this + " gives up the data of a member: " + proof);
             }
@@ -443,25 +574,66 @@ final class SimNode {
         }
     }
 
+    private final class Recovery implements EtcdRecovery {
+        @Override
+        public @Nullable Members standAlone(NodeAddress self, KnownCluster known) {
+            stopEtcd();
+            pass(world.between(MembershipWorld.SECOND, 5 * MembershipWorld.SECOND));
+            if (data == null || world.now() < etcdBrokenUntil) {
+                damaged = data;
+                return null;
+            }
+            SimEtcdCluster alone =
+                    data.cluster()
+                            .recoveredOn(
+                                    SimNode.this,
+                                    data.memberId(),
+                                    known.generations().pendingRaftTerm());
+            data = new Data(alone, data.memberId());
+            pass(world.between(0, MembershipWorld.SECOND));
+            world.log(SimNode.this + " is the only member of etcd");
+            world.addRecovered(alone);
+            recovered = data;
+            recoveredAt = world.now();
+            // The command overrides the wait for this start.
+            hasBooted = false;
+            etcdDownSince = world.now();
+            return alone.list();
+        }
+    }
+
+    private @Nullable EtcdMemberStatus statusAt(String url) {
+        for (SimNode node : world.nodes) {
+            SimEtcdCluster cluster = node.cluster();
+            if (cluster != null && node.clientUrl.equals(url)) {
+                return cluster.status(this, url);
+            }
+        }
+        return null;
+    }
+
     /// One request to whichever endpoint answers; it or its answer may be lost.
     private <T> EtcdCluster.EtcdResult<T> query(
-            Duration timeout, Supplier<EtcdCluster.EtcdResult<T>> request) {
+            Duration timeout, Function<SimEtcdCluster, EtcdCluster.EtcdResult<T>> request) {
         pass(aMoment());
         long until = world.now() + timeout.toNanos();
-        while (!world.etcd.serves(this, membershipStatus.latest().clientUrls())) {
+        SimEtcdCluster cluster;
+        while ((cluster = world.serving(this, membershipStatus.latest().clientUrls())) == null) {
             if (world.now() >= until) {
                 return new EtcdCluster.EtcdResult.Unknown<>("no endpoint answers");
             }
             pass(Math.min(MembershipWorld.SECOND, until - world.now()));
         }
+        lastAsked = cluster;
+        world.checkedAt = checkedAt;
         if (world.isLost()) {
             if (world.happens(50)) {
-                EtcdCluster.EtcdResult<T> _ = request.get();
+                EtcdCluster.EtcdResult<T> _ = request.apply(cluster);
             }
             pass(timeout.toNanos());
             return new EtcdCluster.EtcdResult.Unknown<>("no answer");
         }
-        EtcdCluster.EtcdResult<T> response = request.get();
+        EtcdCluster.EtcdResult<T> response = request.apply(cluster);
         if (world.happens(20)) {
             pass(aMoment());
         }
@@ -475,12 +647,12 @@ final class SimNode {
     private final class Cluster implements EtcdCluster {
         @Override
         public EtcdResult<Members> members(Duration timeout) {
-            return query(timeout, () -> done(world.etcd.list()));
+            return query(timeout, etcd -> done(etcd.list()));
         }
 
         @Override
         public EtcdResult<EtcdMemberStatus> status(String url, Duration timeout) {
-            EtcdMemberStatus status = world.isLost() ? null : world.etcd.status(SimNode.this, url);
+            EtcdMemberStatus status = world.isLost() ? null : statusAt(url);
             if (status == null) {
                 pass(timeout.toNanos());
                 return new EtcdResult.Unknown<>("no answer");
@@ -490,23 +662,23 @@ final class SimNode {
 
         @Override
         public EtcdResult<Members> addLearner(String peerUrl, Duration timeout) {
-            return query(timeout, () -> world.etcd.addLearner(peerUrl));
+            return query(timeout, etcd -> etcd.addLearner(peerUrl));
         }
 
         @Override
         public EtcdResult<Members> promote(long memberId, Duration timeout) {
-            return query(timeout, () -> world.etcd.promote(memberId));
+            return query(timeout, etcd -> etcd.promote(memberId));
         }
 
         @Override
         public EtcdResult<Members> remove(long memberId, Duration timeout) {
-            return query(timeout, () -> world.etcd.remove(memberId));
+            return query(timeout, etcd -> etcd.remove(memberId));
         }
 
         @Override
         public EtcdResult<Members> changePeerUrls(
                 long memberId, List<String> urls, Duration timeout) {
-            return query(timeout, () -> world.etcd.changePeerUrl(memberId, urls.getFirst()));
+            return query(timeout, etcd -> etcd.changePeerUrl(memberId, urls.getFirst()));
         }
 
         @Override
@@ -514,8 +686,8 @@ final class SimNode {
                 String leaderClientUrl, long toMemberId, Duration timeout) {
             return query(
                     timeout,
-                    () -> {
-                        world.etcd.moveLeader(toMemberId);
+                    etcd -> {
+                        etcd.moveLeader(toMemberId);
                         return new EtcdResult.Unknown<>("it has no value");
                     });
         }
@@ -524,39 +696,41 @@ final class SimNode {
     private final class Records implements NodeRecords {
         @Override
         public EtcdCluster.EtcdResult<List<NodeRecord>> read(Duration timeout) {
-            return query(timeout, () -> done(List.copyOf(world.etcd.records.values())));
+            var read = query(timeout, etcd -> done(List.copyOf(etcd.records.values())));
+            checkedAt = world.now();
+            return read;
         }
 
         @Override
         public EtcdCluster.EtcdResult<Boolean> write(NodeRecord record, Duration timeout) {
             return query(
                     timeout,
-                    () -> {
-                        if (world.etcd.isBanned(record.id())) {
+                    etcd -> {
+                        if (etcd.isBanned(record.id())) {
                             return done(false);
                         }
-                        world.etcd.records.put(record.id(), record);
+                        etcd.records.put(record.id(), record);
                         return done(true);
                     });
         }
 
         @Override
         public EtcdCluster.EtcdResult<Boolean> forget(NodeRecord record, Duration timeout) {
-            return query(timeout, () -> done(world.etcd.forget(record)));
+            return query(timeout, etcd -> done(etcd.forget(record)));
         }
 
         @Override
         public EtcdCluster.EtcdResult<Boolean> holdLock(
                 NodeId self, Duration ttl, Duration timeout) {
-            return query(timeout, () -> done(world.etcd.holdLock(self, ttl.toNanos())));
+            return query(timeout, etcd -> done(etcd.holdLock(self, ttl.toNanos())));
         }
 
         @Override
         public void releaseLock(Duration timeout) {
             query(
                     timeout,
-                    () -> {
-                        world.etcd.releaseLock(id);
+                    etcd -> {
+                        etcd.releaseLock(id);
                         return done(true);
                     });
         }
@@ -571,7 +745,15 @@ final class SimNode {
 
         @Override
         public boolean write(KnownCluster known) {
-            file = known;
+            EtcdGenerations generations = known.generations();
+            file =
+                    world.error == MembershipMutation.FORGETS_REPLACEMENT
+                            ? known.withGenerations(
+                                    new EtcdGenerations(
+                                            generations.own(),
+                                            generations.own(),
+                                            generations.pending()))
+                            : known;
             return true;
         }
     }

@@ -255,6 +255,12 @@ public final class DoctorCommand extends DcsCommand {
                 whys.put(member.name().value(), answer.why());
             }
         }
+        for (Member member : members) {
+            if (whys.containsKey(member.name().value())) {
+                new EtcdStartCheck(diagnosis)
+                        .report(member.name().value(), api.get(member, "/cluster").json());
+            }
+        }
         ClusterView view = MembersWithoutDcs.view(members, whys);
         reported.forEach((name, answer) -> checks.member(view, name, answer));
         new StartChecks(diagnosis).run(api, view.members(), reported);

@@ -1,5 +1,8 @@
 package io.tamada.cli.node;
 
+import io.tamada.command.OperatorIdentity;
+import io.tamada.node.RecoveryWarning;
+import io.tamada.config.AgentSettings;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
@@ -28,10 +31,15 @@ import picocli.CommandLine.Option;
             "etcd restarts with this node as its only member. Run the command on one remaining"
                     + " node; in a container, use docker exec --interactive --tty. Power off the"
                     + " missing nodes first: a node that is only unreachable would cause a split"
-                    + " brain."
+                    + " brain.",
+            "The command first says which acknowledged commits may be lost. On the primary of two nodes, it also ends the wait for a standby that does not return (D612)."
         },
         footerHeading = "%nExamples:%n",
-        footer = {"  tamada node recover-etcd", "  tamada node recover-etcd --yes"})
+        footer = {
+            "  tamada node recover-etcd --dry-run",
+            "  tamada node recover-etcd",
+            "  tamada node recover-etcd --yes"
+        })
 public final class RecoverEtcdCommand extends DcsCommand {
 
     @Option(
@@ -44,29 +52,43 @@ public final class RecoverEtcdCommand extends DcsCommand {
     @Option(
             names = "--skip-majority-checks",
             description =
-                    "Recover even if the running voting members could form a majority, or if one of them has newer etcd data. Default: refuse.")
+                    "Recover even if the running voting members could form a majority, or if a reachable node has newer etcd data. Default: refuse.")
     private boolean skipsChecks;
 
-    /// This implies both of the other options.
+    @Option(
+            names = "--dry-run",
+            description =
+                    "Only show what may be lost and whether the recovery would be refused, and change nothing.")
+    private boolean isDryRun;
+
+    /// This implies `--yes` and `--skip-majority-checks`.
     @Option(names = "--force", hidden = true)
     private boolean force;
 
     @Override
     public void run(DcsOptions store) throws CommandException, InterruptedException {
-        Path volume = NodeVolume.of(store.localAgent());
+        AgentSettings agent = store.localAgent();
+        Path volume = NodeVolume.of(agent);
         if (!NodeVolume.hasNode(volume)) {
             throw CommandException.bare(
                     ExitCodes.BAD_CONFIGURATION,
                     "found no node with managed etcd in %s; run this command on such a node, or name its configuration file with -c FILE"
                             .formatted(volume));
         }
+        String warning = RecoveryWarning.of(agent);
+        if (!warning.isEmpty()) {
+            warn(warning);
+        }
         try {
-            if (!yes && !force && !isSure()) {
+            if (!yes && !force && !isDryRun && !isSure()) {
                 throw CommandException.bare(1, "Aborted!");
             }
-            OperatorRequest request = OperatorRequest.recoverEtcd(volume);
+            OperatorRequest request =
+                    isDryRun
+                            ? OperatorRequest.checkRecovery(volume)
+                            : OperatorRequest.recoverEtcd(volume);
             request.forget();
-            request.submit(force || skipsChecks);
+            request.submit(force || skipsChecks, OperatorIdentity.name());
             OperatorRequest.OperatorResponse answer =
                     request.awaitResponse(OperatorRequest.RECOVERY_AWAITED);
             request.forget();
@@ -78,7 +100,10 @@ public final class RecoverEtcdCommand extends DcsCommand {
             } else if (!answer.done()) {
                 throw CommandException.bare(1, answer.message());
             }
-            print(answer.message() + "\n");
+            printLine(answer.message());
+            if (isDryRun) {
+                printLine("This was a dry run. Nothing was changed.");
+            }
         } catch (IOException failure) {
             throw CommandException.bare(1, FileFailure.text(failure));
         }

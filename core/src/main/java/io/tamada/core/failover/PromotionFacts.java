@@ -46,7 +46,18 @@ public sealed interface PromotionFacts {
     /// A minority of etcd continues alone. Its keys may be as old as the data of its standbys.
     ///
     /// @param node the node whose copy of etcd is used.
-    record RecoveredEtcd(String node) implements PromotionFacts {}
+    record RecoveredEtcd(String node, LastRole role) implements PromotionFacts {
+
+        /// The role of the node when it last reached etcd.
+        public enum LastRole {
+            PRIMARY,
+            SYNCHRONOUS_STANDBY,
+            /// Replication was synchronous, but commits did not wait for this node.
+            NOT_SYNCHRONOUS,
+            IN_ASYNCHRONOUS_CLUSTER,
+            UNKNOWN
+        }
+    }
 
     /// A standby cluster stops following its source.
     ///

@@ -136,10 +136,26 @@ public final class PromotionRule {
     }
 
     private static PromotionVerdict recoveredEtcd(PromotionFacts.RecoveredEtcd facts) {
+        String node = facts.node();
         return verdict(
-                ("the copy of etcd on %s may be outdated, and the primary may have continued"
-                                + " without its synchronous standbys")
-                        .formatted(facts.node()),
+                switch (facts.role()) {
+                    case PRIMARY ->
+                            "another node may have been promoted since "
+                                    + node
+                                    + " last reached etcd";
+                    case SYNCHRONOUS_STANDBY ->
+                            "the copy of etcd on "
+                                    + node
+                                    + " may be outdated, and the primary may have continued without its synchronous standbys";
+                    case NOT_SYNCHRONOUS ->
+                            node + " was not a synchronous standby when it last reached etcd";
+                    case IN_ASYNCHRONOUS_CLUSTER ->
+                            "replication is asynchronous, and the last commits of the primary may not have reached a standby";
+                    case UNKNOWN ->
+                            "the copy of etcd on "
+                                    + node
+                                    + " may be outdated, and the lost nodes may have commits that no remaining node has";
+                },
                 "the other nodes may be running, although they are unreachable from here");
     }
 

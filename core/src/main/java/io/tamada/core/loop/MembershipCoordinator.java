@@ -1,5 +1,8 @@
 package io.tamada.core.loop;
 
+import io.tamada.core.membership.EtcdUrls;
+import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
 import io.tamada.core.membership.AbsenceWatch;
 import io.tamada.core.membership.EtcdMember;
 import io.tamada.core.membership.MembershipChange;
@@ -37,6 +40,7 @@ final class MembershipCoordinator {
 
     private @Nullable Monotonic lockHeldUntil;
     private final TreeMap<Long, Monotonic> firstSeen = new TreeMap<>();
+    private final TreeMap<Long, Monotonic> lastResponse = new TreeMap<>();
     private final TreeMap<NodeId, Integer> tried = new TreeMap<>();
     private Monotonic voterGoneAt;
     private Monotonic leaderMovedAt;
@@ -63,6 +67,7 @@ final class MembershipCoordinator {
         }
         members.forEach(member -> firstSeen.putIfAbsent(member.id(), now));
         firstSeen.keySet().retainAll(members.stream().map(EtcdMember::id).toList());
+        lastResponse.keySet().retainAll(firstSeen.keySet());
     }
 
     void releaseLock() {
@@ -75,7 +80,7 @@ final class MembershipCoordinator {
     /// Plans and applies at most one membership change, if this node holds the lock or can acquire
     /// it.
     ///
-    /// @return the decision, and whether a change was attempted.
+    /// @return the decision, and whether a change was attempted or is still due.
     CoordinationResult run(
             ThisNode me, List<EtcdMember> members, List<NodeRecord> records, AbsenceWatch watch) {
         if (!holdsLock(me)) {
@@ -90,6 +95,9 @@ final class MembershipCoordinator {
             releaseLock();
             return new CoordinationResult(plan.step(), false);
         }
+        if (plan.step().rule() == MembershipRule.LEARNER_FAILED && !areUnchanged(records)) {
+            return new CoordinationResult(plan.step(), true);
+        }
         // A request that is sent shortly before the lock expires could take effect when another
         // node holds the lock.
         if (lockHeldUntil == null
@@ -99,6 +107,14 @@ final class MembershipCoordinator {
         EtcdResult<?> response = act(plan.change());
         ports.journal().acted(plan.step(), describe(response));
         return new CoordinationResult(plan.step(), true);
+    }
+
+    /// A node that returns writes its record before it starts its learner. That may have happened
+    /// while the members were being queried.
+    private boolean areUnchanged(List<NodeRecord> records) {
+        return ports.records().read(TIMEOUT)
+                        instanceof EtcdResult.Done<List<NodeRecord>>(List<NodeRecord> now)
+                && now.equals(records);
     }
 
     record CoordinationResult(MembershipStep step, boolean changed) {}
@@ -120,7 +136,7 @@ final class MembershipCoordinator {
             ThisNode me, List<EtcdMember> members, List<NodeRecord> records, AbsenceWatch watch) {
         List<ObservedMember> seen = new ArrayList<>();
         for (EtcdMember member : members) {
-            seen.add(queryStatus(member));
+            seen.add(queryStatus(member, records, watch));
         }
         Monotonic now = ports.time().now();
         List<ObservedNode> nodes = new ArrayList<>();
@@ -141,7 +157,8 @@ final class MembershipCoordinator {
                 leaderMovedAt.until(now));
     }
 
-    private ObservedMember queryStatus(EtcdMember member) {
+    private ObservedMember queryStatus(
+            EtcdMember member, List<NodeRecord> records, AbsenceWatch watch) {
         Duration known =
                 firstSeen.getOrDefault(member.id(), ports.time().now()).until(ports.time().now());
         if (!member.clientUrls().isEmpty()
@@ -149,10 +166,29 @@ final class MembershipCoordinator {
                         instanceof EtcdResult.Done<EtcdMemberStatus>(EtcdMemberStatus status)
                 && status.memberId() == member.id()
                 && status.leaderId() != 0) {
+            lastResponse.put(member.id(), ports.time().now());
             return new ObservedMember(
                     member, true, status.leaderId() == member.id(), status.raftIndex(), known);
         }
-        return new ObservedMember(member, false, false, 0, known);
+        Duration silent = member.learner() ? silence(member, known, records, watch) : known;
+        return new ObservedMember(member, false, false, 0, silent);
+    }
+
+    /// A learner gets its full time again when it has responded, or when its node has returned.
+    private Duration silence(
+            EtcdMember learner, Duration known, List<NodeRecord> records, AbsenceWatch watch) {
+        Stream<Monotonic> returns =
+                records.stream()
+                        .filter(
+                                node ->
+                                        learner.peerUrls()
+                                                .contains(
+                                                        EtcdUrls.peer(
+                                                                node.address(), settings.tls())))
+                        .flatMap(node -> Stream.ofNullable(watch.returnedAt(node.id())));
+        return Stream.concat(returns, Stream.ofNullable(lastResponse.get(learner.id())))
+                .map(at -> at.until(ports.time().now()))
+                .reduce(known, BinaryOperator.minBy(Comparator.naturalOrder()));
     }
 
     private EtcdResult<?> act(MembershipChange change) {

@@ -1,5 +1,9 @@
 package io.tamada.core.loop;
 
+import java.util.Objects;
+import io.tamada.core.member.MemberName;
+import io.tamada.core.port.EtcdRecovery;
+import io.tamada.core.membership.EtcdGenerations;
 import io.tamada.core.membership.AbsenceWatch;
 import io.tamada.core.membership.EtcdBootstrapFacts;
 import io.tamada.core.membership.EtcdBootstrapPlan;
@@ -52,6 +56,10 @@ public final class MembershipLoop {
     /// progress.
     private static final Duration SHORT_INTERVAL = Duration.ofSeconds(1);
 
+    /// The interval while the first three nodes get their votes. Each step waits for the next cycle
+    /// of another node, and the cluster tolerates no failure until the last one is done.
+    private static final Duration FOUNDING_INTERVAL = Duration.ofMillis(250);
+
     private static final Duration INTERVAL = Duration.ofSeconds(10);
 
     /// The interval between discovery rounds once this node has joined.
@@ -62,6 +70,8 @@ public final class MembershipLoop {
     /// makes etcd unavailable.
     private static final Duration BOOTSTRAP_PERIOD = Duration.ofMinutes(2);
 
+    private static final int FIRST_VOTERS = 3;
+
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     /// The interfaces through which the membership loop reaches external systems.
@@ -69,6 +79,7 @@ public final class MembershipLoop {
             NodeDiscovery discovery,
             HandshakePeers handshakePeers,
             LocalEtcd etcd,
+            EtcdRecovery recovery,
             EtcdCluster cluster,
             NodeRecords records,
             NodeFiles files,
@@ -103,6 +114,9 @@ public final class MembershipLoop {
     private final AbsenceWatch watch;
     private final MembershipCoordinator coordinator;
     private final RecoveryWatch recovery;
+
+    /// Whether the last attempt of the pending recovery has failed.
+    private boolean recoveryFailed;
 
     private EtcdBootstrapFacts.ClusterTrace trace = EtcdBootstrapFacts.ClusterTrace.NONE;
     private @Nullable KnownCluster known;
@@ -158,20 +172,21 @@ public final class MembershipLoop {
         ThisNode me = thisNode.get();
         meet(me);
         EtcdBootstrapFacts.DiskState disk = disk();
+        if (known != null && known.generations().isRecovering()) {
+            return continueRecovery(me, known, disk);
+        }
         recovery.poll(known);
         readMembers(me, disk);
-        if (recovery.isSuperseded(members)) {
+        boolean isReplaced =
+                disk == EtcdBootstrapFacts.DiskState.DATA && generations().isReplaced();
+        if (recovery.isSuperseded(members) || (isReplaced && members == null)) {
             return stopSuperseded(me);
         }
-        EtcdBootstrapFacts facts = facts(me, disk);
-        EtcdBootstrapPlan own = planners.own().apply(facts);
-        if (recovery.delaysStart(ports.etcd().observe().running(), ports.time().now())
-                && own.action() instanceof BootstrapAction.Resume) {
-            own =
-                    new EtcdBootstrapPlan(
-                            new MembershipStep(MembershipRule.AWAITS_LEARNER, "", List.of()),
-                            new BootstrapAction.Wait());
+        if (isReplaced) {
+            ports.etcd().stop();
         }
+        EtcdBootstrapFacts facts = facts(me, disk);
+        EtcdBootstrapPlan own = afterStartDelay(planners.own().apply(facts), me);
         if (own.step().rule() == MembershipRule.AWAITS_PLACE && isExcluded(me, facts)) {
             own =
                     new EtcdBootstrapPlan(
@@ -185,18 +200,24 @@ public final class MembershipLoop {
 
         MembershipStep told = own.step();
         boolean hurried = isJoining(own);
+        boolean hasActed = false;
         if (members != null
                 && knownNodes.knowsAddress(me)
                 && own.step().rule() != MembershipRule.HAS_LEFT) {
             boolean lost = EtcdBootstrapPlanner.lostMember(facts) != null;
             if (writeRecord(me, lost) && readRecords()) {
-                remember(me, members);
+                // The stored list describes the local data until that has been moved aside.
+                if (missing == 0) {
+                    remember(me, members);
+                }
                 MembershipCoordinator.CoordinationResult result = coordinate(me, members, lost);
+                hasActed = result.changed();
                 hurried |=
-                        result.changed()
+                        hasActed
                                 || result.step().rule() == MembershipRule.LEARNER_AWAITED
                                 || lacksVotesAtFirst(members)
-                                || awaitsOnlyVote(me, members);
+                                || awaitsOnlyVote(me, members)
+                                || awaitsSecondMember(members);
                 if (!isJoining(own) && result.step().rule() != MembershipRule.NOT_OUR_TURN) {
                     told = result.step();
                 }
@@ -207,7 +228,50 @@ public final class MembershipLoop {
         serveHandshakes(me);
         publish(me, told);
         ports.journal().decided(told);
+        if (members != null && !hasActed && isFounding(members)) {
+            return FOUNDING_INTERVAL;
+        }
         return hurried ? SHORT_INTERVAL : INTERVAL;
+    }
+
+    private boolean isFounding(Members read) {
+        return read.voters() < FIRST_VOTERS
+                && lacksVotesAtFirst(read)
+                && records.stream().filter(node -> node.wantsVote() && !node.leaves()).count()
+                        >= FIRST_VOTERS
+                && records.stream().allMatch(node -> node.unreachable().isEmpty());
+    }
+
+    private EtcdBootstrapPlan afterStartDelay(EtcdBootstrapPlan plan, ThisNode me) {
+        RecoveryWatch.StartDelay delay =
+                recovery.startDelay(
+                        new RecoveryWatch.StartFacts(
+                                known,
+                                me.id(),
+                                !me.synchronousPeers().isEmpty(),
+                                knownNodes.met(),
+                                ports.etcd().observe().running(),
+                                members != null && missing == 0),
+                        ports.time().now());
+        if (!(plan.action() instanceof BootstrapAction.Resume)) {
+            return plan;
+        }
+        return switch (delay) {
+            case NONE -> plan;
+            case LIMITED ->
+                    new EtcdBootstrapPlan(
+                            new MembershipStep(MembershipRule.AWAITS_LEARNER, "", List.of()),
+                            new BootstrapAction.Wait());
+            // A member that has failed is otherwise restarted automatically.
+            case UNTIL_CONFIRMED ->
+                    new EtcdBootstrapPlan(
+                            new MembershipStep(
+                                    MembershipRule.AWAITS_LEARNER,
+                                    "replication is synchronous, so etcd is not started until %s confirms that it was not promoted"
+                                            .formatted(String.join(", ", me.synchronousPeers())),
+                                    List.of()),
+                            new BootstrapAction.None());
+        };
     }
 
     private boolean isExcluded(ThisNode me, EtcdBootstrapFacts facts) {
@@ -226,8 +290,13 @@ public final class MembershipLoop {
     /// cycle on, the recovered cluster responds, and the normal rules make this node rejoin.
     private Duration stopSuperseded(ThisNode me) {
         ports.etcd().stop();
+        return endCycleWithoutEtcd(me, MembershipRule.SUPERSEDED);
+    }
+
+    private Duration endCycleWithoutEtcd(ThisNode me, MembershipRule rule) {
         members = null;
-        MembershipStep step = new MembershipStep(MembershipRule.SUPERSEDED, "", List.of());
+        MembershipStep step = new MembershipStep(rule, "", List.of());
+        serveHandshakes(me);
         publish(me, step);
         ports.journal().decided(step);
         return SHORT_INTERVAL;
@@ -245,9 +314,17 @@ public final class MembershipLoop {
                                                 && !member.name().equals(me.id().value()));
     }
 
+    /// Returns whether one of several nodes may become the second member. The stored list must name
+    /// that node soon, because this node has to ask it after a boot.
+    private boolean awaitsSecondMember(Members read) {
+        return read.members().stream().filter(EtcdMember::isOfNode).count() == 1
+                && records.stream().filter(NodeRecord::wantsVote).count() > 2;
+    }
+
     private static boolean isJoining(EtcdBootstrapPlan own) {
         return !(own.action() instanceof BootstrapAction.Resume
                         || own.action() instanceof BootstrapAction.None)
+                || own.step().rule() == MembershipRule.AWAITS_LEARNER
                 || own.step().rule() == MembershipRule.OTHER_CLUSTER;
     }
 
@@ -258,11 +335,123 @@ public final class MembershipLoop {
                 && read.voters() < Math.min(settings.founders(), MembershipSettings.MAX_VOTERS);
     }
 
+    // --- Recovering from the loss of the majority ---
+
+    /// Returns the reason to refuse a recovery on this node, or null if there is none. This and the
+    /// following methods must be called between two cycles, by the thread that runs them.
+    ///
+    /// @param forced whether to proceed although other nodes could continue.
+    public @Nullable String whyNoRecovery(boolean forced) {
+        return new RecoveryCheck(
+                        ports.cluster(),
+                        thisNode.get().id(),
+                        membershipStatus.latest(),
+                        knownNodes.met(),
+                        disk() == EtcdBootstrapFacts.DiskState.DATA)
+                .whyNot(known, forced);
+    }
+
+    /// Begins to make this node's member the only member of etcd. The next cycles complete the
+    /// recovery, also after a restart of the agent. Only an operator may request this, because only
+    /// a person can know that the other nodes are lost and not merely cut off.
+    ///
+    /// @return the reason for a refusal; null if the recovery has begun.
+    public @Nullable String beginRecovery(boolean forced) {
+        String refusal = whyNoRecovery(forced);
+        if (refusal != null) {
+            return refusal;
+        }
+        KnownCluster before = Objects.requireNonNull(known);
+        if (!keep(
+                before.withGenerations(
+                        before.generations().recovering(wallMillis(), before.memberId())))) {
+            return "the recovery cannot be recorded on this node's disk; see the node's log";
+        }
+        recoveryFailed = false;
+        Duration _ = endCycleWithoutEtcd(thisNode.get(), MembershipRule.RECOVERS);
+        return null;
+    }
+
+    public boolean isRecovering() {
+        return generations().isRecovering();
+    }
+
+    /// Returns whether this node's member is the only one in the last stored member list.
+    public boolean isOnlyMember() {
+        return known != null
+                && known.members().size() == 1
+                && known.memberId() != 0
+                && !generations().isReplaced();
+    }
+
+    /// Returns the nodes with PostgreSQL data that responded to the last handshake.
+    public List<MemberName> reachableDataNodes() {
+        return knownNodes.met().stream()
+                .filter(other -> other.systemIdentifier() != null)
+                .map(Handshake::name)
+                .toList();
+    }
+
+    private Duration continueRecovery(
+            ThisNode me, KnownCluster before, EtcdBootstrapFacts.DiskState disk) {
+        if (recoveryFailed) {
+            readMembers(me, disk);
+        }
+        if (members != null) {
+            // Nothing has been promoted, so the recovery is abandoned in favor of the other nodes.
+            // It may have changed the local data already.
+            String reason = "etcd responds again, and the recovery on this node has failed";
+            follow(
+                    new EtcdBootstrapPlan(
+                            new MembershipStep(MembershipRule.SETS_ASIDE, reason, List.of()),
+                            new BootstrapAction.SetAside(reason, before.clusterId())),
+                    me);
+            return endCycleWithoutEtcd(me, MembershipRule.SETS_ASIDE);
+        }
+        NodeAddress address = knownNodes.address(me);
+        Members alone = ports.recovery().standAlone(address, before);
+        recoveryFailed =
+                alone == null
+                        || !keep(
+                                new KnownCluster(
+                                        before.clusterId(),
+                                        ownMemberId(alone, me),
+                                        alone.members(),
+                                        before.nodes(),
+                                        before.founder(),
+                                        EtcdGenerations.memberOf(alone.generation())));
+        if (!recoveryFailed) {
+            recovery.allowStart(ports.time().now());
+            publishEndpoints(me, disk);
+            ports.etcd().resume(address);
+        }
+        return endCycleWithoutEtcd(me, MembershipRule.RECOVERS);
+    }
+
+    private EtcdGenerations generations() {
+        return known == null ? EtcdGenerations.NONE : known.generations();
+    }
+
+    /// The change takes effect even if it cannot be saved, because a replaced member must stop.
+    private void setGenerations(EtcdGenerations next) {
+        KnownCluster before = known;
+        if (before != null && !keep(before.withGenerations(next))) {
+            known = before.withGenerations(next);
+        }
+    }
+
     // --- Gathering facts ---
 
     private void meet(ThisNode me) {
         Monotonic now = ports.time().now();
-        if (members != null && lastRound != null && lastRound.until(now).compareTo(ROUND) < 0) {
+        // Only a current handshake can show whether a member that has stopped may start again.
+        LocalEtcd.Observed own = ports.etcd().observe();
+        boolean hasStopped =
+                own.disk() == LocalEtcd.DataState.DATA && !own.running() && missing == 0;
+        if (members != null
+                && !hasStopped
+                && lastRound != null
+                && lastRound.until(now).compareTo(ROUND) < 0) {
             return;
         }
         // This node starts to respond to handshakes first, because other nodes may be starting at
@@ -278,6 +467,13 @@ public final class MembershipLoop {
         if (trace == EtcdBootstrapFacts.ClusterTrace.NONE
                 && knownNodes.met().stream().anyMatch(other -> other.etcdClusterId() != 0)) {
             trace = EtcdBootstrapFacts.ClusterTrace.SEEN;
+        }
+        for (Handshake other : knownNodes.met()) {
+            if (known != null
+                    && other.etcdClusterId() == known.clusterId()
+                    && other.generations() != null) {
+                setGenerations(generations().heardOf(other.generations().newest()));
+            }
         }
         watch.listed(
                 answers, knownNodes.places(me, records), knownNodes.alive(me), ports.time().now());
@@ -303,7 +499,7 @@ public final class MembershipLoop {
         };
     }
 
-    private void readMembers(ThisNode me, EtcdBootstrapFacts.DiskState disk) {
+    private MembershipStatus publishEndpoints(ThisNode me, EtcdBootstrapFacts.DiskState disk) {
         long wanted = clusterWanted(disk);
         List<String> urls = clientUrls(me, disk, wanted);
         MembershipStatus last = membershipStatus.latest();
@@ -315,13 +511,25 @@ public final class MembershipLoop {
                         last.members(),
                         last.nodes(),
                         last.last()));
+        return membershipStatus.latest();
+    }
+
+    private void readMembers(ThisNode me, EtcdBootstrapFacts.DiskState disk) {
+        MembershipStatus asked = publishEndpoints(me, disk);
         members = null;
-        if (!urls.isEmpty()
+        if (!asked.clientUrls().isEmpty()
                 && ports.cluster().members(TIMEOUT)
                         instanceof EtcdResult.Done<Members>(Members read)
-                && (wanted == 0 || read.clusterId() == wanted)) {
+                && (asked.clusterId() == 0 || read.clusterId() == asked.clusterId())
+                && read.generation() >= generations().newest()) {
             members = read;
             coordinator.saw(read.members(), ports.time().now());
+            if (!isRecovering()) {
+                setGenerations(
+                        disk != EtcdBootstrapFacts.DiskState.DATA || isAmong(read, me)
+                                ? EtcdGenerations.memberOf(read.generation())
+                                : generations().heardOf(read.generation()));
+            }
         }
         if (members == null || disk != EtcdBootstrapFacts.DiskState.DATA || isAmong(members, me)) {
             missing = 0;
@@ -432,7 +640,8 @@ public final class MembershipLoop {
             case BootstrapAction.None _ -> ports.etcd().stop();
             case BootstrapAction.Join(long memberId, List<EtcdMember> others) -> {
                 Members read = members;
-                if (read != null && keep(cluster(read, memberId))) {
+                // The learner of a node whose record is stale may be removed at any moment.
+                if (read != null && hasCurrentRecord() && keep(cluster(read, memberId))) {
                     ports.etcd().join(address, others);
                     ports.journal().acted(plan.step(), "started");
                 }
@@ -467,7 +676,18 @@ public final class MembershipLoop {
     /// new etcd cluster.
     private void startOver(long clusterId) {
         if (known != null) {
-            keep(new KnownCluster(clusterId, 0, known.members(), known.nodes(), known.founder()));
+            EtcdGenerations generations =
+                    clusterId == known.clusterId()
+                            ? new EtcdGenerations(0, generations().newest(), 0)
+                            : EtcdGenerations.NONE;
+            keep(
+                    new KnownCluster(
+                            clusterId,
+                            0,
+                            known.members(),
+                            known.nodes(),
+                            known.founder(),
+                            generations));
         }
         missing = 0;
     }
@@ -487,7 +707,8 @@ public final class MembershipLoop {
                 memberId,
                 read.members(),
                 nodes,
-                known == null ? null : known.founder());
+                known == null ? null : known.founder(),
+                EtcdGenerations.memberOf(read.generation()));
     }
 
     private void remember(ThisNode me, Members read) {
@@ -544,6 +765,11 @@ public final class MembershipLoop {
         return false;
     }
 
+    private boolean hasCurrentRecord() {
+        return writtenAt != null
+                && writtenAt.until(ports.time().now()).toSeconds() < NodeRecord.FRESH_SECONDS;
+    }
+
     private boolean readRecords() {
         if (!(ports.records().read(TIMEOUT)
                 instanceof EtcdResult.Done<List<NodeRecord>>(List<NodeRecord> read))) {
@@ -591,7 +817,8 @@ public final class MembershipLoop {
                                 me.systemIdentifier(),
                                 knownNodes.sees(me),
                                 known == null ? null : known.founder(),
-                                me.wantsVote()));
+                                me.wantsVote(),
+                                generations()));
     }
 
     private void publish(ThisNode me, MembershipStep told) {

@@ -36,6 +36,7 @@ public final class AbsenceWatch {
     private static final class NodeObservation {
         private @Nullable NodeRecord last;
         private Monotonic changedAt;
+        private @Nullable Monotonic returnedAt;
         private @Nullable Monotonic unreachableSince;
         private List<NodeId> accusers = List.of();
         private final TreeMap<String, Missing> missing = new TreeMap<>();
@@ -100,6 +101,9 @@ public final class AbsenceWatch {
             NodeObservation sighting =
                     sightings.computeIfAbsent(record.id(), _ -> new NodeObservation(assumed));
             if (sighting.last != null && !record.equals(sighting.last)) {
+                if (sighting.changedAt.until(now).compareTo(MembershipFacts.FRESH) >= 0) {
+                    sighting.returnedAt = now;
+                }
                 sighting.changedAt = now;
             }
             sighting.last = record;
@@ -136,6 +140,12 @@ public final class AbsenceWatch {
     private Duration unreachableFor(NodeId node, Monotonic now) {
         NodeObservation sighting = sightings.get(node);
         return sighting == null ? Duration.ZERO : sighting.changedAt.until(now);
+    }
+
+    /// Returns when the node last wrote its record after a silence; null if it has not done so.
+    public @Nullable Monotonic returnedAt(NodeId node) {
+        NodeObservation sighting = sightings.get(node);
+        return sighting == null ? null : sighting.returnedAt;
     }
 
     public ObservedNode absence(NodeRecord record, Monotonic now) {

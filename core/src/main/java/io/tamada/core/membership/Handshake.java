@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// @param founder whom it has chosen to found the cluster; null while it has not. It takes the
 ///     choice back only when the chosen one has itself chosen another.
 /// @param wantsVote whether it may have a member of etcd, and so found one.
+/// @param generations what it knows about recoveries of etcd; null from an earlier release.
 public record Handshake(
         NodeId id,
         MemberName name,
@@ -22,10 +23,24 @@ public record Handshake(
         @Nullable String systemIdentifier,
         List<NodeId> sees,
         @Nullable NodeId founder,
-        boolean wantsVote) {
+        boolean wantsVote,
+        @Nullable EtcdGenerations generations) {
 
     public Handshake {
         sees = List.copyOf(sees);
+    }
+
+    /// Creates the handshake of an earlier release, which reports no generations.
+    public Handshake(
+            NodeId id,
+            MemberName name,
+            NodeAddress address,
+            long etcdClusterId,
+            @Nullable String systemIdentifier,
+            List<NodeId> sees,
+            @Nullable NodeId founder,
+            boolean wantsVote) {
+        this(id, name, address, etcdClusterId, systemIdentifier, sees, founder, wantsVote, null);
     }
 
     /// Whether the node has no trace of any earlier life.
@@ -43,6 +58,7 @@ public record Handshake(
                 systemIdentifier,
                 sees,
                 founder,
-                wantsVote);
+                wantsVote,
+                generations);
     }
 }

@@ -31,7 +31,8 @@ public record MembershipFacts(
     /// @param answers whether this very member answers at its client URL and knows a leader.
     /// @param leads whether it is etcd's leader.
     /// @param raftIndex zero when it does not answer.
-    /// @param knownFor how long it has been in the list.
+    /// @param knownFor how long it has been in the list; for a learner that does not answer, at
+    ///     most since it last did, or since its node has returned.
     public record ObservedMember(
             EtcdMember member, boolean answers, boolean leads, long raftIndex, Duration knownFor) {}
 

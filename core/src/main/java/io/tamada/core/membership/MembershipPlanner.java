@@ -476,7 +476,12 @@ public final class MembershipPlanner {
         if (!learner.answers()) {
             boolean orphan = node == null || node.staleFor().compareTo(LEARNER_TIMEOUT) >= 0;
             boolean neverStarted = learner.member().name().isEmpty();
-            if (neverStarted && (node == null || (othersWait && !node.isFresh()))) {
+            // The record may have been old already when the learner was added.
+            boolean isAbsent =
+                    node != null
+                            && !node.isFresh()
+                            && learner.knownFor().compareTo(MembershipFacts.FRESH) >= 0;
+            if (neverStarted && (node == null || (othersWait && isAbsent))) {
                 // The learner's node has disappeared or moved, so it will never claim this member.
                 return change(
                         MembershipRule.LEARNER_FAILED,
@@ -493,9 +498,7 @@ public final class MembershipPlanner {
                 return change(
                         MembershipRule.LEARNER_FAILED,
                         named(learner),
-                        List.of(
-                                "it has not answered",
-                                "it was added " + describe(learner.knownFor()) + " ago"),
+                        List.of("it has not answered for " + describe(learner.knownFor())),
                         new MembershipChange.Remove(learner.member().id()));
             }
             holdBack(

@@ -39,6 +39,7 @@ public enum MembershipRule {
     ADDING_WAITS("D550", "a node is waiting to join etcd until every voting member is ready"),
 
     // This node starts, joins or creates etcd.
+    RECOVERS("D605", "recovering etcd with this node as its only member"),
     GOES_ON("D610", "running this node's etcd member"),
     AWAITS_LEARNER(
             "D612",
@@ -109,6 +110,8 @@ public enum MembershipRule {
                     DATA_LOST,
                     NO_MAJORITY,
                     LEARNER_FAILED,
+                    RECOVERS,
+                    AWAITS_LEARNER,
                     EARLIER_LIFE,
                     SETS_ASIDE,
                     OTHER_CLUSTER,

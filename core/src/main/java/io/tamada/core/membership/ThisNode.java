@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// @param systemIdentifier of its PostgreSQL data; null when it has none.
 /// @param primary who leads the PostgreSQL cluster, as far as is known.
 /// @param synchronous the standbys that commits wait for.
+/// @param synchronousPeers the other members of the `sync` key as this node last recorded it on
+///     disk, including the primary; empty if that key lists no standby.
 /// @param site null if the node has none.
 /// @param witness whether the node runs no PostgreSQL.
 public record ThisNode(
@@ -28,10 +30,12 @@ public record ThisNode(
         @Nullable String systemIdentifier,
         @Nullable MemberName primary,
         List<MemberName> synchronous,
+        List<String> synchronousPeers,
         @Nullable String site,
         boolean witness) {
 
     public ThisNode {
         synchronous = List.copyOf(synchronous);
+        synchronousPeers = List.copyOf(synchronousPeers);
     }
 }

@@ -1,5 +1,6 @@
 package io.tamada.core.port;
 
+import io.tamada.core.membership.EtcdGenerations;
 import io.tamada.core.membership.EtcdMember;
 import java.time.Duration;
 import java.util.List;
@@ -28,9 +29,20 @@ public interface EtcdCluster {
     EtcdResult<Void> moveLeader(String leaderClientUrl, long toMemberId, Duration timeout);
 
     /// @param clusterId of the cluster that has answered.
-    record Members(long clusterId, List<EtcdMember> members) {
+    /// @param raftTerm the term of the member that has answered.
+    record Members(long clusterId, List<EtcdMember> members, long raftTerm) {
         public Members {
             members = List.copyOf(members);
+        }
+
+        /// Creates the response of a cluster that has just been founded.
+        public Members(long clusterId, List<EtcdMember> members) {
+            this(clusterId, members, 1);
+        }
+
+        /// See [EtcdGenerations].
+        public long generation() {
+            return EtcdGenerations.ofRaftTerm(raftTerm);
         }
 
         /// How many have a vote.

@@ -2,6 +2,8 @@ package io.tamada.core.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import io.tamada.core.failover.PromotionFacts.Source;
 import io.tamada.core.failover.PromotionFacts.WalPoint;
 import io.tamada.core.failover.PromotionVerdict.Risk;
@@ -42,9 +44,10 @@ class PromotionRuleTest {
                 .containsExactly(RiskKind.MISSING_COMMITS, RiskKind.OTHER_PRIMARY);
     }
 
-    @Test
-    void aRecoveredEtcdProvesNothing() {
-        assertThat(PromotionRule.decide(new PromotionFacts.RecoveredEtcd("n2")).risks())
+    @ParameterizedTest
+    @EnumSource
+    void aRecoveredEtcdProvesNothing(PromotionFacts.RecoveredEtcd.LastRole role) {
+        assertThat(PromotionRule.decide(new PromotionFacts.RecoveredEtcd("n2", role)).risks())
                 .extracting(Risk::kind)
                 .containsExactly(RiskKind.MISSING_COMMITS, RiskKind.OTHER_PRIMARY);
     }

@@ -47,6 +47,7 @@ class KnownNodesTest {
                 null,
                 null,
                 List.of(),
+                List.of(),
                 null,
                 false);
     }

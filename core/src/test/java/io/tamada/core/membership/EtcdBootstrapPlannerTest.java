@@ -232,6 +232,7 @@ class EtcdBootstrapPlannerTest {
                                 systemIdentifier,
                                 null,
                                 List.of(),
+                                List.of(),
                                 null,
                                 false),
                         false,

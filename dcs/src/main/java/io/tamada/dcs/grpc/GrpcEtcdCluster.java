@@ -126,7 +126,7 @@ final class GrpcEtcdCluster implements EtcdCluster, EtcdMaintenance {
                             member.getClientURLsList(),
                             member.getIsLearner()));
         }
-        return new Members(header.getClusterId(), members);
+        return new Members(header.getClusterId(), members, header.getRaftTerm());
     }
 
     @Override

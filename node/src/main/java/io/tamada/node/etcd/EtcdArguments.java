@@ -15,6 +15,10 @@ final class EtcdArguments {
     /// disk is full.
     static final long QUOTA_BYTES = 512L << 20;
 
+    /// The last arguments of a recovery, whose writes must succeed even if etcd is full.
+    static final List<String> RECOVERING =
+            List.of("--force-new-cluster", "--quota-backend-bytes=" + 2 * QUOTA_BYTES);
+
     /// The retention is short because no client reads old revisions.
     private static final String HISTORY_KEPT = "30m";
 
@@ -64,15 +68,15 @@ final class EtcdArguments {
     }
 
     /// @param minor the minor version of etcd 3.
-    /// @param own the addresses of this machine's network interfaces.
-    List<String> all(NodeAddress self, int minor, List<String> own) {
+    /// @param listeners the URLs on which the member accepts clients.
+    List<String> all(NodeAddress self, int minor, List<String> listeners) {
         List<String> arguments = new ArrayList<>();
         arguments.add("--name=" + settings.id());
         arguments.add("--data-dir=" + data());
         arguments.add(
                 "--listen-peer-urls=" + url(scheme(), peerListenHost(self), self.etcdPeerPort()));
         arguments.add("--initial-advertise-peer-urls=" + peerUrl(self));
-        arguments.add("--listen-client-urls=" + String.join(",", clientListeners(self, own)));
+        arguments.add("--listen-client-urls=" + String.join(",", listeners));
         arguments.add("--advertise-client-urls=" + clientUrl(self));
         arguments.add("--heartbeat-interval=" + settings.heartbeat().toMillis());
         arguments.add("--election-timeout=" + settings.election().toMillis());
@@ -132,6 +136,11 @@ final class EtcdArguments {
         }
         listeners.add(url(settings.trustsLoopback() ? "http" : "https", "127.0.0.1", port));
         return listeners;
+    }
+
+    /// Returns a listener that no other node and no running client knows.
+    String privateListener(int port) {
+        return url(scheme(), "127.0.0.1", port);
     }
 
     static boolean isLoopback(String host) {

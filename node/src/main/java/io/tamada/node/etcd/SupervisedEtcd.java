@@ -1,5 +1,7 @@
 package io.tamada.node.etcd;
 
+import java.net.ServerSocket;
+import java.net.InetAddress;
 import io.tamada.core.membership.EtcdMember;
 import io.tamada.core.membership.NodeAddress;
 import io.tamada.core.port.EtcdCluster;
@@ -45,11 +47,16 @@ public final class SupervisedEtcd implements LocalEtcd, SupervisedProgram, AutoC
 
     private DataState disk;
 
-    /// Whether the next start makes the member the only member of its cluster.
-    private boolean alone;
+    /// @param learner whether the member is a learner that must be promoted first.
+    /// @param raftTerm the lowest Raft term that the member has afterwards.
+    private record PendingRecovery(boolean learner, long raftTerm) {}
 
-    /// Whether the member is a learner that must be promoted before that start.
-    private boolean promote;
+    /// While this is set, each start makes the member the only member of its cluster. That may be
+    /// repeated, because no member can join through the private listener.
+    private @Nullable PendingRecovery recovery;
+
+    /// The only client URL of the process that was last started for the recovery.
+    private @Nullable String privateListener;
 
     /// Whether a restart has been requested, so that the member loads the CA file again.
     private boolean reloadsCa;
@@ -129,14 +136,21 @@ public final class SupervisedEtcd implements LocalEtcd, SupervisedProgram, AutoC
     private synchronized void run(NodeAddress address, List<String> first) {
         self = address;
         initial = first;
+        endRecovery();
         listener.close();
         supervisor.keepRunning();
     }
 
     @Override
     public void stop() {
+        endRecovery();
         stopListening();
         supervisor.stop();
+    }
+
+    private synchronized void endRecovery() {
+        recovery = null;
+        privateListener = null;
     }
 
     private synchronized void stopListening() {
@@ -151,18 +165,23 @@ public final class SupervisedEtcd implements LocalEtcd, SupervisedProgram, AutoC
     }
 
     /// Restarts the local member on its existing data as the only member of its cluster, regardless
-    /// of the other members. This is for an operator who knows that the majority is lost.
+    /// of the other members. Until [#resume] is called, it accepts clients only at
+    /// [#privateListener].
     ///
     /// @param learner whether the member is a learner.
-    /// @return false if no member is supposed to run on this node, or the member has no data.
-    public synchronized boolean standAlone(boolean learner) {
-        if (!supervisor.isWanted() || disk != DataState.DATA) {
-            return false;
+    /// @param raftTerm the lowest Raft term that the member has afterwards.
+    public synchronized void standAlone(NodeAddress address, boolean learner, long raftTerm) {
+        PendingRecovery wanted = new PendingRecovery(learner, raftTerm);
+        if (!wanted.equals(recovery)) {
+            run(address, List.of());
+            recovery = wanted;
+            supervisor.hurry();
         }
-        alone = true;
-        promote = learner;
-        supervisor.hurry();
-        return true;
+    }
+
+    /// Returns null until the member has been restarted for a recovery.
+    public synchronized @Nullable String privateListener() {
+        return privateListener;
     }
 
     /// Whether the CA file has changed since the member was started. etcd reads it only then.
@@ -225,8 +244,11 @@ public final class SupervisedEtcd implements LocalEtcd, SupervisedProgram, AutoC
         synchronized (this) {
             disk = seen;
             address = self;
-            if (running != null && alone) {
-                return "recover-etcd makes it the only member";
+            if (running != null && recovery != null) {
+                return privateListener != null
+                                && privateListener.equals(running.argument("listen-client-urls"))
+                        ? null
+                        : "recover-etcd makes it the only member";
             }
             if (running != null && reloadsCa) {
                 return "the cluster secret is being rotated";
@@ -240,12 +262,15 @@ public final class SupervisedEtcd implements LocalEtcd, SupervisedProgram, AutoC
         if (!arguments.clientUrl(address).equals(running.argument("advertise-client-urls"))) {
             return "the node's address has changed";
         }
+        String listens = running.argument("listen-client-urls");
+        if (listens != null && !listens.endsWith(":" + address.etcdClientPort())) {
+            return "it has been recovered, and can now accept clients";
+        }
         if (certificates == null || EtcdArguments.isLoopback(address.host())) {
             return null;
         }
         List<String> possible =
                 arguments.clientListeners(address, OwnAddresses.all(address.host()));
-        String listens = running.argument("listen-client-urls");
         return listens == null
                 ? null
                 : ListenerChange.of(
@@ -259,7 +284,9 @@ public final class SupervisedEtcd implements LocalEtcd, SupervisedProgram, AutoC
         NodeAddress address;
         List<String> first;
         DataState seen;
+        PendingRecovery alone;
         synchronized (this) {
+            alone = recovery;
             address = self;
             first = initial;
             seen = disk;
@@ -289,23 +316,40 @@ public final class SupervisedEtcd implements LocalEtcd, SupervisedProgram, AutoC
         data.clearIncomplete();
         List<String> line = new ArrayList<>();
         line.add(binary.path().toString());
-        line.addAll(arguments.all(address, binary.minor(), OwnAddresses.all(address.host())));
+        List<String> listeners =
+                alone == null
+                        ? arguments.clientListeners(address, OwnAddresses.all(address.host()))
+                        : List.of(prepareRecovery(alone));
+        line.addAll(arguments.all(address, binary.minor(), listeners));
         if (seen == DataState.EMPTY) {
             line.addAll(first);
         }
-        synchronized (this) {
-            if (alone) {
-                // The option is used only once, because a second use would remove the members that
-                // have joined in the meantime.
-                alone = false;
-                if (promote) {
-                    LearnerPromotion.promote(arguments.data());
-                }
-                line.add("--force-new-cluster");
-            }
+        if (alone != null) {
+            line.addAll(EtcdArguments.RECOVERING);
         }
         version.ranBy(binary);
         return line;
+    }
+
+    /// @return the private listener.
+    private String prepareRecovery(PendingRecovery wanted) throws IOException {
+        try {
+            RaftLogEditor.prepareRecovery(arguments.data(), wanted.learner(), wanted.raftTerm());
+        } catch (IOException failure) {
+            if (wanted.learner()) {
+                throw failure;
+            }
+            LOG.warn(
+                    "cannot raise the Raft term of etcd, so the other nodes may not notice the recovery; start them only while they can reach this node: {}",
+                    FileFailure.text(failure));
+        }
+        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            String url = arguments.privateListener(free.getLocalPort());
+            synchronized (this) {
+                privateListener = wanted.equals(recovery) ? url : null;
+            }
+            return url;
+        }
     }
 
     private synchronized void recordTrustedKeys(NodeCertificates used) throws IOException {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.tamada.core.port.EtcdCluster;
 import io.tamada.core.membership.EtcdMember;
 import io.tamada.core.port.EtcdCluster.EtcdMemberStatus;
 import io.tamada.core.port.EtcdCluster.EtcdResult;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class SupervisedEtcdTest {
 
     private static final String SECRET = "correct horse battery staple";
+    private static final long RAFT_TERM = 179_000_000_000_000_000L;
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final int TRIES = 180;
 
@@ -100,7 +102,11 @@ final class SupervisedEtcdTest {
             assertThat(status(learner).learner()).isTrue();
             assertThat(voter.etcd.stopWithTimeout(Duration.ofSeconds(40))).isTrue();
 
-            assertThat(learner.etcd.standAlone(/* learner= */ true)).isTrue();
+            standAlone(learner, /* isLearner= */ true);
+            // An agent that has died in a recovery repeats it.
+            learner.agentDiesAndComesBack();
+            standAlone(learner, /* isLearner= */ true);
+            learner.etcd.resume(learner.address);
             assertThat(cluster(learner)).isEqualTo(cluster);
             // The promotion must also survive a restart.
             PosixKill.SignalResult _ = PosixKill.signal(learner.pid(), PosixKill.SIGKILL);
@@ -109,6 +115,7 @@ final class SupervisedEtcdTest {
                     until(
                             () -> learner.connection.cluster().members(TIMEOUT),
                             response -> response instanceof EtcdResult.Done);
+            assertThat(recovered.raftTerm()).isGreaterThan(RAFT_TERM);
             assertThat(recovered.members())
                     .extracting(EtcdMember::name, EtcdMember::learner)
                     .containsExactly(tuple(learner.id.value(), false));
@@ -120,6 +127,38 @@ final class SupervisedEtcdTest {
     }
 
     @Test
+    void aVoterThatIsRecoveredRaisesItsTerm() throws IOException, InterruptedException {
+        try (TestMember voter = new TestMember(home, "1", SECRET)) {
+            voter.etcd.createCluster(voter.address);
+            long cluster = cluster(voter);
+
+            standAlone(voter, /* isLearner= */ false);
+            voter.etcd.resume(voter.address);
+
+            Members recovered =
+                    until(
+                            () -> voter.connection.cluster().members(TIMEOUT),
+                            response -> response instanceof EtcdResult.Done);
+            assertThat(recovered.clusterId()).isEqualTo(cluster);
+            assertThat(recovered.raftTerm()).isGreaterThan(RAFT_TERM);
+        }
+    }
+
+    /// Waits until the member leads at its private listener, and checks that it has no other.
+    private static void standAlone(TestMember member, boolean isLearner)
+            throws InterruptedException {
+        EtcdCluster client = member.connection.cluster();
+        member.etcd.standAlone(member.address, isLearner, RAFT_TERM);
+        EtcdMemberStatus status =
+                until(
+                        () -> client.status(String.valueOf(member.etcd.privateListener()), TIMEOUT),
+                        response -> response instanceof EtcdResult.Done);
+        assertThat(status.leaderId()).isEqualTo(status.memberId());
+        assertThat(client.status(member.clientUrl(), TIMEOUT))
+                .isNotInstanceOf(EtcdResult.Done.class);
+    }
+
+    @Test
     void aLogInAnUnknownFormatIsNotChanged() throws IOException {
         Path log =
                 Files.createDirectories(home.resolve("member/wal"))
@@ -127,7 +166,8 @@ final class SupervisedEtcdTest {
         byte[] content = {8, 0, 0, 0, 0, 0, 0, 0, 1, 2, 3, 4, 5, 6, 7, 8};
         Files.write(log, content);
 
-        assertThatThrownBy(() -> LearnerPromotion.promote(home))
+        assertThatThrownBy(
+                        () -> RaftLogEditor.prepareRecovery(home, /* learner= */ true, RAFT_TERM))
                 .hasMessageContaining("invalid record at offset 0");
         assertThat(log).hasBinaryContent(content);
     }

@@ -1,5 +1,6 @@
 package io.tamada.rest.greeting;
 
+import io.tamada.core.membership.EtcdGenerations;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -40,6 +41,13 @@ final class HandshakeCodec {
         NodeId founder = handshake.founder();
         text.put("founder", founder == null ? null : founder.value());
         text.put("votes", handshake.wantsVote());
+        EtcdGenerations generations = handshake.generations();
+        if (generations != null) {
+            text.putObject("etcd_generations")
+                    .put("own", generations.own())
+                    .put("newest", generations.newest())
+                    .put("pending", generations.pending());
+        }
         return text.toString();
     }
 
@@ -48,6 +56,7 @@ final class HandshakeCodec {
         try {
             JsonNode root = JSON.readTree(text);
             JsonNode address = root.path("address");
+            JsonNode generations = root.path("etcd_generations");
             List<NodeId> sees = new ArrayList<>();
             root.path("sees").forEach(node -> sees.add(new NodeId(node.asText())));
             return new Handshake(
@@ -63,7 +72,13 @@ final class HandshakeCodec {
                     root.hasNonNull("system") ? root.path("system").asText() : null,
                     sees,
                     root.hasNonNull("founder") ? new NodeId(root.path("founder").asText()) : null,
-                    root.path("votes").asBoolean(true));
+                    root.path("votes").asBoolean(true),
+                    generations.isObject()
+                            ? new EtcdGenerations(
+                                    generations.path("own").asLong(),
+                                    generations.path("newest").asLong(),
+                                    generations.path("pending").asLong())
+                            : null);
         } catch (JsonProcessingException | IllegalArgumentException other) {
             throw new IOException("the handshake response is invalid", other);
         }

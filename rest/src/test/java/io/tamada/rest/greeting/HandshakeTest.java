@@ -3,6 +3,7 @@ package io.tamada.rest.greeting;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tamada.core.membership.EtcdGenerations;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.membership.Handshake;
 import io.tamada.core.membership.NodeAddress;
@@ -30,7 +31,8 @@ class HandshakeTest {
                     "7312345678901234567",
                     List.of(new NodeId("0123456789abcdef0123456789abcdef")),
                     new NodeId("0123456789abcdef0123456789abcdef"),
-                    /* wantsVote= */ false);
+                    /* wantsVote= */ false,
+                    new EtcdGenerations(1, 179_000_000_002L, 3));
 
     private long nanos = 1_000_000_000L;
     private final HandshakeApi desk = new HandshakeApi(KEY, () -> new Monotonic(nanos));

@@ -1,5 +1,7 @@
 package io.tamada.features.observability;
 
+import io.tamada.node.NodeServices;
+import io.tamada.node.ForcedPromotion;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.tamada.config.AgentSettings;
 import io.tamada.core.cluster.EventKind;
@@ -125,6 +127,7 @@ public final class Observability implements Feature, ClusterEventRecorder, Event
         Instant at = timeOf(snapshot);
         detector.changes(snapshot, at).forEach(journal::add);
         incidents.observed(snapshot);
+        recordForcedPromotion();
         HistoryPublisher connected = publisher;
         if (connected != null) {
             connected.observed(snapshot, at);
@@ -136,6 +139,18 @@ public final class Observability implements Feature, ClusterEventRecorder, Event
             bound.observed(snapshot);
         } else if (firstSnapshot == null) {
             firstSnapshot = snapshot;
+        }
+    }
+
+    private void recordForcedPromotion() {
+        NodeServices node = context.node();
+        ForcedPromotion forced = node == null ? null : node.takeForcedPromotion();
+        if (forced != null) {
+            record(
+                    EventKind.PROMOTION_FORCED,
+                    context.settings().name().value(),
+                    forced.text(),
+                    forced.actor());
         }
     }
 

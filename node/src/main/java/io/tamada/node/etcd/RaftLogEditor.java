@@ -12,7 +12,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
-/// Promotes a stopped learner by appending a committed configuration change to its write-ahead log.
+/// Prepares a stopped member for a recovery by appending to its write-ahead log. It raises the Raft
+/// term, and promotes a learner with a committed configuration change.
 ///
 /// `etcd --force-new-cluster` works in the same way: it appends the removal of every other member.
 /// It does not promote a learner, and so fails on one with "removed all voters". Restoring a
@@ -20,7 +21,7 @@ import java.util.stream.Stream;
 /// former voter finds out that it has been removed.
 ///
 /// Nothing is written unless the checksums of all records confirm the expected format of the log.
-final class LearnerPromotion {
+final class RaftLogEditor {
 
     private static final int METADATA_RECORD = 1;
     private static final int ENTRY_RECORD = 2;
@@ -39,24 +40,27 @@ final class LearnerPromotion {
     private long memberId;
     private long term;
     private long lastIndex;
+    private long commitIndex = -1;
     private int crc;
     private int end;
 
-    private LearnerPromotion(Path file) {
+    private RaftLogEditor(Path file) {
         this.file = file;
     }
 
     /// @param data etcd's data directory. No etcd may be running on it.
-    static void promote(Path data) throws IOException {
+    /// @param minimumTerm the lowest Raft term that the member has afterwards.
+    static void prepareRecovery(Path data, boolean learner, long minimumTerm) throws IOException {
         Path directory = data.resolve("member").resolve("wal");
         try (Stream<Path> files = Files.list(directory)) {
-            LearnerPromotion log =
-                    new LearnerPromotion(
+            RaftLogEditor log =
+                    new RaftLogEditor(
                             files.filter(path -> path.toString().endsWith(".wal"))
                                     .max(Comparator.naturalOrder())
                                     .orElseThrow(() -> new IOException(directory + " is empty")));
             log.read();
-            log.append();
+            log.term = Math.max(log.term, minimumTerm);
+            log.append(learner);
         }
     }
 
@@ -93,7 +97,7 @@ final class LearnerPromotion {
             }
             end = log.position();
         }
-        if (memberId == 0 || term == 0) {
+        if (memberId == 0 || term == 0 || commitIndex < 0) {
             throw new IOException(file + " does not contain the state of an etcd member");
         }
     }
@@ -134,14 +138,16 @@ final class LearnerPromotion {
                 term = Math.max(term, content.number(2));
                 lastIndex = content.number(3);
             }
-            case STATE_RECORD -> term = Math.max(term, content.number(1));
+            case STATE_RECORD -> {
+                term = Math.max(term, content.number(1));
+                commitIndex = content.number(3);
+            }
             default -> lastIndex = Math.max(lastIndex, content.number(1));
         }
         return true;
     }
 
-    private void append() throws IOException {
-        long index = lastIndex + 1;
+    private byte[] promotion(long index) {
         String member = "{\"id\":%s,\"isPromote\":true}".formatted(Long.toUnsignedString(memberId));
         byte[] change =
                 new ProtobufFields()
@@ -149,16 +155,23 @@ final class LearnerPromotion {
                         .put(3, memberId)
                         .put(4, member.getBytes(StandardCharsets.UTF_8))
                         .encode();
+        return frame(
+                ENTRY_RECORD,
+                new ProtobufFields()
+                        .put(1, CONF_CHANGE_ENTRY)
+                        .put(2, term)
+                        .put(3, index)
+                        .put(4, change));
+    }
+
+    private void append(boolean learner) throws IOException {
         ByteArrayOutputStream records = new ByteArrayOutputStream();
+        if (learner) {
+            commitIndex = lastIndex + 1;
+            records.writeBytes(promotion(commitIndex));
+        }
         records.writeBytes(
-                frame(
-                        ENTRY_RECORD,
-                        new ProtobufFields()
-                                .put(1, CONF_CHANGE_ENTRY)
-                                .put(2, term)
-                                .put(3, index)
-                                .put(4, change)));
-        records.writeBytes(frame(STATE_RECORD, new ProtobufFields().put(1, term).put(3, index)));
+                frame(STATE_RECORD, new ProtobufFields().put(1, term).put(3, commitIndex)));
         try (FileChannel log = FileChannel.open(file, StandardOpenOption.WRITE)) {
             log.truncate(end).position(end);
             ByteBuffer pending = ByteBuffer.wrap(records.toByteArray());

@@ -1,0 +1,37 @@
+package io.tamada.cli.doctor;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tamada.core.membership.MembershipRule;
+import io.tamada.features.api.Diagnosis;
+import org.jspecify.annotations.Nullable;
+
+/// Reports a node that does not start its etcd member, because etcd may have been recovered on
+/// another node.
+record EtcdStartCheck(Diagnosis diagnosis) {
+
+    /// @param cluster the member's response to `GET /cluster`; null if it has none.
+    void report(String member, @Nullable JsonNode cluster) {
+        if (cluster == null) {
+            return;
+        }
+        JsonNode rule = cluster.path("membership").path("rule");
+        String code = rule.path("code").asText();
+        String because = rule.path("because").asText();
+        String override =
+                "make sure that it is powered off, and run on %s: tamada node recover-etcd"
+                        .formatted(member);
+        if (code.equals(MembershipRule.AWAITS_LEARNER.code()) && !because.isEmpty()) {
+            diagnosis.fail(
+                    member + ", etcd",
+                    "%s [%s]".formatted(because, code),
+                    "start the other node; to continue without it and discard any commits that only it has, "
+                            + override);
+        } else if (code.equals(MembershipRule.SUPERSEDED.code())) {
+            diagnosis.fail(
+                    member + ", etcd",
+                    "%s [%s]".formatted(MembershipRule.SUPERSEDED.message(), code),
+                    "restore the connection to the recovered node; to continue without it and discard the commits since the recovery, "
+                            + override);
+        }
+    }
+}
