@@ -2,6 +2,7 @@ package io.tamada.chaos.simulation;
 
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.failover.FailureTolerance;
+import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberTags;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -13,7 +14,8 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
 /// Makes a healthy cluster prove the tolerance that `doctor` would state for it. The nodes that
-/// fail stay off, and no operator helps, until a commit has been acknowledged.
+/// fail stay off, and no operator helps, until a commit has been acknowledged. Further drills
+/// arrange the sequences of a command and a failure that random faults seldom produce.
 final class FailureDrills {
 
     private static final long MILLI = 1_000_000;
@@ -26,6 +28,7 @@ final class FailureDrills {
 
     private final SimWorld world;
     private final SimLedger ledger;
+    private final PromotingOperator operator;
     private final SplittableRandom random;
     private final Clockwork time;
     private final BooleanSupplier heal;
@@ -33,11 +36,13 @@ final class FailureDrills {
     FailureDrills(
             SimWorld world,
             SimLedger ledger,
+            PromotingOperator operator,
             SplittableRandom random,
             Clockwork time,
             BooleanSupplier heal) {
         this.world = world;
         this.ledger = ledger;
+        this.operator = operator;
         this.random = random;
         this.time = time;
         this.heal = heal;
@@ -70,7 +75,54 @@ final class FailureDrills {
                 fail(tolerated);
             }
         }
-        return !world.isOver() && heal.getAsBoolean();
+        if (world.isOver() || !heal.getAsBoolean()) {
+            return false;
+        }
+        if (world.settings().synchronous().isOn() && random.nextInt(3) == 0) {
+            pass(world.longestTtlNanos());
+            if (random.nextBoolean()) {
+                failDuringDemotion();
+            } else {
+                confirmLate();
+            }
+            return !world.isOver() && heal.getAsBoolean();
+        }
+        return true;
+    }
+
+    /// The primary continues alone, and fails during a demotion that is then undone.
+    private void failDuringDemotion() {
+        Node primary = primary();
+        world.nodes().forEach(it -> world.network().cut(primary.index(), it.index()));
+        pass(world.longestTtlNanos());
+        world.setDemoted(true);
+        pass(random.nextLong(2 * SECOND));
+        powerOff(primary);
+        pass(3 * world.longestTtlNanos());
+        world.setDemoted(false);
+        pass(2 * world.longestTtlNanos());
+    }
+
+    /// The operator starts a failover during an election, and confirms it after the next leader has
+    /// continued without the candidate and has failed too.
+    private void confirmLate() {
+        powerOff(primary());
+        time.advanceUntil(
+                world.nowNanos() + 3 * world.longestTtlNanos(),
+                () -> !world.operator().has("leader"));
+        ClusterView view = world.view();
+        if (view == null || view.config() == null || view.members().isEmpty()) {
+            return;
+        }
+        Node candidate =
+                world.node(view.members().get(random.nextInt(view.members().size())).name());
+        Runnable confirmation =
+                operator.prompt(new MemberName(candidate.name()), view, view.config());
+        world.nodes().forEach(it -> world.network().cut(it.index(), candidate.index()));
+        pass(2 * world.longestTtlNanos());
+        world.nodes().stream().filter(it -> it.instance().acceptsWrites()).forEach(this::powerOff);
+        confirmation.run();
+        pass(3 * world.longestTtlNanos());
     }
 
     /// The nodes fail while some standbys have not received the latest WAL.

@@ -103,6 +103,14 @@ final class PromotingOperator {
             return;
         }
         MemberName candidate = candidates.get(random.nextInt(candidates.size())).name();
+        Runnable confirmation = prompt(candidate, view, config);
+        later(
+                random.nextLong(random.nextBoolean() ? SECOND : 4 * world.options().ttlNanos()),
+                confirmation);
+    }
+
+    /// Starts `tamada failover`, and returns the operator's confirmation.
+    Runnable prompt(MemberName candidate, ClusterView view, ClusterConfig config) {
         List<PeerReport> reports =
                 view.members().stream()
                         .flatMap(
@@ -112,9 +120,7 @@ final class PromotingOperator {
                 PromotionRule.decide(
                         new PromotionFacts.ManualFailover(candidate, config, view, reports));
         world.trace().line("operator", "failover to " + candidate, verdict.warning());
-        later(
-                random.nextLong(random.nextBoolean() ? SECOND : 4 * world.options().ttlNanos()),
-                () -> request(candidate, verdict));
+        return () -> request(candidate, verdict);
     }
 
     private void request(MemberName candidate, PromotionVerdict verdict) {

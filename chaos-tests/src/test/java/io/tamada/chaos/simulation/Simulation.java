@@ -98,7 +98,8 @@ final class Simulation {
         this.wakes = random.split();
         this.operator = new PromotingOperator(world, ledger, random.split());
         this.drills =
-                new FailureDrills(world, ledger, random.split(), this::advanceUntil, this::heal);
+                new FailureDrills(
+                        world, ledger, operator, random.split(), this::advanceUntil, this::heal);
     }
 
     static Result run(long seed) {
