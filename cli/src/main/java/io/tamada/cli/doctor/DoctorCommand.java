@@ -128,6 +128,7 @@ public final class DoctorCommand extends DcsCommand {
                             || change.phase() == LeaderChange.LeaderChangePhase.RECONNECTION)) {
                 node.privileges(agent, server);
             }
+            ToleranceCheck.run(diagnosis, view, votes);
             FastFailoverCheck.run(diagnosis, settings, view);
             ProxyChecks.coverage(diagnosis, settings, view);
             proxy(diagnosis, server);
