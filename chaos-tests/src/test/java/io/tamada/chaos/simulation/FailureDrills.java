@@ -78,12 +78,12 @@ final class FailureDrills {
         if (world.isOver() || !heal.getAsBoolean()) {
             return false;
         }
-        if (world.settings().synchronous().isOn() && random.nextInt(3) == 0) {
+        if (world.settings().synchronous().isOn()) {
             pass(world.longestTtlNanos());
-            if (random.nextBoolean()) {
-                failDuringDemotion();
-            } else {
-                confirmLate();
+            switch (random.nextInt(3)) {
+                case 0 -> failDuringDemotion();
+                case 1 -> confirmLate();
+                default -> recoverOutdatedEtcd();
             }
             return !world.isOver() && heal.getAsBoolean();
         }
@@ -118,6 +118,12 @@ final class FailureDrills {
                 world.node(view.members().get(random.nextInt(view.members().size())).name());
         Runnable confirmation =
                 operator.prompt(new MemberName(candidate.name()), view, view.config());
+        int before = ledger.count();
+        time.advanceUntil(
+                world.nowNanos() + world.longestTtlNanos(), () -> ledger.count() > before);
+        if (candidate.instance().acceptsWrites()) {
+            return;
+        }
         world.nodes().forEach(it -> world.network().cut(it.index(), candidate.index()));
         pass(2 * world.longestTtlNanos());
         world.nodes().stream().filter(it -> it.instance().acceptsWrites()).forEach(this::powerOff);
@@ -160,6 +166,32 @@ final class FailureDrills {
         if (!world.isOver()) {
             powerOff(primary());
             requireCommit("the failure of the first primary after a restart");
+        }
+    }
+
+    /// A standby is cut off with its copy of etcd. The others continue, perhaps with a failover,
+    /// and are then lost.
+    private void recoverOutdatedEtcd() {
+        Node primary = primary();
+        Node survivor = world.nodes().get((primary.index() + 1) % world.nodes().size());
+        SimEtcd.Snapshot copy = world.etcd().snapshot();
+        for (int other = 0; other <= world.network().etcd(); other++) {
+            world.network().cut(other, survivor.index());
+            world.network().cut(survivor.index(), other);
+        }
+        pass(random.nextLong(world.longestTtlNanos()));
+        powerOff(primary);
+        pass(random.nextLong(3 * world.longestTtlNanos()));
+        world.nodes().stream().filter(it -> it != survivor).forEach(this::powerOff);
+        pass(world.longestTtlNanos());
+
+        operator.recoverEtcd(survivor, copy);
+        world.network().healAll();
+        pass(3 * world.longestTtlNanos());
+        ClusterView view = world.view();
+        if (view != null && view.config() != null && view.leader() == null) {
+            operator.prompt(new MemberName(survivor.name()), view, view.config()).run();
+            pass(2 * world.longestTtlNanos());
         }
     }
 

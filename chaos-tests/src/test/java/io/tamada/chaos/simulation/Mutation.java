@@ -55,6 +55,8 @@ enum Mutation {
     SYNC_FORGOTTEN_IN_DEMOTION,
     /// A request for a failover stays valid after another promotion.
     FAILOVER_REQUEST_REUSED,
+    /// `recover-etcd` skips no timeline numbers.
+    TIMELINES_NOT_SKIPPED_IN_RECOVERY,
     /// A failover that the operator was told is lossless is not verified by the candidate.
     LOSSLESS_FAILOVER_UNVERIFIED,
     /// A standby in the leader's site may confirm commits alone.
@@ -175,7 +177,8 @@ enum Mutation {
             case LAG_UNCHECKED -> List.of(Kind.PROMOTED_TOO_FAR_BEHIND);
             case STALE_READ_ACCEPTED ->
                     List.of(Kind.DEADLINE_BEYOND_LEASE, Kind.WRITER_WITHOUT_LEASE);
-            case TIMELINE_UNCLAIMED -> List.of(Kind.TIMELINE_TWICE);
+            case TIMELINE_UNCLAIMED, TIMELINES_NOT_SKIPPED_IN_RECOVERY ->
+                    List.of(Kind.TIMELINE_TWICE);
             case RECORDS_UNSEEN -> List.of(Kind.WRITER_WITHOUT_LEASE, Kind.TWO_WRITERS);
             case STATUS_FORGOTTEN -> List.of(Kind.PROMOTED_TOO_FAR_BEHIND);
             case STOPPED_SERVER_TAKEN_FOR_DEAD ->

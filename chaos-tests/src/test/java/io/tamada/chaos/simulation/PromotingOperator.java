@@ -9,12 +9,15 @@ import io.tamada.core.failover.PeerReport;
 import io.tamada.core.failover.PromotionFacts;
 import io.tamada.core.failover.PromotionRule;
 import io.tamada.core.failover.PromotionVerdict;
+import io.tamada.core.failover.RecoveredEtcdRules;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
+import io.tamada.core.membership.KnownCluster;
 import io.tamada.dcs.codec.RequestCodec;
-import io.tamada.dcs.kv.EtcdKv.KeyValue;
 import io.tamada.dcs.kv.Bytes;
+import io.tamada.dcs.kv.EtcdKv.KeyValue;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
@@ -139,6 +142,30 @@ final class PromotingOperator {
                 new FailoverRequest.FailoverOptions(
                         StopOptions.DEFAULT, false, null, null, verdict.isSafe());
         world.request(RequestCodec.encode(null, candidate.value(), null, options).text());
+    }
+
+    /// Runs `tamada node recover-etcd` on a node that has this copy of etcd.
+    void recoverEtcd(Node node, SimEtcd.Snapshot copy) {
+        PromotionVerdict verdict =
+                PromotionRule.decide(
+                        RecoveredEtcdRules.facts(new MemberName(node.name()), node.record()));
+        world.trace().line("operator", "recover-etcd", verdict.warning());
+        world.report().fault(FaultKind.ETCD_RESTORED);
+        if (!verdict.hasEveryCommit()) {
+            ledger.acceptLoss(node.instance());
+        }
+        world.restoreEtcd(copy);
+        if (world.mutation() != Mutation.TIMELINES_NOT_SKIPPED_IN_RECOVERY) {
+            var alone = new KnownCluster(1, 1, List.of(), List.of(), null);
+            world.operator()
+                    .put(
+                            "timeline",
+                            RecoveredEtcdRules.timelineToClaim(
+                                            Objects.requireNonNull(world.view()),
+                                            node.record(),
+                                            alone)
+                                    .toString());
+        }
     }
 
     /// A switch to another region begins and is undone. Nothing warns of a loss.

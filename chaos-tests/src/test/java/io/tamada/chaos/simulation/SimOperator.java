@@ -33,6 +33,15 @@ final class SimOperator {
         return true;
     }
 
+    void put(String name, String value) {
+        world.etcd()
+                .txn(
+                        new Txn(
+                                List.of(),
+                                List.of(new Txn.Op.Put(key(name), Bytes.utf8(value), 0)),
+                                List.of()));
+    }
+
     /// Whether the change of a key that is being announced is the operator's own.
     boolean isDeleting() {
         return deleting;
