@@ -3,6 +3,8 @@ package io.tamada.core.decision;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.lease.LeaderLease;
+import io.tamada.core.member.Member;
+import io.tamada.core.member.MemberState;
 import io.tamada.core.postgres.ClientAdmission;
 import io.tamada.core.postgres.LocalPostgres;
 import io.tamada.core.postgres.ServerStatus;
@@ -45,7 +47,7 @@ public record StandbyReturn(boolean isStarting, @Nullable Monotonic since) {
                     isOwnKey
                             && sync != null
                             && sync.standbys().stream()
-                                    .anyMatch(it -> SyncCandidates.flushed(status, it) != null);
+                                    .anyMatch(it -> isBack(view.member(it), status));
             return !isAwaited(facts.now()) || (isServing && hasStandby) ? RUNNING : this;
         }
         if (facts.lease() instanceof LeaderLease.HeldByOther) {
@@ -64,5 +66,15 @@ public record StandbyReturn(boolean isStarting, @Nullable Monotonic since) {
                         && !sync.standbys().isEmpty()
                 ? new StandbyReturn(isStarting, facts.now())
                 : this;
+    }
+
+    /// A standby can stream before its record says so, and the leader would not choose it until
+    /// then.
+    private static boolean isBack(@Nullable Member standby, ServerStatus primary) {
+        return standby != null
+                && standby.state() == MemberState.RUNNING
+                && standby.reportsStreaming()
+                && primary.timeline().equals(standby.timeline())
+                && SyncCandidates.flushed(primary, standby.name().value()) != null;
     }
 }

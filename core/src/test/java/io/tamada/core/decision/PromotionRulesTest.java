@@ -21,7 +21,9 @@ import io.tamada.core.cluster.SyncState;
 import io.tamada.core.cluster.SynchronousMode;
 import io.tamada.core.failover.PeerReport;
 import io.tamada.core.lease.LeaderLease;
+import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
+import io.tamada.core.member.MemberState;
 import io.tamada.core.postgres.ClientAdmission;
 import io.tamada.core.postgres.ControlState;
 import io.tamada.core.postgres.PostgresCommand;
@@ -214,5 +216,25 @@ class PromotionRulesTest {
         assertThat(streamed.seen(elected).isAwaited(Facts.NOW)).isFalse();
         assertThat(StandbyReturn.STARTING.seen(elected).isAwaited(Facts.NOW)).isTrue();
         assertThat(streamed.seen(holdingLock(OWN).observation()).isAwaited(Facts.NOW)).isTrue();
+    }
+
+    @Test
+    void aStandbyIsBackOnlyWhenItsRecordSaysSoToo() {
+        var waiting = new StandbyReturn(true, ago(5));
+        Scene scene =
+                afterRestart(5)
+                        .process(
+                                answering(
+                                        SyncFacts.primary(
+                                                "ANY 1 (b,c)", SyncFacts.streams("b", 5000))));
+        Member standby = SyncFacts.standby(B);
+
+        assertThat(
+                        waiting.seen(
+                                scene.members(standby.withState(MemberState.STARTING))
+                                        .observation()))
+                .isEqualTo(waiting);
+        assertThat(waiting.seen(scene.members(standby).observation()))
+                .isEqualTo(StandbyReturn.RUNNING);
     }
 }
