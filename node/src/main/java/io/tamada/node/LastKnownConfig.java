@@ -1,6 +1,5 @@
 package io.tamada.node;
 
-import org.jspecify.annotations.Nullable;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tamada.config.AgentSettings;
 import io.tamada.core.cluster.ClusterConfig;
@@ -10,6 +9,7 @@ import io.tamada.dcs.kv.Bytes;
 import io.tamada.postgres.files.ClusterRecordFile;
 import io.tamada.postgres.settings.InstanceSettings;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// The cluster's dynamic configuration as far as a node knows it without etcd.
 public final class LastKnownConfig {

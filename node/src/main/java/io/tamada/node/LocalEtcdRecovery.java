@@ -1,7 +1,5 @@
 package io.tamada.node;
 
-import io.tamada.dcs.EtcdMaintenance.Alarm;
-import io.tamada.dcs.EtcdMaintenance;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.Etcd3Settings;
 import io.tamada.config.mapping.SettingsMapping;
@@ -19,6 +17,8 @@ import io.tamada.core.port.EtcdCluster.Members;
 import io.tamada.core.port.EtcdRecovery;
 import io.tamada.core.wal.Timeline;
 import io.tamada.dcs.ClusterKeys;
+import io.tamada.dcs.EtcdMaintenance;
+import io.tamada.dcs.EtcdMaintenance.Alarm;
 import io.tamada.dcs.PatroniControlStore;
 import io.tamada.dcs.RestoreBarrierStore;
 import io.tamada.dcs.grpc.EtcdConnection;

@@ -1,13 +1,12 @@
 package io.tamada.node;
 
-import io.tamada.core.failover.RecoveredEtcdRules;
-import java.util.concurrent.atomic.AtomicReference;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.NodeDirectory;
 import io.tamada.config.mapping.SettingsMapping;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.Departures;
 import io.tamada.core.cluster.SyncState;
+import io.tamada.core.failover.RecoveredEtcdRules;
 import io.tamada.core.loop.MembershipLoop;
 import io.tamada.core.loop.MembershipStatusHolder;
 import io.tamada.core.loop.Snapshot;
@@ -48,6 +47,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

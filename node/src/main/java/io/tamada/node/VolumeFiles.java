@@ -1,11 +1,11 @@
 package io.tamada.node;
 
-import io.tamada.core.membership.EtcdGenerations;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tamada.core.membership.EtcdGenerations;
 import io.tamada.core.membership.EtcdMember;
 import io.tamada.core.membership.KnownCluster;
 import io.tamada.core.membership.KnownCluster.KnownNode;

@@ -2,18 +2,18 @@ package io.tamada.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.stream.Stream;
-import io.tamada.core.member.MemberName;
-import io.tamada.core.cluster.SynchronousMode;
-import io.tamada.core.cluster.SyncState;
-import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.cluster.SyncState;
+import io.tamada.core.cluster.SynchronousMode;
+import io.tamada.core.member.MemberName;
 import io.tamada.core.membership.EtcdMember;
 import io.tamada.core.port.EtcdCluster;
 import io.tamada.core.port.EtcdCluster.Members;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class MajorityRecoveryTest {

@@ -1,6 +1,7 @@
 package io.tamada.postgres;
 
 import static io.tamada.postgres.LinuxPostgresControlTest.postmaster;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -21,6 +22,8 @@ import io.tamada.dcs.kv.Bytes;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.os.PosixKill;
 import io.tamada.postgres.config.ServerTuning;
+import io.tamada.postgres.diverged.KeptWal;
+import io.tamada.postgres.diverged.KeptWalStore;
 import io.tamada.postgres.files.StateDirectory;
 import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
 import io.tamada.postgres.settings.InstanceSettings.DatabaseRoles;
@@ -33,9 +36,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import io.tamada.postgres.diverged.KeptWal;
-import io.tamada.postgres.diverged.KeptWalStore;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Two nodes on real PostgreSQL.

@@ -11,8 +11,8 @@ import io.tamada.platform.http.WebRequests;
 import io.tamada.rest.MonitoringState;
 import io.tamada.rest.RestServerSettings;
 import io.tamada.rest.health.FeatureHealthChecks;
-import java.util.function.Supplier;
 import java.nio.file.Path;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The parts of the agent that all features share.

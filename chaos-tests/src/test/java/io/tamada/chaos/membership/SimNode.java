@@ -1,14 +1,11 @@
 package io.tamada.chaos.membership;
 
-import java.util.Objects;
-import java.util.function.Function;
-import io.tamada.core.membership.EtcdGenerations;
-import io.tamada.core.port.EtcdRecovery;
 import io.tamada.chaos.simulation.Coroutine;
 import io.tamada.core.loop.MembershipLoop;
 import io.tamada.core.loop.MembershipStatusHolder;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.membership.DiscoveryResult;
+import io.tamada.core.membership.EtcdGenerations;
 import io.tamada.core.membership.EtcdMember;
 import io.tamada.core.membership.Handshake;
 import io.tamada.core.membership.KnownCluster;
@@ -23,6 +20,7 @@ import io.tamada.core.port.EtcdCluster;
 import io.tamada.core.port.EtcdCluster.EtcdMemberStatus;
 import io.tamada.core.port.EtcdCluster.EtcdResult;
 import io.tamada.core.port.EtcdCluster.Members;
+import io.tamada.core.port.EtcdRecovery;
 import io.tamada.core.port.HandshakePeers;
 import io.tamada.core.port.HandshakePeers.HandshakeResult;
 import io.tamada.core.port.HandshakePeers.NodeEndpoint;
@@ -37,8 +35,10 @@ import io.tamada.core.time.Monotonic;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// A container with its volume: the real loop, and everything below its ports.

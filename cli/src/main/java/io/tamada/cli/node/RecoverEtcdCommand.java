@@ -1,16 +1,16 @@
 package io.tamada.cli.node;
 
-import io.tamada.command.OperatorIdentity;
-import io.tamada.node.RecoveryWarning;
-import io.tamada.config.AgentSettings;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.ExitCodes;
 import io.tamada.command.GroupedAs;
 import io.tamada.command.NodeOnly;
+import io.tamada.command.OperatorIdentity;
+import io.tamada.config.AgentSettings;
 import io.tamada.node.NodeVolume;
 import io.tamada.node.OperatorRequest;
+import io.tamada.node.RecoveryWarning;
 import io.tamada.platform.os.FileFailure;
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -1,12 +1,12 @@
 package io.tamada.core.failover;
 
-import io.tamada.core.member.MemberTags;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterRecord;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.failover.PromotionFacts.RecoveredEtcd;
 import io.tamada.core.member.MemberName;
+import io.tamada.core.member.MemberTags;
 import io.tamada.core.membership.EtcdMember;
 import io.tamada.core.membership.KnownCluster;
 import io.tamada.core.wal.Timeline;

@@ -1,10 +1,8 @@
 package io.tamada.core.loop;
 
-import io.tamada.core.membership.EtcdUrls;
-import java.util.function.BinaryOperator;
-import java.util.stream.Stream;
 import io.tamada.core.membership.AbsenceWatch;
 import io.tamada.core.membership.EtcdMember;
+import io.tamada.core.membership.EtcdUrls;
 import io.tamada.core.membership.MembershipChange;
 import io.tamada.core.membership.MembershipFacts;
 import io.tamada.core.membership.MembershipFacts.ObservedMember;
@@ -24,7 +22,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Manages the etcd membership of all nodes while this node holds the membership lock.

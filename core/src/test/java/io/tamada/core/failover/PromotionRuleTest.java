@@ -2,8 +2,6 @@ package io.tamada.core.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import io.tamada.core.failover.PromotionFacts.Source;
 import io.tamada.core.failover.PromotionFacts.WalPoint;
 import io.tamada.core.failover.PromotionVerdict.Risk;
@@ -11,6 +9,8 @@ import io.tamada.core.failover.PromotionVerdict.RiskKind;
 import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class PromotionRuleTest {
 

@@ -2,19 +2,19 @@ package io.tamada.core.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.jspecify.annotations.Nullable;
-import io.tamada.core.membership.NodeId;
-import io.tamada.core.membership.NodeAddress;
-import io.tamada.core.membership.Handshake;
-import io.tamada.core.membership.EtcdGenerations;
-import io.tamada.core.member.MemberName;
 import io.tamada.core.loop.RecoveryWatch.StartDelay;
+import io.tamada.core.member.MemberName;
+import io.tamada.core.membership.EtcdGenerations;
 import io.tamada.core.membership.EtcdMember;
+import io.tamada.core.membership.Handshake;
 import io.tamada.core.membership.KnownCluster;
+import io.tamada.core.membership.NodeAddress;
+import io.tamada.core.membership.NodeId;
 import io.tamada.core.port.EtcdCluster;
 import io.tamada.core.time.Monotonic;
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class RecoveryWatchTest implements EtcdCluster {

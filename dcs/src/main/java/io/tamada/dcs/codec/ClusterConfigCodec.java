@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterPoolingSettings;
+import io.tamada.core.cluster.DivergedWalSettings;
 import io.tamada.core.cluster.PauseNote;
 import io.tamada.core.cluster.RemoteSource;
 import io.tamada.core.cluster.SiteSettings;
@@ -19,7 +20,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
-import io.tamada.core.cluster.DivergedWalSettings;
 import org.jspecify.annotations.Nullable;
 
 /// Decodes the `config` key according to [ClusterSettings]. An absent setting has its default. So

@@ -3,6 +3,7 @@ package io.tamada.dcs.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.core.cluster.DivergedWalSettings;
 import io.tamada.core.cluster.PauseNote;
 import io.tamada.core.cluster.RemoteSource;
 import io.tamada.core.cluster.SlotSettings;
@@ -19,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import io.tamada.core.cluster.DivergedWalSettings;
 import org.junit.jupiter.api.Test;
 
 final class ClusterConfigCodecTest {

@@ -1,7 +1,5 @@
 package io.tamada.node.etcd;
 
-import java.net.ServerSocket;
-import java.net.InetAddress;
 import io.tamada.core.membership.EtcdMember;
 import io.tamada.core.membership.NodeAddress;
 import io.tamada.core.port.EtcdCluster;
@@ -12,6 +10,8 @@ import io.tamada.platform.supervision.SupervisedProcess;
 import io.tamada.platform.supervision.SupervisedProgram;
 import io.tamada.platform.supervision.Supervisor;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

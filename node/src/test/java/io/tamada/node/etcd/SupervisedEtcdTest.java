@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.tamada.core.port.EtcdCluster;
 import io.tamada.core.membership.EtcdMember;
+import io.tamada.core.port.EtcdCluster;
 import io.tamada.core.port.EtcdCluster.EtcdMemberStatus;
 import io.tamada.core.port.EtcdCluster.EtcdResult;
 import io.tamada.core.port.EtcdCluster.Members;

@@ -2,6 +2,7 @@ package io.tamada.postgres.config;
 
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterConfig.PostgresSection;
+import io.tamada.core.cluster.DivergedWalSettings;
 import io.tamada.core.cluster.RemoteSource;
 import io.tamada.core.postgres.ClientAdmission;
 import io.tamada.core.postgres.StandbyNames;
@@ -26,7 +27,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import io.tamada.core.cluster.DivergedWalSettings;
 import org.slf4j.LoggerFactory;
 
 /// The effective configuration: the dynamic settings, the upstream that the server follows, and the

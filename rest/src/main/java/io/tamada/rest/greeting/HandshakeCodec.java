@@ -1,12 +1,12 @@
 package io.tamada.rest.greeting;
 
-import io.tamada.core.membership.EtcdGenerations;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.member.MemberName;
+import io.tamada.core.membership.EtcdGenerations;
 import io.tamada.core.membership.Handshake;
 import io.tamada.core.membership.NodeAddress;
 import io.tamada.core.membership.NodeId;

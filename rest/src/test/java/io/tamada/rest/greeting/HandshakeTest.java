@@ -3,8 +3,8 @@ package io.tamada.rest.greeting;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tamada.core.membership.EtcdGenerations;
 import io.tamada.core.member.MemberName;
+import io.tamada.core.membership.EtcdGenerations;
 import io.tamada.core.membership.Handshake;
 import io.tamada.core.membership.NodeAddress;
 import io.tamada.core.membership.NodeId;

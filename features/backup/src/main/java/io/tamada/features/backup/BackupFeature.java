@@ -1,7 +1,5 @@
 package io.tamada.features.backup;
 
-import io.tamada.features.backup.diverged.DivergedWalReporter;
-import io.tamada.features.backup.diverged.DivergedWalWatch;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.loop.Snapshot;
@@ -19,6 +17,8 @@ import io.tamada.features.backup.create.BackupOperation;
 import io.tamada.features.backup.create.BackupScheduler;
 import io.tamada.features.backup.create.DeleteOperation;
 import io.tamada.features.backup.create.ExpireOperation;
+import io.tamada.features.backup.diverged.DivergedWalReporter;
+import io.tamada.features.backup.diverged.DivergedWalWatch;
 import io.tamada.features.backup.inplace.InPlaceRestoreCleaner;
 import io.tamada.features.backup.inplace.InPlaceRestoreOperation;
 import io.tamada.features.backup.member.BackupServices;

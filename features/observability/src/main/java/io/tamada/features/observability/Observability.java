@@ -1,7 +1,5 @@
 package io.tamada.features.observability;
 
-import io.tamada.node.NodeServices;
-import io.tamada.node.ForcedPromotion;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.tamada.config.AgentSettings;
 import io.tamada.core.cluster.EventKind;
@@ -28,6 +26,8 @@ import io.tamada.features.observability.journal.JournalEntry;
 import io.tamada.features.observability.journal.SnapshotEvents;
 import io.tamada.features.observability.monitoring.AgentMonitoring;
 import io.tamada.features.observability.monitoring.Meters;
+import io.tamada.node.ForcedPromotion;
+import io.tamada.node.NodeServices;
 import io.tamada.platform.runtime.Waker;
 import io.tamada.rest.MonitoringState.EventTotals;
 import java.time.Duration;

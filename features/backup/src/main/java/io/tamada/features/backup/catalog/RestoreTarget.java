@@ -1,7 +1,7 @@
 package io.tamada.features.backup.catalog;
 
-import java.nio.file.Path;
 import io.tamada.core.wal.Lsn;
+import java.nio.file.Path;
 import java.time.Instant;
 
 /// The state to which a cluster is restored.

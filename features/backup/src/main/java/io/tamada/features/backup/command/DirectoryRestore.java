@@ -1,10 +1,10 @@
 package io.tamada.features.backup.command;
 
-import io.tamada.features.backup.diverged.DivergedRestore;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.OperatorCommand;
 import io.tamada.features.backup.catalog.RepositoryNumber;
+import io.tamada.features.backup.diverged.DivergedRestore;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.scratch.MemberConfigFile;
 import io.tamada.features.backup.scratch.ScratchDirectory;

@@ -1,7 +1,5 @@
 package io.tamada.features.backup.command;
 
-import io.tamada.features.backup.diverged.DivergedRestore;
-import io.tamada.features.backup.catalog.RestorePlanner.RestoreChoice;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.OperatorCommand;
 import io.tamada.command.ReadableUnits;
@@ -10,8 +8,10 @@ import io.tamada.features.backup.catalog.BackupEntry;
 import io.tamada.features.backup.catalog.Catalog;
 import io.tamada.features.backup.catalog.RestorePlan;
 import io.tamada.features.backup.catalog.RestorePlanner;
+import io.tamada.features.backup.catalog.RestorePlanner.RestoreChoice;
 import io.tamada.features.backup.catalog.RestoreTarget;
 import io.tamada.features.backup.catalog.WalMarker;
+import io.tamada.features.backup.diverged.DivergedRestore;
 import io.tamada.features.backup.recovery.RecoveryChoices;
 import io.tamada.features.backup.recovery.RecoveryEngine;
 import io.tamada.features.backup.recovery.RecoveryPurpose;

@@ -1,9 +1,8 @@
 package io.tamada.features.backup.diverged;
 
 import io.tamada.command.DcsOptions.CommandException;
-import io.tamada.core.wal.Lsn;
-import io.tamada.features.backup.repository.BackupException;
 import io.tamada.config.SafeText;
+import io.tamada.core.wal.Lsn;
 import io.tamada.features.backup.catalog.Ancestry;
 import io.tamada.features.backup.catalog.Catalog;
 import io.tamada.features.backup.catalog.DivergedTimeline;
@@ -12,6 +11,7 @@ import io.tamada.features.backup.catalog.RestoreTarget;
 import io.tamada.features.backup.changes.CommitSummary;
 import io.tamada.features.backup.changes.LiveNames;
 import io.tamada.features.backup.recovery.RecoveryResult;
+import io.tamada.features.backup.repository.BackupException;
 import io.tamada.postgres.diverged.KeptWal;
 import io.tamada.postgres.diverged.KeptWalStore;
 import io.tamada.postgres.diverged.SegmentFile;

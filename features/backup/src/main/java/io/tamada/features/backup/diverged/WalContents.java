@@ -1,10 +1,10 @@
 package io.tamada.features.backup.diverged;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import io.tamada.features.backup.changes.CommitSummary;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.postgres.diverged.KeptWal;
 import io.tamada.rest.api.ApiJson;
-import com.fasterxml.jackson.core.JsonProcessingException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;

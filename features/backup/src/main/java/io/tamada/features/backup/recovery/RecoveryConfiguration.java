@@ -1,12 +1,12 @@
 package io.tamada.features.backup.recovery;
 
-import io.tamada.features.backup.catalog.RestoreTarget;
 import io.tamada.command.PathCheck;
 import io.tamada.command.ShellWord;
 import io.tamada.core.wal.Timeline;
 import io.tamada.features.backup.catalog.Ancestry;
 import io.tamada.features.backup.catalog.Catalog;
 import io.tamada.features.backup.catalog.RestorePlan;
+import io.tamada.features.backup.catalog.RestoreTarget;
 import io.tamada.features.backup.recovery.RecoveryParameters.Adjustment;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.platform.files.DurableFiles;

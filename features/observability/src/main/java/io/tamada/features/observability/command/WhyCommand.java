@@ -1,9 +1,8 @@
 package io.tamada.features.observability.command;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.command.ApiClient;
 import io.tamada.command.ApiResult;
-import io.tamada.features.api.DivergedWalReport;
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.command.CommandGroup;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
@@ -21,6 +20,7 @@ import io.tamada.core.cluster.LeaderTerm;
 import io.tamada.core.failover.LeaderChange;
 import io.tamada.core.member.Member;
 import io.tamada.core.text.Quoting;
+import io.tamada.features.api.DivergedWalReport;
 import io.tamada.features.observability.journal.Journal;
 import io.tamada.rest.api.Unaudited;
 import java.time.Instant;
