@@ -10,6 +10,7 @@ import io.tamada.core.failover.LeaderChangeDetector;
 import io.tamada.core.time.Monotonic;
 import io.tamada.features.observability.events.ClusterEvent;
 import io.tamada.features.observability.events.EventLog;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /// Remembers the previous leader, and whether it stepped down as planned. The request for a
@@ -74,6 +75,10 @@ final class PredecessorTracker {
             return lastKey == null
                     ? null
                     : new Predecessor(lastKey.name().value(), steppingDown, null);
+        }
+        if (lastKey != null && key.createRevision() > lastKey.createRevision()) {
+            // A request can use a view before it is observed, and the last election is not its own.
+            return new Predecessor(lastKey.name().value(), steppingDown, Duration.ZERO);
         }
         if (election == null) {
             return null;

@@ -6,10 +6,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.FailoverRequest;
+import io.tamada.core.cluster.LeaderKey;
+import io.tamada.core.failover.LeaderChange;
 import io.tamada.core.failover.LeaderChange.Evidence;
 import io.tamada.core.lease.LeaseState;
 import io.tamada.core.member.Member;
+import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberRole;
 import io.tamada.core.member.MemberState;
 import io.tamada.features.api.ClusterScene;
@@ -20,6 +24,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -295,5 +300,20 @@ class OverviewTest {
         assertThat(overview().at("/etcd_state/health").asText()).isEqualTo("info");
         scene.storeFailure = "timeout";
         assertThat(overview().at("/etcd_state/health").asText()).isEqualTo("critical");
+    }
+
+    @Test
+    void aViewThatIsNotObservedYetDoesNotInheritTheLastSwitchover() {
+        ClusterView ledByA = scene.view.withLeader(new LeaderKey(new MemberName("a"), 10, 10, 1));
+        ClusterView ledByB = scene.view.withLeader(new LeaderKey(new MemberName("b"), 20, 20, 2));
+        ClusterView ledByC = scene.view.withLeader(new LeaderKey(new MemberName("c"), 30, 30, 3));
+        tracker.observed(ledByA, Evidence.none(0), scene.now());
+        tracker.observedShutdown(Objects.requireNonNull(ledByA.leader()));
+        tracker.observed(ledByB, Evidence.none(0), scene.now());
+
+        assertThat(tracker.predecessor(ledByB, NO_EVENTS, scene.now()))
+                .isEqualTo(new LeaderChange.Predecessor("a", true, Duration.ZERO));
+        assertThat(tracker.predecessor(ledByC, NO_EVENTS, scene.now()))
+                .isEqualTo(new LeaderChange.Predecessor("b", false, Duration.ZERO));
     }
 }
