@@ -54,6 +54,10 @@ public record StandbyReturn(boolean isStarting, @Nullable Monotonic since) {
             boolean follows = status != null && status.streaming();
             return isStarting && !follows ? STARTING : RUNNING;
         }
+        if (facts.lease() instanceof LeaderLease.Vacant) {
+            // The wait begins again with the next term, because an election can outlast it.
+            return isStarting ? STARTING : RUNNING;
+        }
         // A leader that was demoted, for example during an outage of etcd, returns in the same way.
         boolean returns =
                 isStarting

@@ -237,4 +237,12 @@ class PromotionRulesTest {
         assertThat(waiting.seen(scene.members(standby).observation()))
                 .isEqualTo(StandbyReturn.RUNNING);
     }
+
+    @Test
+    void theWaitForStandbysBeginsAgainAfterTheLeaderHasSteppedDown() {
+        var waiting = new StandbyReturn(true, ago(40));
+
+        assertThat(waiting.seen(Scene.leaderless().observation()))
+                .isEqualTo(StandbyReturn.STARTING);
+    }
 }
