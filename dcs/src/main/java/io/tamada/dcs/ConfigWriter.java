@@ -81,6 +81,12 @@ final class ConfigWriter {
     /// @param seenRevision the revision that the key must still have; null for an unconditional
     ///     write.
     WriteResult write(String json, @Nullable Long seenRevision, Author author, Duration timeout) {
+        return write(json, seenRevision, author, new Txn(List.of(), List.of(), List.of()), timeout);
+    }
+
+    /// @param extra further conditions and writes of the same transaction.
+    WriteResult write(
+            String json, @Nullable Long seenRevision, Author author, Txn extra, Duration timeout) {
         long end = nanoTime.getAsLong() + timeout.toNanos();
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
             StoredKeys seen = read(left(end));
@@ -93,7 +99,7 @@ final class ConfigWriter {
             ConfigHistory next =
                     seen.caughtUp(Instant.ofEpochMilli(author.atEpochMillis()))
                             .with(seen.before(), json, author);
-            switch (both(seen, json, next, left(end))) {
+            switch (kv.txn(both(seen, json, next).and(extra), left(end))) {
                 case KvResult.Answered<TxnResult>(TxnResult answer) -> {
                     if (answer.succeeded()) {
                         return new WriteResult.Done();
@@ -107,7 +113,7 @@ final class ConfigWriter {
                 }
             }
         }
-        return alone(json, seenRevision, left(end));
+        return alone(json, seenRevision, extra, left(end));
     }
 
     /// Ends a pause that has expired, or removes the remaining fields of an ended pause.
@@ -205,25 +211,23 @@ final class ConfigWriter {
                 new Compare.ModRevisionIs(keys.configHistory, seen.historyRevision()));
     }
 
-    private KvResult<TxnResult> both(
-            StoredKeys seen, String json, ConfigHistory next, Duration timeout) {
-        return kv.txn(
-                new Txn(
-                        guards(seen),
-                        List.of(
-                                new Op.Put(keys.config, Bytes.utf8(json), 0),
-                                new Op.Put(keys.configHistory, next.encode(), 0)),
-                        List.of()),
-                timeout);
+    private Txn both(StoredKeys seen, String json, ConfigHistory next) {
+        return new Txn(
+                guards(seen),
+                List.of(
+                        new Op.Put(keys.config, Bytes.utf8(json), 0),
+                        new Op.Put(keys.configHistory, next.encode(), 0)),
+                List.of());
     }
 
-    private WriteResult alone(String json, @Nullable Long seenRevision, Duration timeout) {
+    private WriteResult alone(
+            String json, @Nullable Long seenRevision, Txn extra, Duration timeout) {
         List<Compare> guards =
                 seenRevision == null
                         ? List.of()
                         : List.of(new Compare.ModRevisionIs(keys.config, seenRevision));
         Txn put = new Txn(guards, List.of(new Op.Put(keys.config, Bytes.utf8(json), 0)), List.of());
-        return switch (kv.txn(put, timeout)) {
+        return switch (kv.txn(put.and(extra), timeout)) {
             case KvResult.Answered<TxnResult>(TxnResult answer) ->
                     answer.succeeded() ? new WriteResult.Done() : changed();
             case KvResult.NotApplied<TxnResult>(_, String reason) ->

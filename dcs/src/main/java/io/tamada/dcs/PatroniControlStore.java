@@ -1,15 +1,22 @@
 package io.tamada.dcs;
 
+import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.ConfigChange.Author;
 import io.tamada.core.cluster.FailoverRequest;
 import io.tamada.core.cluster.LeaderTerm;
+import io.tamada.core.cluster.SyncState;
+import io.tamada.core.failover.SyncRace;
+import io.tamada.core.member.MemberName;
 import io.tamada.core.port.ClusterStore.WriteResult;
 import io.tamada.core.port.ControlStore;
 import io.tamada.dcs.audit.AuditStore;
+import io.tamada.dcs.codec.ClusterConfigCodec;
 import io.tamada.dcs.codec.ClusterViewCodec;
 import io.tamada.dcs.codec.ConfigHistory;
 import io.tamada.dcs.codec.LeaderTermsCodec;
 import io.tamada.dcs.codec.RequestCodec;
+import io.tamada.dcs.codec.SyncCodec;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.dcs.kv.EtcdKv;
 import io.tamada.dcs.kv.EtcdKv.KeyValue;
@@ -103,6 +110,26 @@ public final class PatroniControlStore implements ControlStore {
     public synchronized WriteResult replaceConfig(
             String json, long seenRevision, Author author, Duration timeout) {
         return configuration.write(json, seenRevision, author, timeout);
+    }
+
+    @Override
+    public synchronized WriteResult replaceConfigUnder(
+            MemberName leader, String json, long seenRevision, Author author, Duration timeout) {
+        if (!(read(timeout.dividedBy(2)) instanceof ClusterReadResult.Seen(ClusterView view, _))) {
+            return new WriteResult.Unknown("etcd is unreachable");
+        }
+        ClusterConfig after = ClusterConfigCodec.decode(Bytes.utf8(json), _ -> {});
+        SyncState sync = after == null ? null : SyncRace.atPromotion(leader, view, after);
+        var extra =
+                new Txn(
+                        List.of(
+                                new Compare.ValueIs(keys.leader, Bytes.utf8(leader.value())),
+                                new Compare.ModRevisionIs(keys.sync, view.syncRevision())),
+                        sync == null
+                                ? List.of()
+                                : List.of(new Op.Put(keys.sync, SyncCodec.encode(sync), 0)),
+                        List.of());
+        return configuration.write(json, seenRevision, author, extra, timeout.dividedBy(2));
     }
 
     @Override

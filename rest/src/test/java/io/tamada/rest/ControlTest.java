@@ -395,6 +395,13 @@ class ControlTest {
     }
 
     @Test
+    void aPatchCanRequireALeader() throws IOException {
+        assertThat(command("PATCH", "/config?leader=a/b", "{\"ttl\":20}").status()).isEqualTo(400);
+        assertThat(command("PATCH", "/config?leader=n1", "{\"ttl\":20}").status()).isEqualTo(200);
+        assertThat(world.store.requests).containsExactly("configuration under n1");
+    }
+
+    @Test
     void whoChangesTheConfigurationIsRemembered() throws IOException {
         command("PATCH", "/config", "{\"ttl\":20}");
         RawClient.command(

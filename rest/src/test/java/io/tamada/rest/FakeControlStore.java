@@ -3,6 +3,7 @@ package io.tamada.rest;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.ConfigChange.Author;
 import io.tamada.core.cluster.FailoverRequest;
+import io.tamada.core.member.MemberName;
 import io.tamada.core.port.ClusterStore.WriteResult;
 import io.tamada.core.port.ControlStore;
 import java.time.Duration;
@@ -78,6 +79,13 @@ public final class FakeControlStore implements ControlStore {
         authors.add(author);
         config = new StoredConfig(json, seenRevision + 1);
         return new WriteResult.Done();
+    }
+
+    @Override
+    public synchronized WriteResult replaceConfigUnder(
+            MemberName leader, String json, long seenRevision, Author author, Duration timeout) {
+        requests.add("configuration under " + leader);
+        return replaceConfig(json, seenRevision, author, timeout);
     }
 
     @Override

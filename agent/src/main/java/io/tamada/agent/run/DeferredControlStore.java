@@ -2,6 +2,7 @@ package io.tamada.agent.run;
 
 import io.tamada.core.cluster.ConfigChange.Author;
 import io.tamada.core.cluster.FailoverRequest;
+import io.tamada.core.member.MemberName;
 import io.tamada.core.port.ClusterStore.WriteResult;
 import io.tamada.core.port.ControlStore;
 import java.time.Duration;
@@ -48,6 +49,12 @@ public final class DeferredControlStore implements ControlStore {
     public WriteResult replaceConfig(
             String json, long seenRevision, Author author, Duration timeout) {
         return write(s -> s.replaceConfig(json, seenRevision, author, timeout));
+    }
+
+    @Override
+    public WriteResult replaceConfigUnder(
+            MemberName leader, String json, long seenRevision, Author author, Duration timeout) {
+        return write(s -> s.replaceConfigUnder(leader, json, seenRevision, author, timeout));
     }
 
     @Override

@@ -7,7 +7,6 @@ import io.tamada.core.member.Member;
 import io.tamada.core.wal.Lsn;
 import io.tamada.features.clusters.lifecycle.FollowerLag;
 import io.tamada.features.operations.model.StepCheck;
-import io.tamada.features.regions.link.RegionConfig;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -26,15 +25,21 @@ record FollowerOperator(RegionWorld world, RegionFaults faults) {
     void work(RegionThread thread) {
         thread.pass(world.upTo(120_000));
         while (world.west.config().isReadOnly()) {
+            boolean losesLeader = world.random.nextBoolean();
+            if (losesLeader) {
+                faults.stallOthers(world.west, leader(world.west));
+                thread.pass(world.upTo(5000));
+            }
             FollowerLag lag = lag();
             if (lag != null) {
-                unfollow(thread, lag.expectedVerdict());
+                unfollow(thread, lag.expectedVerdict(), losesLeader);
             }
             thread.pass(world.upTo(8000));
         }
     }
 
-    private void unfollow(RegionThread thread, PromotionVerdict shown) {
+    /// @param losesLeader whether the leader fails as soon as the cluster has been promoted.
+    private void unfollow(RegionThread thread, PromotionVerdict shown, boolean losesLeader) {
         boolean acceptsLoss = FollowerLag.losesCommits(shown);
         world.west.commandHasWarned = shown.warning().contains("Acknowledged commits may be lost");
         world.invariants.unfollowBegins();
@@ -48,11 +53,14 @@ record FollowerOperator(RegionWorld world, RegionFaults faults) {
             FollowerLag lag = lag();
             StepCheck check = lag == null ? StepCheck.waiting("") : lag.check(notes, acceptsLoss);
             notes.putAll(check.notes());
-            if (check.finding() == StepCheck.StepFinding.EXECUTE) {
-                RegionConfig config = world.west.config();
-                config.acceptWrites();
-                world.west.store(config);
+            RegionNode leader = leader(world.west);
+            if (check.finding() == StepCheck.StepFinding.EXECUTE
+                    && leader != null
+                    && world.west.promote(leader)) {
                 world.west.confirmPromotion();
+                if (losesLeader) {
+                    faults.powerOff(leader);
+                }
                 world.count(acceptsLoss ? "unfollow with a warning of loss" : "unfollow");
                 return;
             }

@@ -108,7 +108,9 @@ final class RegionAgent implements LoopJournal, PrimaryLink, Poolers {
                         () -> profile,
                         config ->
                                 config.withHasOtherRegion(
-                                        config.hasOtherRegion() && !world.skipsHold),
+                                        config.hasOtherRegion()
+                                                && world.mistake
+                                                        != RegionMistake.STARTS_WITHOUT_ASKING),
                         ClusterConfig.DEFAULTS,
                         deadline,
                         snapshots);

@@ -2,7 +2,9 @@ package io.tamada.chaos.regions;
 
 import io.tamada.chaos.simulation.SimEtcd;
 import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.cluster.ConfigChange;
 import io.tamada.core.member.MemberName;
+import io.tamada.core.port.ClusterStore;
 import io.tamada.core.port.ControlStore;
 import io.tamada.dcs.ClusterKeys;
 import io.tamada.dcs.PatroniControlStore;
@@ -86,6 +88,25 @@ final class RegionCluster implements EtcdKv {
 
     void store(RegionConfig config) {
         put(KEYS.config, config.json().toString());
+    }
+
+    /// Removes `standby_cluster` as `unfollow` does, and returns whether that has succeeded.
+    boolean promote(RegionNode leader) {
+        long revision = Objects.requireNonNull(etcd.peek(KEYS.config)).modRevision();
+        RegionConfig config = config();
+        config.acceptWrites();
+        if (world.mistake == RegionMistake.ANY_MEMBER_PROMOTED) {
+            store(config);
+            return true;
+        }
+        return new PatroniControlStore(this, KEYS)
+                        .replaceConfigUnder(
+                                new MemberName(leader.name),
+                                config.json().toString(),
+                                revision,
+                                new ConfigChange.Author("admin", "unfollow", 0),
+                                Duration.ofSeconds(1))
+                instanceof ClusterStore.WriteResult.Done;
     }
 
     /// Returns null while etcd is down.

@@ -1,6 +1,7 @@
 package io.tamada.chaos.regions;
 
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /// Injects power losses, outages of etcd and network faults, each of which ends by itself.
 final class RegionFaults {
@@ -78,10 +79,10 @@ final class RegionFaults {
                 });
     }
 
-    /// Lets the standbys of the primary fall behind.
-    void stallStandbys(RegionCluster cluster) {
+    /// Lets all members but one fall behind.
+    void stallOthers(RegionCluster cluster, @Nullable RegionNode spared) {
         for (RegionNode node : cluster.nodes) {
-            if (!isOver && !node.server.isPrimary()) {
+            if (!isOver && !node.equals(spared)) {
                 world.trace.line(node.name, "fault", "receives no WAL");
                 world.withoutWal.add(node);
                 world.after(Duration.ofSeconds(40), () -> world.withoutWal.remove(node));
@@ -94,11 +95,26 @@ final class RegionFaults {
         world.after(
                 world.upTo(2000),
                 () -> {
-                    if (!isOver && primary != null) {
-                        primary.losePower();
-                        world.after(world.upTo(120_000), primary::boot);
+                    if (primary != null) {
+                        powerOff(primary);
                     }
                 });
+    }
+
+    void powerOff(RegionNode node) {
+        if (!isOver) {
+            node.losePower();
+            world.after(world.upTo(120_000), node::boot);
+        }
+    }
+
+    /// Separates the regions for longer than an operator waits.
+    void partition() {
+        if (!isOver) {
+            world.trace.line("fault", "PARTITION", "begins");
+            world.isPartitioned = true;
+            world.after(Duration.ofSeconds(100), () -> world.isPartitioned = false);
+        }
     }
 
     private void boot(RegionCluster cluster) {

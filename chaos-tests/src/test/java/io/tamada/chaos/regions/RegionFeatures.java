@@ -7,6 +7,7 @@ import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
+import io.tamada.core.region.RegionInquiry;
 import io.tamada.core.wal.TimelineHistory;
 import io.tamada.dcs.ClusterKeys;
 import io.tamada.dcs.kv.EtcdKv;
@@ -51,7 +52,14 @@ final class RegionFeatures implements ClusterAccess, RegionHost {
         this.world = world;
         this.node = node;
         this.agent = agent;
-        this.region = new LocalRegion(this, this, world, agent.inquiry);
+        this.region =
+                new LocalRegion(
+                        this,
+                        this,
+                        world,
+                        world.mistake == RegionMistake.STOPS_ONLY_WITH_ETCD
+                                ? new RegionInquiry(() -> {})
+                                : agent.inquiry);
         this.keeper = new RegionKeeper(region, world, agent.inquiry);
         this.keeperThread =
                 new RegionThread(

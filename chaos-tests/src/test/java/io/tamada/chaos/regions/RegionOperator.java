@@ -12,6 +12,7 @@ import io.tamada.features.regions.link.RegionStatus;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.ProblemException;
 import io.tamada.rest.api.UnavailableException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Matcher;
@@ -61,7 +62,7 @@ final class RegionOperator {
                 if (command.equals("switch")
                         && world.attacksSwitches
                         && cluster.config().isReadOnly()) {
-                    faults.stallStandbys(world.other(cluster));
+                    faults.stallOthers(world.other(cluster), world.other(cluster).primary());
                     thread.pass(world.upTo(15_000));
                     faults.killPrimarySoon(world.other(cluster));
                 }
@@ -69,7 +70,22 @@ final class RegionOperator {
                         && cluster.hasEtcd) {
                     run(command, cluster, Objects.requireNonNull(cluster.view()), features);
                 }
+                if (world.splitsSwitches) {
+                    splitSwitch(thread, cluster);
+                }
             }
+        }
+    }
+
+    /// Separates the regions at the moment at which neither of them accepts writes.
+    private void splitSwitch(RegionThread thread, RegionCluster cluster) {
+        for (int i = 0;
+                i < 200 && cluster.active(SwitchOperation.KIND) != null && !world.isPartitioned;
+                i++) {
+            if (cluster.config().isReadOnly() && world.other(cluster).config().isReadOnly()) {
+                faults.partition();
+            }
+            thread.pass(Duration.ofMillis(20));
         }
     }
 

@@ -42,9 +42,9 @@ public final class RegionSimulation {
 
     private RegionSimulation() {}
 
-    static RegionResult run(long seed, boolean skipsHold, boolean echo) {
+    static RegionResult run(long seed, @Nullable RegionMistake mistake, boolean echo) {
         AGENT_LOG.setLevel(Level.OFF);
-        var world = new RegionWorld(seed, skipsHold, echo);
+        var world = new RegionWorld(seed, mistake, echo);
         try {
             run(world);
         } catch (RuntimeException failure) {
@@ -130,7 +130,7 @@ public final class RegionSimulation {
         }
         List<RegionResult> results = new ArrayList<>();
         for (long seed = from; seed < from + seeds; seed++) {
-            RegionResult result = run(seed, /* skipsHold= */ false, echo);
+            RegionResult result = run(seed, /* mistake= */ null, echo);
             results.add(result);
             if (result.violation() != null) {
                 System.out.println("seed " + seed + ": " + result.violation());

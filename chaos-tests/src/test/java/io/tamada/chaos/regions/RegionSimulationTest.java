@@ -8,6 +8,8 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 @Tag("slow")
 @Isolated("it keeps a processor busy")
@@ -19,7 +21,7 @@ class RegionSimulationTest {
     private static final long[] REMEMBERED = {346};
 
     private static RegionResult run(long seed) {
-        return RegionSimulation.run(seed, /* skipsHold= */ false, /* echo= */ false);
+        return RegionSimulation.run(seed, /* mistake= */ null, /* echo= */ false);
     }
 
     @Test
@@ -50,22 +52,17 @@ class RegionSimulationTest {
         assertThat(run(3).traceHash()).isEqualTo(run(3).traceHash());
     }
 
-    @Test
-    void aRegionThatDoesNotAskBeforeItStartsIsFound() {
+    @ParameterizedTest
+    @EnumSource
+    void aPlantedMistakeIsFound(RegionMistake mistake) {
         assertThat(
                         LongStream.rangeClosed(1, 300)
                                 .mapToObj(
                                         seed ->
                                                 RegionSimulation.run(
-                                                        seed,
-                                                        /* skipsHold= */ true,
-                                                        /* echo= */ false))
+                                                        seed, mistake, /* echo= */ false))
                                 .map(RegionResult::violation)
-                                .anyMatch(
-                                        it ->
-                                                it != null
-                                                        && it.startsWith(
-                                                                "RETURNING_REGION_WRITES")))
+                                .anyMatch(it -> it != null && it.startsWith(mistake.symptom)))
                 .isTrue();
     }
 }

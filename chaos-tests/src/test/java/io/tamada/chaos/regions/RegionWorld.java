@@ -35,8 +35,11 @@ final class RegionWorld implements TimeSource {
     /// Whether the primary often fails during a switch, which random faults would seldom achieve.
     final boolean attacksSwitches;
 
-    /// A planted mistake, which shows that the invariants can fail.
-    final boolean skipsHold;
+    /// Whether the regions often lose their contact during a switch, so that both are then promoted
+    /// by force in the same term.
+    final boolean splitsSwitches;
+
+    final @Nullable RegionMistake mistake;
 
     /// How often each command, outcome and rule has occurred.
     final SortedMap<String, Long> counts = new TreeMap<>();
@@ -50,9 +53,10 @@ final class RegionWorld implements TimeSource {
     /// The thread that has been resumed last.
     @Nullable RegionThread running;
 
-    RegionWorld(long seed, boolean skipsHold, boolean echo) {
+    RegionWorld(long seed, @Nullable RegionMistake mistake, boolean echo) {
         this.random = new SplittableRandom(seed);
-        this.skipsHold = skipsHold;
+        this.mistake = mistake;
+        this.splitsSwitches = seed % 6 == 2;
         this.attacksSwitches = seed % 3 == 0;
         this.hasFollower = random.nextInt(5) == 0;
         this.trace = new Trace(scheduler, echo ? Trace.Echo.ALL : Trace.Echo.NONE);

@@ -64,27 +64,9 @@ final class Mutants {
                     case SYNC_FORGOTTEN_IN_DEMOTION -> new SyncForgottenInDemotion();
                     case FAILOVER_REQUEST_REUSED -> view -> view.withClaimRevision(0);
                     case LOSSLESS_FAILOVER_UNVERIFIED ->
-                            view ->
-                                    withOptions(
-                                            view,
-                                            it ->
-                                                    new FailoverRequest.FailoverOptions(
-                                                            it.stop(),
-                                                            it.allowSlotLoss(),
-                                                            it.formerPrimaryOff(),
-                                                            it.site(),
-                                                            false));
+                            view -> withOptions(view, it -> it.withLossless(false));
                     case REQUESTED_SITE_UNREAD ->
-                            view ->
-                                    withOptions(
-                                            view,
-                                            it ->
-                                                    new FailoverRequest.FailoverOptions(
-                                                            it.stop(),
-                                                            it.allowSlotLoss(),
-                                                            it.formerPrimaryOff(),
-                                                            null,
-                                                            it.lossless()));
+                            view -> withOptions(view, it -> it.withSite(null));
                     case LAST_SITE_FORGOTTEN ->
                             view ->
                                     view.withStatus(

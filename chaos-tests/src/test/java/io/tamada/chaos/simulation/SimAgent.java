@@ -20,6 +20,7 @@ import io.tamada.core.order.ServerRequestSlot;
 import io.tamada.core.port.ClusterStore;
 import io.tamada.core.port.LoopJournal;
 import io.tamada.core.port.TimeSource;
+import io.tamada.core.region.RegionInquiry;
 import io.tamada.core.time.Monotonic;
 import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
@@ -139,7 +140,8 @@ final class SimAgent {
                                 new SimPoolers(node, this::wake),
                                 new SimPrimaryLink(world, node, this),
                                 time,
-                                journal()),
+                                journal(),
+                                new RegionInquiry(() -> {})),
                         this::profile,
                         this::configured,
                         Objects.requireNonNull(

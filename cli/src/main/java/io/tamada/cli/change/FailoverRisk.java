@@ -13,7 +13,6 @@ import io.tamada.core.member.MemberName;
 import io.tamada.rest.peer.PeerDocument;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 
 /// Finds out what a manual failover may lose.
@@ -26,17 +25,13 @@ final class FailoverRisk {
     static PromotionVerdict of(ClusterContext place, MemberName candidate) {
         ClusterView view = place.view();
         MemberApi api = place.api().withTimeout(QUERY_TIMEOUT);
-        // While the leader lock is held, the positions of the members prove nothing.
-        List<PeerReport> reports =
-                view.leader() == null
-                        ? view.members().stream().map(it -> report(api, it)).toList()
-                        : List.of();
+
         return PromotionRule.decide(
-                new PromotionFacts.ManualFailover(
+                PromotionFacts.ManualFailover.gather(
                         candidate,
                         Objects.requireNonNullElse(view.config(), ClusterConfig.DEFAULTS),
                         view,
-                        reports));
+                        members -> members.stream().map(it -> report(api, it)).toList()));
     }
 
     private static PeerReport report(MemberApi api, Member member) {

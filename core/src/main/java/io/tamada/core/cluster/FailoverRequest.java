@@ -1,5 +1,6 @@
 package io.tamada.core.cluster;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.wal.Timeline;
 import org.jspecify.annotations.Nullable;
@@ -30,12 +31,14 @@ public record FailoverRequest(
     /// @param site the site of the new leader, if no candidate is named; null for any site.
     /// @param lossless whether the operator was told that the failover loses nothing, so that the
     ///     candidate must verify this.
+    @RecordBuilder
     public record FailoverOptions(
             StopOptions stop,
             boolean allowSlotLoss,
             @Nullable Timeline formerPrimaryOff,
             @Nullable String site,
-            boolean lossless) {
+            boolean lossless)
+            implements FailoverRequestFailoverOptionsBuilder.With {
 
         public static final FailoverOptions NONE =
                 new FailoverOptions(StopOptions.DEFAULT, false, null);

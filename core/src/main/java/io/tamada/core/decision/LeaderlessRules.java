@@ -526,7 +526,7 @@ final class LeaderlessRules {
                     ? Plans.stop(seen, RuleId.RACE_UNFENCED, unfenced)
                     : waiting(seen, RuleId.RACE_UNFENCED, unfenced);
         }
-        return PromotionRules.elected(
+        return NewLeaderRules.elected(
                 seen,
                 new Decision(
                         rule,

@@ -271,7 +271,7 @@ final class LeaseHolderRules {
                         Plans.shorter(left, Plans.loopWait(seen)));
             }
         }
-        Decision instead = PromotionRules.beforeLeading(seen, view, status);
+        Decision instead = NewLeaderRules.beforeLeading(seen, view, status);
         if (instead != null) {
             return instead;
         }

@@ -89,7 +89,7 @@ public final class PeerPolling {
                 && view.leader().name().equals(self)
                 && status != null
                 && status.inRecovery()
-                && PromotionRules.lacksProof(self, status, config, view, memory.candidate());
+                && NewLeaderRules.lacksProof(self, status, config, view, memory.candidate());
     }
 
     /// Returns whether the queries are skipped because another member is taking over. A query would

@@ -38,7 +38,7 @@ final class StandbyClusterRules {
             return LeaseHolderRules.complete(
                     seen, view, leading.data(), LeaseHolderRules.RoleProvisioning.PROVIDED);
         }
-        Decision first = PromotionRules.asStandbyLeader(seen, view, status);
+        Decision first = NewLeaderRules.asStandbyLeader(seen, view, status);
         if (first != null) {
             return first;
         }

@@ -374,7 +374,7 @@ final class SwitchoverRules {
     private static @Nullable String whyUnsafe(
             Observation seen, ClusterView view, ServerStatus status, FailoverRequest request) {
         if (request.leader() == null) {
-            PromotionVerdict verdict = PromotionRules.verdict(seen, view, status);
+            PromotionVerdict verdict = NewLeaderRules.verdict(seen, view, status);
             return request.acceptsLoss() || verdict.isSafe() ? null : verdict.reasons();
         }
         return SyncRace.active(seen.config(), view) != null

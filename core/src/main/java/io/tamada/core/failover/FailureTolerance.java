@@ -2,12 +2,10 @@ package io.tamada.core.failover;
 
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
-import io.tamada.core.failover.PromotionFacts.WalPoint;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberState;
 import io.tamada.core.site.SyncSites;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -83,29 +81,11 @@ public final class FailureTolerance {
     private static boolean isElectable(
             Member candidate, List<Member> standbys, ClusterConfig config, ClusterView view) {
         MemberName name = candidate.name();
-        if (candidate.whyNot() != null
-                || LeaderRace.whyMemberMayNotLead(candidate.tags(), config, view) != null
-                || FailsafeRaceRule.whyNotAsked(name, config, view) != null
-                || SyncRace.whyForbidden(name, config, view) != null) {
-            return false;
-        }
-        var end = new WalPoint(view.history().current(), view.leaderPosition());
-        List<PeerReport> peers = new ArrayList<>();
-        for (Member other : standbys) {
-            if (!other.equals(candidate)) {
-                peers.add(
-                        new PeerReport.Answered(
-                                other.name(),
-                                false,
-                                end.timeline(),
-                                end.position(),
-                                other.tags(),
-                                false));
-            }
-        }
-        return SyncRace.active(config, view) == null
-                || PromotionRule.decide(new PromotionFacts.Election(name, end, config, view, peers))
-                        .isSafe();
+        List<MemberName> remaining = standbys.stream().map(Member::name).toList();
+        return candidate.whyNot() == null
+                && LeaderRace.whyMemberMayNotLead(candidate.tags(), config, view) == null
+                && FailsafeRaceRule.whyNotAsked(name, config, view) == null
+                && SyncRace.whyNotElected(name, remaining, config, view) == null;
     }
 
     /// In strict mode, a primary needs a standby that can confirm its commits.

@@ -4,11 +4,13 @@ import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.cluster.TakeoverState.TakeoverPledge;
+import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
 import java.util.List;
+import java.util.function.Function;
 
 /// What is known about a server that is to become a primary. Each record is one way to a promotion.
 public sealed interface PromotionFacts {
@@ -37,7 +39,21 @@ public sealed interface PromotionFacts {
     /// @param reports the responses of all members, including the candidate.
     record ManualFailover(
             MemberName candidate, ClusterConfig config, ClusterView view, List<PeerReport> reports)
-            implements PromotionFacts {}
+            implements PromotionFacts {
+
+        /// Queries the members, unless the leader lock is held: their positions prove nothing then.
+        public static ManualFailover gather(
+                MemberName candidate,
+                ClusterConfig config,
+                ClusterView view,
+                Function<List<Member>, List<PeerReport>> query) {
+            return new ManualFailover(
+                    candidate,
+                    config,
+                    view,
+                    view.leader() == null ? query.apply(view.members()) : List.of());
+        }
+    }
 
     /// A standby deposes the leader by fast failover.
     record Takeover(SyncState sync, TakeoverPledge candidate, List<TakeoverPledge> pledges)

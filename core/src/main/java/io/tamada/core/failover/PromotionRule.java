@@ -22,6 +22,11 @@ import org.jspecify.annotations.Nullable;
 /// promotion.
 public final class PromotionRule {
 
+    /// Unreachable servers may have had promotions that this one has not seen, and have more when
+    /// they return. pg_rewind and the archive cannot tell two timelines with the same number apart,
+    /// so a promotion that replaces those servers skips at least this many numbers.
+    public static final int SKIPPED_TIMELINES = 25;
+
     private PromotionRule() {}
 
     public static PromotionVerdict decide(PromotionFacts facts) {

@@ -6,7 +6,6 @@ import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.failover.PromotionFacts.RecoveredEtcd;
 import io.tamada.core.member.MemberName;
-import io.tamada.core.member.MemberTags;
 import io.tamada.core.membership.EtcdMember;
 import io.tamada.core.membership.KnownCluster;
 import io.tamada.core.wal.Timeline;
@@ -18,11 +17,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Prepares the promotion that follows `tamada node recover-etcd`.
 public final class RecoveredEtcdRules {
-
-    /// The lost nodes may have had promotions that this node has not seen, and have more when they
-    /// return. pg_rewind and the archive cannot tell two timelines with the same number apart, so
-    /// this many numbers are skipped.
-    private static final int UNKNOWN_PROMOTIONS = 25;
 
     private RecoveredEtcdRules() {}
 
@@ -82,7 +76,7 @@ public final class RecoveredEtcdRules {
                         .map(EtcdMember::id)
                         .toList()
                         .indexOf(known.memberId());
-        return new Timeline(newest + UNKNOWN_PROMOTIONS * (Math.max(0, position) + 1));
+        return new Timeline(newest + PromotionRule.SKIPPED_TIMELINES * (Math.max(0, position) + 1));
     }
 
     /// Returns why the remaining members will not elect a leader, or null if they may.
@@ -95,10 +89,7 @@ public final class RecoveredEtcdRules {
         }
         String first = null;
         for (MemberName member : remaining) {
-            String why = SyncRace.whyForbidden(member, config, view);
-            if (why == null && SyncRace.active(config, view) != null) {
-                why = SyncRace.whyCommitsMayBeMissing(election(member, remaining, config, view));
-            }
+            String why = SyncRace.whyNotElected(member, remaining, config, view);
             if (why == null) {
                 return null;
             }
@@ -108,28 +99,5 @@ public final class RecoveredEtcdRules {
                             : first;
         }
         return first;
-    }
-
-    /// A candidate fetches the WAL of the others, so all of them are at the same position.
-    private static PromotionFacts.Election election(
-            MemberName candidate,
-            List<MemberName> remaining,
-            ClusterConfig config,
-            ClusterView view) {
-        var end = new PromotionFacts.WalPoint(view.history().current(), view.leaderPosition());
-        List<PeerReport> peers =
-                remaining.stream()
-                        .filter(it -> !it.equals(candidate))
-                        .<PeerReport>map(
-                                it ->
-                                        new PeerReport.Answered(
-                                                it,
-                                                false,
-                                                end.timeline(),
-                                                end.position(),
-                                                MemberTags.NONE,
-                                                false))
-                        .toList();
-        return new PromotionFacts.Election(candidate, end, config, view, peers);
     }
 }

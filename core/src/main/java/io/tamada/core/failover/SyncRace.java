@@ -37,6 +37,20 @@ public final class SyncRace {
                 && !(config.standbyCluster() && hasFollowedAnotherPrimary(view));
     }
 
+    /// Returns what the `sync` key must say from the moment at which a standby cluster gets this
+    /// configuration, or null if the key stays as it is. Only the leader has been compared with the
+    /// source, so no other member may take its place.
+    public static @Nullable SyncState atPromotion(
+            MemberName leader, ClusterView before, ClusterConfig after) {
+        ClusterConfig config = before.config();
+        return config != null
+                        && config.standbyCluster()
+                        && active(config, before) == null
+                        && after.synchronous().isOn()
+                ? SyncState.leaderOnly(leader)
+                : null;
+    }
+
     /// Returns whether a timeline that no member has claimed has begun since the key was written.
     private static boolean hasFollowedAnotherPrimary(ClusterView view) {
         Timeline claimed = Objects.requireNonNullElse(view.claimedTimeline(), Timeline.FIRST);
@@ -63,6 +77,23 @@ public final class SyncRace {
             return null;
         }
         return notListed(sync);
+    }
+
+    /// Predicts why the `sync` key would keep a candidate from being elected if only these standbys
+    /// responded, or returns null if it would not. A candidate fetches the WAL of the others, so
+    /// all of them are assumed to be at the same position.
+    static @Nullable String whyNotElected(
+            MemberName candidate,
+            List<MemberName> remaining,
+            ClusterConfig config,
+            ClusterView view) {
+        String forbidden = whyForbidden(candidate, config, view);
+        SyncState sync = active(config, view);
+        if (forbidden != null || sync == null || sync.isLeader(candidate)) {
+            return forbidden;
+        }
+        List<MemberName> others = remaining.stream().filter(it -> !it.equals(candidate)).toList();
+        return whyTooFewVotes(candidate, sync, others, List.of());
     }
 
     private static String notListed(SyncState sync) {

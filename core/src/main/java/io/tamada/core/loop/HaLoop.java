@@ -50,34 +50,7 @@ public final class HaLoop {
             PrimaryLink link,
             TimeSource time,
             LoopJournal journal,
-            RegionInquiry region) {
-
-        /// Creates the ports of a member that has no other region to ask.
-        public LoopPorts(
-                ClusterStore store,
-                PostgresControl postgres,
-                PeerProbe peers,
-                Fencing fencing,
-                DcsOutagePorts knowledge,
-                ServerRequestSlot serverRequests,
-                Poolers poolers,
-                PrimaryLink link,
-                TimeSource time,
-                LoopJournal journal) {
-            this(
-                    store,
-                    postgres,
-                    peers,
-                    fencing,
-                    knowledge,
-                    serverRequests,
-                    poolers,
-                    link,
-                    time,
-                    journal,
-                    new RegionInquiry(() -> {}));
-        }
-    }
+            RegionInquiry region) {}
 
     private final LoopPorts ports;
     private final Supplier<MemberProfile> profile;

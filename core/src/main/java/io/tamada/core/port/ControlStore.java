@@ -3,6 +3,7 @@ package io.tamada.core.port;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.ConfigChange.Author;
 import io.tamada.core.cluster.FailoverRequest;
+import io.tamada.core.member.MemberName;
 import io.tamada.core.port.ClusterStore.WriteResult;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,12 @@ public interface ControlStore {
 
     /// Writes the `config` key if it still has that modification revision.
     WriteResult replaceConfig(String json, long seenRevision, Author author, Duration timeout);
+
+    /// Like [#replaceConfig], but only while this member holds the leader lock. If the change
+    /// promotes a standby cluster in a synchronous mode, the same transaction records that no other
+    /// member may become the primary.
+    WriteResult replaceConfigUnder(
+            MemberName leader, String json, long seenRevision, Author author, Duration timeout);
 
     /// Writes the `config` key, whatever it holds.
     WriteResult putConfig(String json, Author author, Duration timeout);

@@ -105,14 +105,14 @@ class EveryRuleTest {
 
     static Scene sceneOf(RuleId rule) {
         return switch (rule) {
-            case RACE_FETCHES_WAL -> PromotionRulesTest.behindNofailover();
+            case RACE_FETCHES_WAL -> NewLeaderRulesTest.behindNofailover();
             case LEADER_VERIFIED ->
-                    PromotionRulesTest.holdingLock(PromotionRulesTest.QUORUM)
+                    NewLeaderRulesTest.holdingLock(NewLeaderRulesTest.QUORUM)
                             .peers(Facts.standbyPeer(Facts.C, 1, 5000));
-            case LEADER_FETCHES_WAL -> PromotionRulesTest.electedBehind();
+            case LEADER_FETCHES_WAL -> NewLeaderRulesTest.electedBehind();
             case LEADER_LACKS_COMMITS ->
-                    PromotionRulesTest.holdingLock(new SyncState("b", List.of(), 0));
-            case SYNC_AWAITS_RETURN -> PromotionRulesTest.afterRestart(1).members(Facts.replica(A));
+                    NewLeaderRulesTest.holdingLock(new SyncState("b", List.of(), 0));
+            case SYNC_AWAITS_RETURN -> NewLeaderRulesTest.afterRestart(1).members(Facts.replica(A));
             case TAKEOVER_PROPOSES ->
                     TakeoverRulesTest.suspecting(TakeoverState.TakeoverPhase.ARMED);
             case TAKEOVER_AWAITS_VETO -> TakeoverRulesTest.proposed(0, Detachment.NONE);

@@ -7,9 +7,9 @@ import static io.tamada.core.Facts.ago;
 import static io.tamada.core.Facts.answering;
 import static io.tamada.core.Facts.standbyPeer;
 import static io.tamada.core.Facts.standbyStatus;
-import static io.tamada.core.decision.PromotionRulesTest.after;
-import static io.tamada.core.decision.PromotionRulesTest.behindNofailover;
-import static io.tamada.core.decision.PromotionRulesTest.electedBehind;
+import static io.tamada.core.decision.NewLeaderRulesTest.after;
+import static io.tamada.core.decision.NewLeaderRulesTest.behindNofailover;
+import static io.tamada.core.decision.NewLeaderRulesTest.electedBehind;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.Facts;

@@ -51,6 +51,7 @@ import io.tamada.core.postgres.LocalPostgres;
 import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.postgres.StopMode;
+import io.tamada.core.region.RegionInquiry;
 import io.tamada.core.time.Monotonic;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -98,7 +99,8 @@ class FailsafeLoopTest {
                                     new NoPoolers(),
                                     new UnusedPrimaryLink(),
                                     () -> now,
-                                    journal()),
+                                    journal(),
+                                    new RegionInquiry(() -> {})),
                             () -> profile(MemberTags.NONE),
                             config -> config,
                             ClusterConfig.DEFAULTS,

@@ -62,6 +62,7 @@ import io.tamada.core.postgres.LocalPostgres;
 import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.postgres.StopMode;
+import io.tamada.core.region.RegionInquiry;
 import io.tamada.core.time.Monotonic;
 import io.tamada.core.wal.Timeline;
 import java.time.Duration;
@@ -158,7 +159,8 @@ class HaLoopTest {
                                 public void failed(Action action, String reason) {
                                     failures.add(reason);
                                 }
-                            }),
+                            },
+                            new RegionInquiry(() -> {})),
                     () -> profile(MemberTags.NONE),
                     config -> config,
                     ClusterConfig.DEFAULTS,

@@ -28,6 +28,7 @@ import io.tamada.core.port.LoopJournal;
 import io.tamada.core.postgres.LocalPostgres;
 import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.ServerTask;
+import io.tamada.core.region.RegionInquiry;
 import io.tamada.core.time.Monotonic;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -63,7 +64,8 @@ class RememberedConfigTest {
                         new NoPoolers(),
                         new UnusedPrimaryLink(),
                         () -> now,
-                        silent()),
+                        silent(),
+                        new RegionInquiry(() -> {})),
                 () -> profile(MemberTags.NONE),
                 config -> config,
                 ClusterConfig.DEFAULTS,

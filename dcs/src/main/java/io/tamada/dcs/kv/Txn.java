@@ -1,6 +1,7 @@
 package io.tamada.dcs.kv;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /// A transaction of etcd: one atomic step. No key may be put twice within one branch.
 ///
@@ -13,6 +14,14 @@ public record Txn(List<Compare> compares, List<Op> then, List<Op> otherwise) {
         compares = List.copyOf(compares);
         then = List.copyOf(then);
         otherwise = List.copyOf(otherwise);
+    }
+
+    /// Returns one transaction with the conditions and the operations of both.
+    public Txn and(Txn other) {
+        return new Txn(
+                Stream.concat(compares.stream(), other.compares.stream()).toList(),
+                Stream.concat(then.stream(), other.then.stream()).toList(),
+                Stream.concat(otherwise.stream(), other.otherwise.stream()).toList());
     }
 
     /// Whether this transaction only reads several ranges at one revision.

@@ -191,6 +191,27 @@ public abstract class ClusterStoreContract {
     }
 
     @Test
+    void aStandbyClusterIsPromotedTogetherWithTheRecordOfItsVerifiedLeader() {
+        PatroniControlStore beside = new PatroniControlStore(etcd(), "service", scope);
+        Author alice = new Author("alice@ops1", "PATCH /config", 0);
+        String promoted = "{\"synchronous_mode\":true}";
+        tamper(put("config", "{\"synchronous_mode\":true,\"standby_cluster\":{\"host\":\"h\"}}"));
+        long revision = raw("config").orElseThrow().modRevision();
+        acquire(a);
+
+        assertThat(
+                        beside.replaceConfigUnder(
+                                new MemberName("b"), promoted, revision, alice, IN_TIME))
+                .isInstanceOf(WriteResult.Refused.class);
+        assertThat(raw("sync")).isEmpty();
+
+        done(beside.replaceConfigUnder(new MemberName("a"), promoted, revision, alice, IN_TIME));
+        assertThat(view(b).sync()).isEqualTo(SyncState.leaderOnly(new MemberName("a")));
+        assertThat(raw("sync").orElseThrow().modRevision())
+                .isEqualTo(raw("config").orElseThrow().modRevision());
+    }
+
+    @Test
     void aChangeThatWasMadeAnotherWayIsNotedByTheLeaderOrByTheNextChange() {
         PatroniControlStore beside = new PatroniControlStore(etcd(), "service", scope);
         tamper(put("config", "{\"ttl\":30}"));

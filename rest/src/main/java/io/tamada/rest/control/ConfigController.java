@@ -12,6 +12,7 @@ import io.swagger.v3.oas.annotations.media.Content;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.parameters.RequestBody;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
+import io.tamada.core.member.MemberName;
 import io.tamada.rest.api.AccessLevel;
 import io.tamada.rest.api.AccessRole;
 import io.tamada.rest.api.Caller;
@@ -37,6 +38,10 @@ final class ConfigController {
     }
 
     /// Changes settings of the dynamic configuration. A null value removes a setting.
+    ///
+    /// @param leader refuses the request with status 409 unless this member holds the leader lock.
+    ///     If the request promotes a standby cluster in a synchronous mode, no other member becomes
+    ///     the primary by itself.
     @Patch("/config")
     @RequiresRole(AccessRole.ADMIN)
     @RequestBody(
@@ -48,9 +53,19 @@ final class ConfigController {
             content = @Content(schema = @Schema(ref = "DynamicConfiguration")))
     @ApiResponse(responseCode = "422", description = "A setting is invalid.")
     HttpResponse<byte[]> patchConfig(
-            Caller caller, HttpRequest<?> request, @Body @Nullable String body) {
+            Caller caller,
+            HttpRequest<?> request,
+            @Body @Nullable String body,
+            @QueryValue("leader") @Nullable String leader) {
+        MemberName required;
+        try {
+            required = leader == null ? null : new MemberName(leader);
+        } catch (IllegalArgumentException invalid) {
+            return CommandResponse.ofMessage(400, "leader: " + invalid.getMessage()).toResponse();
+        }
         return withSettings(
-                CommandBody.required(request, body), patch -> configs.patch(patch, caller));
+                CommandBody.required(request, body),
+                patch -> configs.patch(patch, required, caller));
     }
 
     /// Replaces the dynamic configuration.

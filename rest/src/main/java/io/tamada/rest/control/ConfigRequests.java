@@ -5,6 +5,7 @@ import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.ConfigChange.Author;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.loop.SnapshotHolder;
+import io.tamada.core.member.MemberName;
 import io.tamada.core.port.ClusterStore.WriteResult;
 import io.tamada.core.port.ControlStore;
 import io.tamada.core.port.ControlStore.ClusterReadResult;
@@ -39,8 +40,10 @@ final class ConfigRequests {
         this.waits = waits;
     }
 
-    CommandResponse patch(ObjectNode patch, Caller caller) {
-        return ConfigMemory.run(snapshots, () -> merge(patch, caller), ConfigRequests::busy);
+    /// @param leader the member that must hold the leader lock; null for no such condition.
+    CommandResponse patch(ObjectNode patch, @Nullable MemberName leader, Caller caller) {
+        return ConfigMemory.run(
+                snapshots, () -> merge(patch, leader, caller), ConfigRequests::busy);
     }
 
     /// @param revision the revision that the configuration must still have; null for any.
@@ -53,7 +56,7 @@ final class ConfigRequests {
         return CommandResponse.ofMessage(503, ConfigMemory.BUSY);
     }
 
-    private CommandResponse merge(ObjectNode patch, Caller caller) {
+    private CommandResponse merge(ObjectNode patch, @Nullable MemberName leader, Caller caller) {
         Author author = caller.author();
         if (!(store.read(DCS_TIMEOUT) instanceof ClusterReadResult.Seen(_, StoredConfig stored))) {
             return CommandResponse.ofMessage(503, "the configuration cannot be read from etcd");
@@ -74,7 +77,12 @@ final class ConfigRequests {
             return unusable;
         }
         String json = JsonBody.write(config);
-        return switch (store.replaceConfig(json, stored.revision(), author, DCS_TIMEOUT)) {
+        WriteResult result =
+                leader == null
+                        ? store.replaceConfig(json, stored.revision(), author, DCS_TIMEOUT)
+                        : store.replaceConfigUnder(
+                                leader, json, stored.revision(), author, DCS_TIMEOUT);
+        return switch (result) {
             case WriteResult.Done() -> {
                 // The values are not logged, because pg_hba rules and commands may contain
                 // passwords.
@@ -88,7 +96,11 @@ final class ConfigRequests {
             case WriteResult.Refused(String reason) ->
                     CommandResponse.ofMessage(
                             409,
-                            "the configuration was changed concurrently, retry the request: "
+                            (leader == null
+                                            ? "the configuration was changed concurrently"
+                                            : "the configuration was changed concurrently, or %s is not the leader"
+                                                    .formatted(leader))
+                                    + ", retry the request: "
                                     + reason);
             case WriteResult.Unknown(String reason) -> CommandResponse.ofMessage(503, reason);
         };

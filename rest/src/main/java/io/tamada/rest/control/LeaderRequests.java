@@ -7,7 +7,6 @@ import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.FailoverRequest;
 import io.tamada.core.cluster.LeaderKey;
 import io.tamada.core.failover.FailsafeRaceRule;
-import io.tamada.core.failover.PeerReport;
 import io.tamada.core.failover.PromotionFacts;
 import io.tamada.core.failover.PromotionRule;
 import io.tamada.core.failover.PromotionVerdict;
@@ -27,7 +26,6 @@ import io.tamada.rest.api.Account;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
-import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -211,13 +209,14 @@ final class LeaderRequests {
 
     private void reportRisk(
             MemberName candidate, ClusterView view, ClusterConfig config, Consumer<String> onRisk) {
-        List<PeerReport> reports =
-                view.leader() == null
-                        ? ports.peers().query(view.members(), PEER_TIMEOUT)
-                        : List.of();
+
         PromotionVerdict verdict =
                 PromotionRule.decide(
-                        new PromotionFacts.ManualFailover(candidate, config, view, reports));
+                        PromotionFacts.ManualFailover.gather(
+                                candidate,
+                                config,
+                                view,
+                                members -> ports.peers().query(members, PEER_TIMEOUT)));
         if (!verdict.isSafe()) {
             String text =
                     "A failover to %s was requested. %s".formatted(candidate, verdict.warning());

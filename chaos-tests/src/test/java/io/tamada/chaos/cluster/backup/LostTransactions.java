@@ -31,7 +31,7 @@ record LostTransactions(BackedUpCluster backups, TestNode former) {
                                     ? new Await.Seen.Yes<>(output)
                                     : new Await.Seen.NotYet<>(output);
                         });
-        assertThat(backups.events()).doesNotContain(table);
+        assertThat(backups.events()).contains(table);
         assertThat(former.rest("/why/diverged-wal").body())
                 .contains("committed transaction")
                 .doesNotContain(table);

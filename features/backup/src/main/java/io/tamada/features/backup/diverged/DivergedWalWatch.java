@@ -154,10 +154,7 @@ public final class DivergedWalWatch {
 
     private void announce(KeptWal kept, WalContents read) {
         String member = context.cluster().name();
-        String text = LossText.of(member, kept, read);
-        if (kept.bytes() > 0) {
-            text += " For the tables and their recovery, run: tamada why " + member;
-        }
+        String text = LossText.ofEvent(member, kept, read);
         LOG.warn("{}", text);
         context.cluster().record(EventKind.WAL_DIVERGED, member, text, "");
     }

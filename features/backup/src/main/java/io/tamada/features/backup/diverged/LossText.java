@@ -1,5 +1,6 @@
 package io.tamada.features.backup.diverged;
 
+import io.tamada.core.text.Quoting;
 import io.tamada.features.backup.changes.CommitSummary;
 import io.tamada.platform.runtime.IsoTimestamp;
 import io.tamada.postgres.diverged.KeptWal;
@@ -8,9 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Describes the transactions in diverged WAL. The text names no database or table, because events
-/// can be read without credentials.
+/// Describes the transactions in diverged WAL.
 final class LossText {
+
+    /// An event stays short, because etcd stores all events in one key.
+    private static final int MAX_NAMED_TABLES = 5;
 
     private LossText() {}
 
@@ -68,6 +71,23 @@ final class LossText {
         }
         sentences.addAll(contents.omissions());
         return String.join(" ", sentences);
+    }
+
+    /// Returns the text of the event, which also names the first tables.
+    static String ofEvent(String member, KeptWal kept, WalContents contents) {
+        List<String> names =
+                contents.commits().tables().stream()
+                        .limit(MAX_NAMED_TABLES)
+                        .map(it -> it.table() + " in the database " + it.database())
+                        .map(Quoting::printable)
+                        .toList();
+        String text = of(member, kept, contents);
+        if (!names.isEmpty()) {
+            text += " The changed tables include %s.".formatted(String.join(", ", names));
+        }
+        return kept.bytes() == 0
+                ? text
+                : text + " For the details and the recovery, run: tamada why " + member;
     }
 
     /// A file whose name is unknown may be the TOAST table of another one.

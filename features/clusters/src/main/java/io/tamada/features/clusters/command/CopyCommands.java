@@ -136,10 +136,14 @@ final class CopyCommands {
                     FollowerLag.of(source.name(), sourceInfo(options, source.name()), follower);
             PromotionVerdict verdict = lag.expectedVerdict();
             var request =
-                    new UnfollowOperation.UnfollowRequest(name, FollowerLag.losesCommits(verdict));
+                    new UnfollowOperation.UnfollowRequest(
+                            name,
+                            FollowerLag.waitsForWal(follower)
+                                    ? Boolean.valueOf(FollowerLag.losesCommits(verdict))
+                                    : null);
             List<String> warnings = new ArrayList<>(List.of(verdict.warning()));
             Long lagBytes = source.lagBytes();
-            if (source.streaming() && lagBytes != null && lagBytes > 0) {
+            if (lag.streaming() && lagBytes != null && lagBytes > 0) {
                 warnings.add(
                         "The follower has a lag of %s, and is promoted after it has caught up."
                                 .formatted(ReadableUnits.bytes(lagBytes)));

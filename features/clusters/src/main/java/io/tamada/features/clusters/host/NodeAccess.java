@@ -28,6 +28,8 @@ import io.tamada.postgres.sql.SqlSession;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.document.ClusterMember;
 import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -153,6 +155,14 @@ public abstract class NodeAccess {
     /// Merges a patch into the dynamic configuration. A null value removes a setting.
     public void patchConfig(JsonNode patch) throws IOException {
         send("PATCH", "/config", patch);
+    }
+
+    /// Ends the replication of a follower, unless another member than this one leads it by now.
+    public void promote(String leader) throws IOException {
+        send(
+                "PATCH",
+                "/config?leader=" + URLEncoder.encode(leader, StandardCharsets.UTF_8),
+                ApiJson.MAPPER.createObjectNode().putNull("standby_cluster"));
     }
 
     private ObjectNode document(MemberApi.MemberApiResponse response) throws IOException {

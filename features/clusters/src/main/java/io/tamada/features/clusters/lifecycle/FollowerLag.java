@@ -35,8 +35,7 @@ public record FollowerLag(
     public static FollowerLag of(String name, @Nullable ClusterInfo source, ClusterInfo follower) {
         Timeline timeline = new Timeline(Objects.requireNonNullElse(follower.timeline(), 1));
         Long written = source == null ? null : source.walPosition();
-        // A machine that runs an earlier release reports no timeline.
-        Integer theirs = source == null || follower.timeline() == null ? null : source.timeline();
+        Integer theirs = source == null || !waitsForWal(follower) ? null : source.timeline();
         ClusterInfo.ClusterMemberInfo leader = follower.leader();
         return new FollowerLag(
                 name,
@@ -46,7 +45,12 @@ public record FollowerLag(
                                 theirs == null ? timeline : new Timeline(theirs), new Lsn(written)),
                 new WalPoint(
                         timeline, new Lsn(Objects.requireNonNullElse(follower.walPosition(), 0L))),
-                leader != null && leader.isStreaming());
+                leader != null && leader.isStreaming() && waitsForWal(follower));
+    }
+
+    /// The agents of an earlier release promote a follower at once, and report no timeline.
+    public static boolean waitsForWal(ClusterInfo follower) {
+        return follower.timeline() != null;
     }
 
     /// A promotion first replays all WAL that the server has received.

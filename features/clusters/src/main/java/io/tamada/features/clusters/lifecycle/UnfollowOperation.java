@@ -204,15 +204,15 @@ public record UnfollowOperation(HostMachine host, LocalClusters local)
 
     private StepMove promote(DurableOperation operation) throws IOException {
         NodeAccess node = node(operation);
+        ClusterMember leader = node.leader();
         if (node.config().standbyCluster()) {
-            FollowerLag lag = lag(ClusterSteps.nameOf(operation), node);
+            FollowerLag lag = lag(ClusterSteps.nameOf(operation), node, leader);
             boolean acceptsLoss =
                     acceptsLoss(OperationParameters.of(operation, UnfollowRequest.class));
             return new StepMove(
                     lag.check(operation.notes(), acceptsLoss),
                     () -> {
-                        node.patchConfig(
-                                ApiJson.MAPPER.createObjectNode().putNull("standby_cluster"));
+                        node.promote(leader.name());
                         host.record(
                                 EventKind.PROMOTION_FORCED,
                                 "The follower %s was promoted. %s"
@@ -222,7 +222,6 @@ public record UnfollowOperation(HostMachine host, LocalClusters local)
                                 operation.actor());
                     });
         }
-        ClusterMember leader = node.leader();
         return StepMove.of(
                 node.finds(leader, "SELECT WHERE NOT pg_catalog.pg_is_in_recovery()")
                         ? StepCheck.done("%s is the primary.".formatted(leader.name()))
@@ -230,7 +229,7 @@ public record UnfollowOperation(HostMachine host, LocalClusters local)
                                 "Waiting for %s to leave recovery.".formatted(leader.name())));
     }
 
-    private FollowerLag lag(String name, NodeAccess node) throws IOException {
+    private FollowerLag lag(String name, NodeAccess node, ClusterMember leader) throws IOException {
         ClusterInventory inventory = host.inventory();
         DedicatedCluster cluster = inventory.find(name);
         String source = cluster == null ? null : cluster.followed();
@@ -243,7 +242,7 @@ public record UnfollowOperation(HostMachine host, LocalClusters local)
                         source,
                         inspector.find(inventory, source),
                         inspector.describe(cluster, false, false));
-        JsonNode status = node.status(NodeAccess.addressOf(node.leader()), "/patroni");
+        JsonNode status = node.status(NodeAccess.addressOf(leader), "/patroni");
         return lag.withReceived(new Lsn(status.at("/xlog/received_location").asLong()));
     }
 

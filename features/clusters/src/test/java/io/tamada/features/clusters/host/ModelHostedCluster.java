@@ -173,7 +173,7 @@ public final class ModelHostedCluster {
         } else if (path.startsWith("/v1/databases")) {
             return respondAboutDatabases(
                     method, path.replaceFirst("\\?.*", "").split("/", -1), body);
-        } else if (method.equals("PATCH") && path.equals("/config")) {
+        } else if (method.equals("PATCH") && path.matches("/config(\\?leader=.+)?")) {
             model.later(NODE_DELAY, this::applyConfig);
             model.effect(
                     () -> {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.command.StandbyPromotion;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.EventKind;
+import io.tamada.core.failover.PromotionRule;
 import io.tamada.core.failover.PromotionVerdict;
 import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
@@ -297,7 +298,7 @@ public record PromoteOperation(LocalRegion region, InstantSource clock) implemen
         int gaps =
                 (own.link().name().compareTo(own.link().other()) < 0 ? 1 : 2)
                         + (own.role() == RegionRole.SUPERSEDED ? 3 : 0);
-        int first = server.timeline() + RegionRules.SKIPPED_TIMELINES * gaps;
+        int first = server.timeline() + PromotionRule.SKIPPED_TIMELINES * gaps;
         var timeline =
                 new Timeline(
                         Integer.parseInt(

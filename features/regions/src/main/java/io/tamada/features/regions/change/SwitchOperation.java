@@ -291,12 +291,11 @@ public record SwitchOperation(LocalRegion region) implements OperationKind {
                         "Promoting this region.",
                         () -> {
                             if (isStillStopped(operation)) {
-                                var _ =
-                                        region.update(
-                                                operation.actor(),
-                                                config ->
-                                                        RegionRules.completeSwitch(
-                                                                config, term, operation.id()));
+                                region.promoteThisMember(
+                                        operation.actor(),
+                                        config ->
+                                                RegionRules.completeSwitch(
+                                                        config, term, operation.id()));
                             }
                         });
     }

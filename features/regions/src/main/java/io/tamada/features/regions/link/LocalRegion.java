@@ -6,6 +6,7 @@ import io.tamada.core.cluster.ConfigChange;
 import io.tamada.core.cluster.EventKind;
 import io.tamada.core.cluster.LeaderKey;
 import io.tamada.core.member.Member;
+import io.tamada.core.member.MemberName;
 import io.tamada.core.port.ClusterStore.WriteResult;
 import io.tamada.core.port.ControlStore;
 import io.tamada.core.port.TimeSource;
@@ -118,6 +119,18 @@ public final class LocalRegion {
     /// @param actor empty for the agent.
     public RegionConfig update(String actor, Consumer<RegionConfig> rule)
             throws UnavailableException {
+        return update(actor, rule, /* asLeader= */ false);
+    }
+
+    /// Applies a rule that promotes this region, after this member has been found to have all WAL.
+    /// The change fails unless this member still leads.
+    public void promoteThisMember(String actor, Consumer<RegionConfig> rule)
+            throws UnavailableException {
+        var _ = update(actor, rule, /* asLeader= */ true);
+    }
+
+    private RegionConfig update(String actor, Consumer<RegionConfig> rule, boolean asLeader)
+            throws UnavailableException {
         for (int attempt = 1; ; attempt++) {
             StoredRegion stored = read();
             var changed = stored.config().copy();
@@ -130,12 +143,17 @@ public final class LocalRegion {
                             actor.isEmpty() ? cluster.name() : actor,
                             "the link with the other region",
                             Instant.now().toEpochMilli());
+            String json = changed.json().toString();
+            Duration timeout = ClusterAccess.ETCD_TIMEOUT;
             WriteResult result =
-                    store().replaceConfig(
-                                    changed.json().toString(),
-                                    stored.revision(),
-                                    author,
-                                    ClusterAccess.ETCD_TIMEOUT);
+                    asLeader
+                            ? store().replaceConfigUnder(
+                                            new MemberName(cluster.name()),
+                                            json,
+                                            stored.revision(),
+                                            author,
+                                            timeout)
+                            : store().replaceConfig(json, stored.revision(), author, timeout);
             if (!(result instanceof WriteResult.Refused) || attempt == MAX_ATTEMPTS) {
                 ClusterAccess.require(result);
                 announce(stored.config(), changed, actor);

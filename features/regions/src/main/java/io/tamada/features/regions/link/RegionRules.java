@@ -1,5 +1,6 @@
 package io.tamada.features.regions.link;
 
+import io.tamada.core.failover.PromotionRule;
 import io.tamada.core.wal.Timeline;
 import io.tamada.core.wal.TimelineHistory;
 import io.tamada.features.regions.shared.RegionLink;
@@ -23,11 +24,6 @@ public final class RegionRules {
 
     /// The addresses of members that have left are kept for a while, because they may be down.
     private static final int MAX_ADDRESSES = 12;
-
-    /// The other region may have had failovers that this one has not seen. pg_rewind and the
-    /// archive cannot tell two timelines with the same number apart, so a forced promotion skips at
-    /// least this many numbers.
-    public static final int SKIPPED_TIMELINES = 25;
 
     static final String NO_OTHER_REGION = "no_other_region";
 
@@ -147,7 +143,7 @@ public final class RegionRules {
         int skipped = 0;
         for (TimelineHistory.Entry entry : history.entries()) {
             skipped = history.isSkipped(entry.timeline()) ? skipped + 1 : 0;
-            if (skipped >= SKIPPED_TIMELINES && !entry.timeline().isBefore(newest)) {
+            if (skipped >= PromotionRule.SKIPPED_TIMELINES && !entry.timeline().isBefore(newest)) {
                 return true;
             }
         }

@@ -33,7 +33,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-class PromotionRulesTest {
+class NewLeaderRulesTest {
 
     static final SyncState QUORUM = new SyncState("p", List.of("a", "c"), 1);
     private static final SyncState OWN = new SyncState("a", List.of("b", "c"), 1);

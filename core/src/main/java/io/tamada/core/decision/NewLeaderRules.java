@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The lock alone does not show that its holder has every acknowledged commit. An earlier run or
 /// release of the agent may have acquired it, or a request that has been withdrawn since.
-final class PromotionRules {
+final class NewLeaderRules {
 
-    private PromotionRules() {}
+    private NewLeaderRules() {}
 
     /// Makes a standby's decision remember what the comparison with the other members has shown.
     static Decision elected(Observation seen, Decision decision) {
