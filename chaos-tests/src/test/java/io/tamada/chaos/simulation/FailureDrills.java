@@ -66,6 +66,10 @@ final class FailureDrills {
                 view == null || view.config() == null
                         ? 0
                         : FailureTolerance.of(view.config(), view);
+        if (view != null && tolerated < 2 && promisesTwoFailures(view)) {
+            world.violation(
+                    Violation.Kind.FAILURE_NOT_TOLERATED, "five nodes tolerate only " + tolerated);
+        }
         if (tolerated > 0 && !world.isOver()) {
             world.report().drills++;
             world.trace().line("drill", restarts ? "restart" : "failure", "tolerates " + tolerated);
@@ -88,6 +92,17 @@ final class FailureDrills {
             return !world.isOver() && heal.getAsBoolean();
         }
         return true;
+    }
+
+    /// The manual promises this for five nodes with the defaults of `setup`.
+    private boolean promisesTwoFailures(ClusterView view) {
+        JsonSettings settings = world.settings();
+        return settings.synchronous().isOn()
+                && settings.synchronous().followsMembership()
+                && settings.automaticFailover()
+                && !settings.pause().on()
+                && view.members().size() >= 5
+                && view.members().stream().allMatch(it -> it.tags().all().isEmpty());
     }
 
     /// The primary continues alone, and fails during a demotion that is then undone.

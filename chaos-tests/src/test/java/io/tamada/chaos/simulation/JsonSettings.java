@@ -45,8 +45,8 @@ record JsonSettings(
         return """
                {"ttl":%d,"loop_wait":%d,"retry_timeout":%d,"maximum_lag_on_failover":%d,\
                "primary_start_timeout":%d,"check_timeline":%b,"pause":%b,"failsafe_mode":%b,\
-               "tamada":{"rejoin_patience":%d%s%s%s},\
-               "synchronous_mode":"%s","synchronous_mode_strict":%b,"synchronous_node_count":%d,\
+               "tamada":{"rejoin_patience":%d%s%s%s%s},\
+               "synchronous_mode":"%s","synchronous_mode_strict":%b,%s\
                "member_slots_ttl":%d,"slots":{"%s":{"type":"physical"}},\
                "postgresql":{"use_pg_rewind":true,"use_slots":%b,\
                "remove_data_directory_on_rewind_failure":%b}}"""
@@ -63,9 +63,13 @@ record JsonSettings(
                         pause.note(),
                         fastFailover ? ",\"fast_failover\":true" : "",
                         automaticFailover ? "" : ",\"automatic_failover\":false",
+                        synchronous.followsMembership() ? ",\"automatic_node_count\":true" : "",
                         synchronous.mode().name().toLowerCase(Locale.ROOT),
                         synchronous.strict(),
-                        synchronous.nodeCount(),
+                        synchronous.followsMembership()
+                                ? ""
+                                : "\"synchronous_node_count\":%d,"
+                                        .formatted(synchronous.nodeCount()),
                         MEMBER_SLOTS_TTL.toSeconds(),
                         PERMANENT_SLOT,
                         useSlots,

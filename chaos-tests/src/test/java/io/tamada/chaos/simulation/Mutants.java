@@ -297,7 +297,12 @@ final class Mutants {
     }
 
     static JsonSettings settings(SimWorld world, JsonSettings real) {
-        return world.mutation() == Mutation.LAG_UNCHECKED ? real.allowing(1L << 40) : real;
+        return switch (world.mutation()) {
+            case LAG_UNCHECKED -> real.allowing(1L << 40);
+            case AUTOMATIC_COUNT_IGNORED ->
+                    real.synchronous(real.synchronous().withFollowsMembership(false));
+            default -> real;
+        };
     }
 
     static EtcdKv kv(SimWorld world, EtcdKv real) {

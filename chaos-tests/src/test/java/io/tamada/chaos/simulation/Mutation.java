@@ -51,6 +51,8 @@ enum Mutation {
     WAL_NOT_FETCHED,
     /// The first primary after a restart accepts writes without waiting for a standby.
     STANDBYS_NOT_AWAITED_AFTER_RESTART,
+    /// Five nodes wait for one standby, although the number is to follow the membership.
+    AUTOMATIC_COUNT_IGNORED,
     /// The `sync` key counts for nothing once the cluster has been demoted.
     SYNC_FORGOTTEN_IN_DEMOTION,
     /// A request for a failover stays valid after another promotion.
@@ -211,7 +213,7 @@ enum Mutation {
                             Kind.PRIMARY_WITHOUT_LEASE);
             case LOCAL_COMMITS_SUFFICE, FAILED_SITE_FORGOTTEN, NEIGHBOR_TAKEN_FOR_REMOTE ->
                     List.of(Kind.COMMIT_IN_ONE_SITE);
-            case WAL_NOT_FETCHED, STANDBYS_NOT_AWAITED_AFTER_RESTART ->
+            case WAL_NOT_FETCHED, STANDBYS_NOT_AWAITED_AFTER_RESTART, AUTOMATIC_COUNT_IGNORED ->
                     List.of(Kind.FAILURE_NOT_TOLERATED);
             case SYNC_FORGOTTEN_IN_DEMOTION,
                     FAILOVER_REQUEST_REUSED,

@@ -49,6 +49,8 @@ record Options(
     };
 
     /// What is to be run, and how it is set up.
+    ///
+    /// @param syncNodes zero if the number of confirming standbys follows the membership.
     @RecordBuilder
     public record Cluster(
             int nodes,
@@ -84,7 +86,8 @@ record Options(
                     primaryStartTimeoutSeconds,
                     checkTimeline,
                     removeOnRewindFailure,
-                    new ClusterConfig.SyncSettings(synchronousMode, strict, syncNodes, -1),
+                    new ClusterConfig.SyncSettings(
+                            synchronousMode, strict, Math.max(1, syncNodes), -1, syncNodes == 0),
                     JsonSettings.Pause.NONE,
                     failsafe,
                     useSlots,
@@ -222,6 +225,9 @@ record Options(
         Cluster sized = cluster.withNodes(random.nextInt(2, 8));
         if (sized.synchronousMode == SynchronousMode.OFF && random.nextBoolean()) {
             sized = sized.withSynchronousMode(SynchronousMode.QUORUM);
+        }
+        if (sized.nodes >= 4 && sized.syncNodes == 1 && random.nextBoolean()) {
+            sized = sized.withSyncNodes(0);
         }
         var shorter =
                 new Course(

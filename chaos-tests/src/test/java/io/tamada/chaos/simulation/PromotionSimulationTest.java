@@ -13,10 +13,17 @@ final class PromotionSimulationTest {
 
     private static final long SEEDS = 60;
 
+    /// These seeds have failed once.
+    private static final long[] REMEMBERED = {436, 491};
+
     @Test
     @Tag("slow")
     void noCommitIsLostWithoutAWarningAndTheStatedToleranceIsReal() throws InterruptedException {
-        Sweep sweep = Sweep.run(1, SEEDS, Simulation.Manner.USUAL.withPromotions());
+        Simulation.Manner manner = Simulation.Manner.USUAL.withPromotions();
+        Sweep sweep = Sweep.run(1, SEEDS, manner);
+        for (long seed : REMEMBERED) {
+            sweep = sweep.and(Sweep.run(seed, 1, manner));
+        }
 
         for (Simulation.Result failure : sweep.failures()) {
             assertThat(failure.violation()).as(() -> SimMain.describe(failure)).isNull();
