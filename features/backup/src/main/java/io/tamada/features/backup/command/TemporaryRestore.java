@@ -193,7 +193,7 @@ final class TemporaryRestore {
                 DurableFiles.deleteTree(directory.workDirectory());
             }
             command.print(
-                    new TemporaryServerText(recovery.server(), directory, commit)
+                    new TemporaryServerText(recovery.server(), directory, commit, diverged != null)
                             .format(program, member, node.leader()));
             recovery.detach();
             isIntact = true;

@@ -14,8 +14,12 @@ import org.jspecify.annotations.Nullable;
 /// Tells the operator how to use a temporary server.
 ///
 /// @param lastCommit null if no commit was replayed.
+/// @param isDiverged whether the server has replayed WAL that the cluster has abandoned.
 record TemporaryServerText(
-        RecoveryServer server, ScratchDirectory directory, @Nullable Instant lastCommit) {
+        RecoveryServer server,
+        ScratchDirectory directory,
+        @Nullable Instant lastCommit,
+        boolean isDiverged) {
 
     /// @param primary null if the cluster has no leader.
     String format(String program, InstanceSettings member, @Nullable Upstream primary) {
@@ -34,8 +38,7 @@ record TemporaryServerText(
 
         To connect:
           psql %s
-        To copy a table back to the primary:
-          pg_dump -h %s -p %d -U %s -t TABLE DATABASE | psql -h %s -p %d -U %s -1 -v ON_ERROR_STOP=1 -f - DATABASE
+        %s
         %s:
           %s restore --to-dir %s --read-only --at TARGET
         To stop the server and delete its files:
@@ -49,16 +52,33 @@ record TemporaryServerText(
                                 : RestoreTargets.shown(lastCommit),
                         url,
                         ShellWord.of(url),
-                        ShellWord.of(server.host()),
-                        RecoveryParameters.PORT,
-                        ShellWord.of(role),
-                        primary == null ? "PRIMARY" : ShellWord.of(primary.host()),
-                        primary == null ? member.listen().port() : primary.port(),
-                        ShellWord.of(role),
+                        copyAdvice(
+                                options(ShellWord.of(server.host()), RecoveryParameters.PORT),
+                                primary == null
+                                        ? options("PRIMARY", member.listen().port())
+                                        : options(ShellWord.of(primary.host()), primary.port())),
                         directory.isInRecovery()
                                 ? "To move forward to a later target without another restore"
                                 : "To restore another target, from which the server can then move forward",
                         program,
                         ShellWord.of(directory.root()));
+    }
+
+    private String options(String host, int port) {
+        return "-h %s -p %d -U %s".formatted(host, port, ShellWord.of(server.site().superuser()));
+    }
+
+    /// After a failover, the table on the primary has later commits, so it must not be replaced.
+    private String copyAdvice(String from, String to) {
+        return (isDiverged
+                        ? """
+                        To copy rows into a separate table on the primary, which may have reused their keys:
+                          psql %1$s -c 'COPY TABLE_NAME TO STDOUT' DATABASE | psql %2$s -1 -c 'CREATE TABLE lost_rows (LIKE TABLE_NAME)' -c 'COPY lost_rows FROM STDIN' DATABASE\
+                        """
+                        : """
+                        To copy a table back to the primary:
+                          pg_dump %s -t TABLE DATABASE | psql %s -1 -v ON_ERROR_STOP=1 -f - DATABASE\
+                        """)
+                .formatted(from, to);
     }
 }

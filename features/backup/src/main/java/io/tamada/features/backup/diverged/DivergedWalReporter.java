@@ -63,7 +63,7 @@ public record DivergedWalReporter(DivergedWalWatch watch, BackupServices service
         String obstacle = DivergedRestore.whyNothingToRestore(kept, commits);
         if (obstacle == null && services.settings().repository() == null) {
             obstacle =
-                    "The cluster has no backup repository, so Tamada cannot restore these transactions. A base backup from before the fork can replay the WAL, and pg_waldump can read it.";
+                    "The cluster has no backup repository, so Tamada cannot restore these transactions. A base backup from before the divergence can replay the WAL, and pg_waldump can read it.";
         } else if (obstacle == null && catalog != null) {
             // A gap in the archive is not reported, because the new leader may still be filling it.
             obstacle = DivergedRestore.timelineOf(kept).whyNoBackup(catalog);
