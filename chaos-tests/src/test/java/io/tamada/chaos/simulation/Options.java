@@ -227,7 +227,7 @@ record Options(
             sized = sized.withSynchronousMode(SynchronousMode.QUORUM);
         }
         if (sized.nodes >= 4 && sized.syncNodes == 1 && random.nextBoolean()) {
-            sized = sized.withSyncNodes(0);
+            sized = sized.withSyncNodes(0).withTagging(Tagging.NONE);
         }
         var shorter =
                 new Course(
