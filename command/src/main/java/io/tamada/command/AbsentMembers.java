@@ -41,7 +41,11 @@ public final class AbsentMembers {
         view.members().forEach(member -> slots.add(SlotName.of(member.name())));
         for (String slot : view.status().retainSlots()) {
             if (slots.add(slot)) {
-                absent.put(slot, "the leader retains its replication slot");
+                absent.put(
+                        slot,
+                        view.leader() == null
+                                ? "the last leader has retained its replication slot"
+                                : "the leader retains its replication slot");
             }
         }
         absent.keySet().removeIf(view::hasLeft);

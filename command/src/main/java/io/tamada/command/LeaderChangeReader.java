@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Finds out for a command whether a failover or switchover is in progress.
@@ -57,7 +58,36 @@ public final class LeaderChangeReader {
                         || new LeaderChangeDetector(view, evidence).suspectsLeader())) {
             evidence = withAnswer(evidence, settings, leader);
         }
+        if (key == null) {
+            evidence = evidence.withDeclining(declining(settings, view));
+        }
         return new LeaderChangeDetector(view, evidence).detect();
+    }
+
+    private static Set<String> declining(DcsSettings settings, ClusterView view) {
+        try {
+            var api = new MemberApi(settings, API_TIMEOUT);
+            return view.members().stream()
+                    .filter(it -> it.isTamada() && keepsDeclining(api.get(it, "/why").json()))
+                    .map(it -> it.name().value())
+                    .collect(Collectors.toSet());
+        } catch (DcsOptions.CommandException _) {
+            return Set.of();
+        }
+    }
+
+    /// @param why the member's response to `GET /why`, whose times are of one clock.
+    static boolean keepsDeclining(@Nullable JsonNode why) {
+        if (why == null || !TermCauses.declinesLock(why.at("/decision/rule").asText())) {
+            return false;
+        }
+        try {
+            Instant since = Instant.parse(why.at("/decision/since").asText());
+            return !Instant.parse(why.path("time").asText())
+                    .isBefore(since.plus(LeaderChangeDetector.ELECTION_TIMEOUT));
+        } catch (DateTimeException _) {
+            return false;
+        }
     }
 
     private static Evidence withAnswer(Evidence evidence, DcsSettings settings, Member leader) {

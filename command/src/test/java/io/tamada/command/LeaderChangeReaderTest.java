@@ -6,6 +6,7 @@ import io.tamada.core.cluster.LeaderKey;
 import io.tamada.core.cluster.LeaderTerm;
 import io.tamada.core.failover.LeaderChange.Predecessor;
 import io.tamada.core.member.MemberName;
+import io.tamada.rest.api.ApiJson;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -31,5 +32,18 @@ class LeaderChangeReaderTest {
         assertThat(LeaderChangeReader.predecessor(null, List.of(A, B), NOW))
                 .isEqualTo(new Predecessor("b", false, null));
         assertThat(LeaderChangeReader.predecessor(KEY_OF_B, List.of(B), NOW)).isNull();
+    }
+
+    @Test
+    void aMemberCountsAsDecliningAfterTenSeconds() {
+        String why =
+                "{\"time\": \"2027-01-31T00:00:%s\", \"decision\": {\"rule\": \"%s\", \"since\": \"2027-01-31T00:00:00Z\"}}";
+        assertThat(LeaderChangeReader.keepsDeclining(ApiJson.parse(why.formatted("10Z", "E735"))))
+                .isTrue();
+        assertThat(LeaderChangeReader.keepsDeclining(ApiJson.parse(why.formatted("09Z", "E735"))))
+                .isFalse();
+        assertThat(LeaderChangeReader.keepsDeclining(ApiJson.parse(why.formatted("10Z", "L610"))))
+                .isFalse();
+        assertThat(LeaderChangeReader.keepsDeclining(null)).isFalse();
     }
 }

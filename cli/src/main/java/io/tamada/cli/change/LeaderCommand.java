@@ -347,6 +347,9 @@ public abstract class LeaderCommand extends ControlCommand {
                                     answer.status(),
                                     answer.text()));
         }
+        if (answer.status() == 200) {
+            new PromotionWait(place, this::print).run();
+        }
         print(TimeArgument.stamp() + " " + answer.text() + "\n");
         if (place.view().members().size() == 2) {
             new VoteSettling(place.settings(), line -> print(line + "\n")).afterLeaderChange();

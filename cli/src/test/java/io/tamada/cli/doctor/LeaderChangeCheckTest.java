@@ -14,6 +14,7 @@ import io.tamada.features.api.Diagnosis;
 import io.tamada.rest.control.JsonBody;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class LeaderChangeCheckTest {
@@ -38,6 +39,17 @@ class LeaderChangeCheckTest {
                         "b takes over",
                         "do not start a manual failover")
                 .doesNotContain("the cluster has no leader", "no standby is known");
+    }
+
+    @Test
+    void anElectionThatEveryCandidateKeepsDecliningIsNotInProgress() {
+        ClusterView view = ClusterViews.view(null, B);
+        var evidence = LeaderChange.Evidence.none(0).withDeclining(Set.of("b"));
+        new MemberChecks(diagnosis, new LeaderChangeDetector(view, evidence).detect())
+                .leader(view, Map.of());
+        assertThat(diagnosis.text())
+                .contains("the cluster has no leader", "tamada why")
+                .doesNotContain("in progress");
     }
 
     @Test

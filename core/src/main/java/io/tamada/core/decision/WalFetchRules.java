@@ -127,6 +127,11 @@ final class WalFetchRules {
                         : Plans.alive(
                                 seen,
                                 Plans.instance(new PostgresCommand.FetchWal(source.upstream()))));
-        return new Decision(rule, source.toString(), plan, next);
+        boolean isRefused = !status.streaming() && source.upstream().equals(status.upstream());
+        return new Decision(
+                rule,
+                source + (isRefused ? ", and this member has no replication connection to it" : ""),
+                plan,
+                next);
     }
 }

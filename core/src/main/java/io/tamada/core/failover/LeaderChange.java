@@ -55,17 +55,21 @@ public record LeaderChange(
     /// @param lease the leader's lease; null if it is not known.
     /// @param leaderShutsDown whether the leader's agent reports that it is shutting down.
     /// @param predecessor null if no earlier leader is known.
+    /// @param declining the members that have left the leader lock free for longer than an election
+    ///     takes.
     @RecordBuilder
     public record Evidence(
             long nowEpochMillis,
             Set<String> unreachable,
             @Nullable LeaseState lease,
             boolean leaderShutsDown,
-            @Nullable Predecessor predecessor)
+            @Nullable Predecessor predecessor,
+            Set<String> declining)
             implements LeaderChangeEvidenceBuilder.With {
 
         public static Evidence none(long nowEpochMillis) {
-            return new Evidence(nowEpochMillis, Collections.emptySortedSet(), null, false, null);
+            return new Evidence(
+                    nowEpochMillis, Collections.emptySortedSet(), null, false, null, Set.of());
         }
     }
 

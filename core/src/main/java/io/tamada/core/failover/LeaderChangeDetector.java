@@ -32,6 +32,10 @@ public final class LeaderChangeDetector {
     /// A member that does not stream this long after an election has a problem of its own.
     public static final Duration RECONNECT_TIMEOUT = Duration.ofSeconds(30);
 
+    /// A member that has declined the free leader lock for this long is not expected to take over.
+    /// etcd does not show why, for example that it lacks WAL or the responses of other standbys.
+    public static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(10);
+
     private static final Set<MemberState> TRANSITIONAL =
             EnumSet.of(
                     MemberState.RUNNING,
@@ -187,7 +191,8 @@ public final class LeaderChangeDetector {
     }
 
     private @Nullable LeaderChange election() {
-        List<String> next = successors();
+        List<String> next =
+                successors().stream().filter(it -> !evidence.declining().contains(it)).toList();
         if (next.isEmpty() || (config.pause() && dueRequest() == null)) {
             return null;
         }

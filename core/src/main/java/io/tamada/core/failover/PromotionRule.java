@@ -12,6 +12,7 @@ import io.tamada.core.failover.PromotionVerdict.RiskKind;
 import io.tamada.core.member.MemberName;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Decides whether a promotion can lose an acknowledged commit. Everything that turns a standby
@@ -85,7 +86,25 @@ public final class PromotionRule {
                                 facts.reports().stream().filter(it -> !it.equals(own)).toList()));
         return why == null
                 ? null
-                : "%s is not known to have them all: %s".formatted(candidate, why);
+                : "%s is not known to have them all: %s"
+                        .formatted(
+                                candidate, Objects.requireNonNullElse(whoIsAhead(own, facts), why));
+    }
+
+    private static @Nullable String whoIsAhead(
+            PeerReport.Answered own, PromotionFacts.ManualFailover facts) {
+        for (PeerReport report : facts.reports()) {
+            if (report instanceof PeerReport.Answered peer
+                    && Objects.equals(peer.timeline(), own.timeline())
+                    && peer.position().isAfter(own.position())) {
+                return "%s has %d more bytes of WAL, which %s first tries to fetch"
+                        .formatted(
+                                peer.name(),
+                                peer.position().bytesSince(own.position()),
+                                own.name());
+            }
+        }
+        return null;
     }
 
     /// A primary outlasts its lease during a pause, and in failsafe mode if the members that it

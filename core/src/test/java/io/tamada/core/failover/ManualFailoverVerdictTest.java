@@ -37,10 +37,10 @@ class ManualFailoverVerdictTest {
 
         assertThat(failover(quorum(Scene.leaderless()), equal)).isEqualTo(PromotionVerdict.SAFE);
         assertThat(
-                        failover(quorum(Scene.leaderless()), Facts.standbyPeer(Facts.C, 1, 5001))
+                        failover(quorum(Scene.leaderless()), Facts.standbyPeer(Facts.C, 1, 5100))
                                 .warning())
                 .startsWith(
-                        "Acknowledged commits may be lost, because a is not known to have them all");
+                        "Acknowledged commits may be lost, because a is not known to have them all: c has 100 more bytes of WAL");
         assertThat(failover(quorum(Scene.following()), equal).reasons())
                 .contains("b still holds the leader lock");
         assertThat(failover(Scene.leaderless(), equal).reasons())

@@ -142,6 +142,9 @@ public final class AgentMonitoring {
         if (key != null && evidence.leaderShutsDown()) {
             predecessors.observedShutdown(key);
         }
+        if (predecessors.isElectionOverdue(now)) {
+            evidence = evidence.withDeclining(Overview.declining(answers));
+        }
         return evidence.withLease(
                         key == null ? null : leasePoll.latest(() -> leaseState(key.leaseId())))
                 .withPredecessor(predecessors.predecessor(view, events.get(), now));

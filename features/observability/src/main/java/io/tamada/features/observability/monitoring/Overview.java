@@ -83,6 +83,19 @@ final class Overview {
                                 .collect(Collectors.toSet()));
     }
 
+    /// Returns the members whose answers to `/patroni` show that they leave the leader lock free.
+    static Set<String> declining(Map<String, WebRequests.WebResult> live) {
+        return live.keySet().stream()
+                .filter(
+                        name ->
+                                live.get(name)
+                                                instanceof
+                                                WebRequests.WebResult.Responded(_, String body)
+                                        && TermCauses.declinesLock(
+                                                ownPart(body).at("/rule/code").asText()))
+                .collect(Collectors.toSet());
+    }
+
     private static JsonNode ownPart(String status) {
         return ApiJson.parse(status).path("tamada");
     }

@@ -11,6 +11,7 @@ import io.tamada.core.time.Monotonic;
 import io.tamada.features.observability.events.ClusterEvent;
 import io.tamada.features.observability.events.EventLog;
 import java.time.Duration;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Remembers the previous leader, and whether it stepped down as planned. The request for a
@@ -21,6 +22,7 @@ final class PredecessorTracker {
 
     private @Nullable LeaderKey lastKey;
     private boolean steppingDown;
+    private @Nullable Monotonic leaderlessSince;
     private @Nullable Election election;
 
     /// The revision of the first view in which the change of leader was complete. A request may
@@ -52,6 +54,7 @@ final class PredecessorTracker {
                             : change.phase() == LeaderChange.LeaderChangePhase.STEP_DOWN;
         }
         lastKey = key == null ? lastKey : key;
+        leaderlessSince = key == null ? Objects.requireNonNullElse(leaderlessSince, at) : null;
         if (allMembersAreHealthy(view)) {
             completedRevision = Math.min(completedRevision, view.revision());
         }
@@ -61,6 +64,11 @@ final class PredecessorTracker {
         return MemberHealth.leaderServes(view)
                 && view.members().stream()
                         .allMatch(member -> MemberHealth.problem(view, member) == null);
+    }
+
+    synchronized boolean isElectionOverdue(Monotonic now) {
+        return leaderlessSince != null
+                && now.isAtOrAfter(leaderlessSince.plus(LeaderChangeDetector.ELECTION_TIMEOUT));
     }
 
     /// The holder of this key has reported that its agent is shutting down.

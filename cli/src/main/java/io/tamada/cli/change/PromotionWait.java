@@ -1,0 +1,59 @@
+package io.tamada.cli.change;
+
+import io.tamada.command.ControlCommand.ClusterContext;
+import io.tamada.command.DcsOptions.CommandException;
+import io.tamada.command.TimeArgument;
+import io.tamada.core.member.Member;
+import java.time.Duration;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Waits until a new leader has been promoted. The REST API responds as soon as it has the leader
+/// lock, as Patroni does, and the leader may then still have to fetch or replay WAL.
+record PromotionWait(ClusterContext place, Consumer<String> out) {
+
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+    private static final Duration SILENCE = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+    void run() throws CommandException {
+        long began = System.nanoTime();
+        boolean hasSpoken = false;
+        Member first = leader();
+        for (Member leader = first; first != null && isPending(leader); leader = leader()) {
+            Duration waited = Duration.ofNanos(System.nanoTime() - began);
+            if (waited.compareTo(TIMEOUT) > 0) {
+                throw new CommandException(
+                        1,
+                        "%s has acquired the leader lock, but the cluster has no primary after %d minutes. Run tamada why."
+                                .formatted(first.name(), TIMEOUT.toMinutes()));
+            } else if (!hasSpoken && waited.compareTo(SILENCE) > 0) {
+                hasSpoken = true;
+                out.accept(
+                        "%s %s has acquired the leader lock, and is not promoted yet.%n"
+                                .formatted(TimeArgument.stamp(), first.name()));
+            }
+            try {
+                Thread.sleep(POLL_INTERVAL);
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+                throw new CommandException(
+                        1, "The command was interrupted. The promotion continues.");
+            }
+        }
+    }
+
+    /// Returns null while etcd does not respond, which happens when the vote of two nodes moves.
+    private @Nullable Member leader() {
+        try {
+            return place.refresh().leaderMember();
+        } catch (CommandException _) {
+            return null;
+        }
+    }
+
+    /// Patroni publishes its role only in its next cycle, so its record shows nothing.
+    private static boolean isPending(@Nullable Member leader) {
+        return leader == null || (leader.isTamada() && !leader.role().isLeading());
+    }
+}
