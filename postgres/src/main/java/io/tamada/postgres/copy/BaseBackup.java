@@ -57,7 +57,7 @@ public final class BaseBackup {
 
     private static final DataDirectory NO_DATA = new DataDirectory.Empty();
 
-    static final String NO_SPACE = "No space left on device";
+    private static final String NO_SPACE = "No space left on device";
 
     private static final String DUPLICATE_OBJECT = "42710";
 
@@ -172,12 +172,17 @@ public final class BaseBackup {
         state.noFollower();
         state.mark(Mark.CLONE);
         instance.configuration().follow(slotOn);
-        if (restore != null && plan != null) {
-            TaskResult restored = restore(operation, restore, plan);
-            if (restored != null) {
-                return restored;
-            }
+        // An old directory that was moved aside is given up first, before the next attempt.
+        try (var _ =
+                instance.old().exists() ? null : new DivergedWalKeeper(instance).watchFreeSpace()) {
+            TaskResult restored =
+                    restore == null || plan == null ? null : restore(operation, restore, plan);
+            return restored == null ? copyFromSource(operation, methods) : restored;
         }
+    }
+
+    private TaskResult copyFromSource(RunningTask operation, List<ReplicaMethod> methods)
+            throws IOException, InterruptedException {
         operation.progress("copying from " + source);
         String failure = fill(operation, methods);
         if (failure != null) {

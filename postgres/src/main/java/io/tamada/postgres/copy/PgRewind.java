@@ -169,20 +169,21 @@ public final class PgRewind {
                         instance.settings().dataDirectory(), instance.processes()));
         environment.put("PGOPTIONS", SessionSettings.of(instance.directory().serverMajor()));
         Path stand = temporaryConfiguration();
-        Tool rewind =
-                Tool.start(
-                        command(),
-                        environment,
-                        instance.settings().dataDirectory(),
-                        state.toolLog("pg_rewind"));
-        Tool.ToolResult result = operation.finish(rewind, LIMIT);
+        Tool rewind;
+        Tool.ToolResult result;
+        try (var _ = keeper.watchFreeSpace()) {
+            rewind =
+                    Tool.start(
+                            command(),
+                            environment,
+                            instance.settings().dataDirectory(),
+                            state.toolLog("pg_rewind"));
+            result = operation.finish(rewind, LIMIT);
+        }
         if (stand != null) {
             DurableFiles.remove(stand);
         }
         if (!result.succeeded()) {
-            if (result.lastLines().contains(BaseBackup.NO_SPACE)) {
-                keeper.releaseSpace();
-            }
             if (!continued && !rewind.outputText().contains(CHANGES_BEGIN)) {
                 if (wasStandby) {
                     DurableFiles.replace(standby, "");

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,9 +58,10 @@ public final class DivergedWalKeeper {
         long startNanos = System.nanoTime();
         try {
             store.releaseIfDiskIsFull();
+            long spareBytes = store.spareBytes(SegmentFile.sizeIn(wal.directory()));
             KeptWal kept =
                     new WalCopy(store, wal, fork, segment -> copying(operation, segment))
-                            .run(maxBytes, store.spareBytes(), Instant.now());
+                            .run(maxBytes, spareBytes, Instant.now());
             if (kept != null) {
                 log(kept, Duration.ofNanos(System.nanoTime() - startNanos));
             }
@@ -93,7 +95,13 @@ public final class DivergedWalKeeper {
         }
     }
 
-    /// Gives up the kept WAL after a rewind or a clone has failed for lack of disk space.
+    /// Gives up the kept WAL before a rewind or a clone runs out of disk space. Returns null if no
+    /// WAL has been kept.
+    public @Nullable FreeSpaceWatch watchFreeSpace() {
+        return store.exists() ? new FreeSpaceWatch(store) : null;
+    }
+
+    /// Gives up the kept WAL after a clone has failed for lack of disk space.
     public void releaseSpace() {
         Path data = instance.settings().dataDirectory();
         try {

@@ -6,7 +6,6 @@ import io.tamada.core.wal.Timeline;
 import io.tamada.platform.files.DurableFiles;
 import java.io.IOException;
 import java.io.StringReader;
-import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.DateTimeException;
@@ -16,6 +15,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,20 +36,36 @@ public final class KeptWalStore {
     private static final DateTimeFormatter NAME =
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss").withZone(ZoneOffset.UTC);
 
-    /// A copy leaves 1/RESERVE_FRACTION of the file system free, but at most MAX_RESERVE_BYTES.
-    private static final long RESERVE_FRACTION = 20;
+    /// Kept WAL leaves 1/RESERVE_FRACTION of the file system free, within the bounds below. The
+    /// reserve must last from one check of the free space to the next.
+    private static final long RESERVE_FRACTION = 100;
 
+    private static final long MIN_RESERVE_BYTES = 64L << 20;
     private static final long MAX_RESERVE_BYTES = 1L << 30;
 
-    /// The disk counts as full if less than 1/FULL_FRACTION of the reserve is left.
-    private static final long FULL_FRACTION = 16;
+    /// The server allocates a whole segment at once, and frees it again if it does not fit. The
+    /// reserve is therefore at least this many segments.
+    private static final long MIN_RESERVE_SEGMENTS = 2;
+
+    private static final long MAX_SEGMENT_BYTES = 1L << 30;
 
     private final Path stateDirectory;
     private final Path root;
+    private final LongSupplier freeBytes;
+    private final LongSupplier totalBytes;
 
     public KeptWalStore(Path stateDirectory) {
+        this(
+                stateDirectory,
+                stateDirectory.toFile()::getUsableSpace,
+                stateDirectory.toFile()::getTotalSpace);
+    }
+
+    KeptWalStore(Path stateDirectory, LongSupplier freeBytes, LongSupplier totalBytes) {
         this.stateDirectory = stateDirectory;
         this.root = stateDirectory.resolve("diverged-wal");
+        this.freeBytes = freeBytes;
+        this.totalBytes = totalBytes;
     }
 
     /// Whether this member has ever kept WAL.
@@ -136,12 +152,19 @@ public final class KeptWalStore {
         DurableFiles.syncDirectory(stateDirectory);
     }
 
+    /// Whether no WAL has been added or removed since `kept` was read.
+    public boolean isCurrent(KeptWal kept) throws IOException {
+        synchronized (LOCK) {
+            return kept.equals(read(kept.directory()));
+        }
+    }
+
     /// Does nothing if WAL has been added since `kept` was read.
     ///
     /// @param reason completes the sentence "The WAL is removed, because ...".
     public void remove(KeptWal kept, String reason) throws IOException {
         synchronized (LOCK) {
-            if (kept.equals(read(kept.directory()))) {
+            if (isCurrent(kept)) {
                 LOG.info("Removing the diverged WAL in {}, because {}", kept.directory(), reason);
                 Files.delete(kept.directory().resolve(MANIFEST));
                 DurableFiles.deleteTree(kept.directory());
@@ -185,23 +208,30 @@ public final class KeptWalStore {
         return total;
     }
 
-    /// Returns how many bytes a copy may write. Most diverged WAL is tiny, so a small part of the
-    /// free space may be used even if less than the reserve is left.
-    long spareBytes() throws IOException {
-        FileStore disk = Files.getFileStore(stateDirectory);
-        long free = disk.getUsableSpace();
-        return Math.max(free / RESERVE_FRACTION, free - reserve(disk));
+    /// Returns how many bytes a copy may write. It takes half of the space beyond the reserve, so
+    /// that the next writes of the server do not displace it at once.
+    long spareBytes(long segmentBytes) {
+        return Math.max(0, freeBytes.getAsLong() - reserve(segmentBytes)) / 2;
     }
 
-    private static long reserve(FileStore disk) throws IOException {
-        return Math.min(disk.getTotalSpace() / RESERVE_FRACTION, MAX_RESERVE_BYTES);
+    private long reserve(long segmentBytes) {
+        return Math.max(
+                MIN_RESERVE_SEGMENTS * segmentBytes,
+                Math.clamp(
+                        totalBytes.getAsLong() / RESERVE_FRACTION,
+                        MIN_RESERVE_BYTES,
+                        MAX_RESERVE_BYTES));
     }
 
-    /// Removes the oldest WAL for as long as the disk is full, because the server needs the space.
+    /// Removes the oldest WAL for as long as less than the reserve is free. This reads no file
+    /// unless space is scarce, so it can be called often.
     public void releaseIfDiskIsFull() throws IOException {
+        if (freeBytes.getAsLong() >= reserve(MAX_SEGMENT_BYTES)) {
+            return;
+        }
         for (KeptWal kept : list()) {
-            FileStore disk = Files.getFileStore(stateDirectory);
-            if (disk.getUsableSpace() < reserve(disk) / FULL_FRACTION) {
+            if (kept.bytes() > 0
+                    && freeBytes.getAsLong() < reserve(SegmentFile.sizeIn(kept.directory()))) {
                 release(kept);
             }
         }
@@ -219,13 +249,14 @@ public final class KeptWalStore {
     /// Leaves the manifest, so that the loss is still reported.
     private void release(KeptWal kept) throws IOException {
         synchronized (LOCK) {
-            if (kept.bytes() == 0 || !kept.equals(read(kept.directory()))) {
+            if (kept.bytes() == 0 || !isCurrent(kept)) {
                 return;
             }
-            LOG.warn("Removing the diverged WAL in {}, because the disk is full", kept.directory());
-            for (SegmentFile segment : kept.segments()) {
-                Files.delete(segment.path());
-            }
+            SegmentFile.deleteAll(kept.directory());
+            LOG.warn(
+                    "Removed the diverged WAL in {}, because {}",
+                    kept.directory(),
+                    WalCopy.DISK_IS_FULL);
             publish(
                     new KeptWal(
                             kept.directory(),

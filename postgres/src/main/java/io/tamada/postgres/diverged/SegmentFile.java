@@ -11,11 +11,13 @@ import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -36,12 +38,13 @@ public record SegmentFile(Path path, Lsn start, long size, int pageSize, long wr
 
     private static final int MIN_SEGMENT_BYTES = 1 << 20;
 
+    private static final String NAME_GLOB = "[0-9A-F]".repeat(24);
+
     /// Returns the segments of a directory that belong to a timeline's history, in order.
     static List<SegmentFile> list(Path directory, Timeline timeline, TimelineHistory history)
             throws IOException {
         List<SegmentFile> segments = new ArrayList<>();
-        try (DirectoryStream<Path> files =
-                Files.newDirectoryStream(directory, "[0-9A-F]".repeat(24))) {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, NAME_GLOB)) {
             for (Path file : files) {
                 SegmentFile segment = read(file, timeline, history);
                 if (segment != null) {
@@ -51,6 +54,25 @@ public record SegmentFile(Path path, Lsn start, long size, int pageSize, long wr
         }
         segments.sort(Comparator.comparing(SegmentFile::start));
         return segments;
+    }
+
+    /// Returns the size of the segments in a directory, or zero if it has none.
+    static long sizeIn(Path directory) throws IOException {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, NAME_GLOB)) {
+            Iterator<Path> found = files.iterator();
+            return found.hasNext() ? Files.size(found.next()) : 0;
+        } catch (NoSuchFileException removed) {
+            return 0;
+        }
+    }
+
+    /// Also deletes segments that are damaged.
+    static void deleteAll(Path directory) throws IOException {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, NAME_GLOB)) {
+            for (Path file : files) {
+                Files.delete(file);
+            }
+        }
     }
 
     private static @Nullable SegmentFile read(Path file, Timeline timeline, TimelineHistory history)

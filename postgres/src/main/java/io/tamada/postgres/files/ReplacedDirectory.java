@@ -160,6 +160,11 @@ public final class ReplacedDirectory {
         }
     }
 
+    /// Whether an old directory has been moved aside, and is still kept.
+    public boolean exists() throws IOException {
+        return state.aside() != null;
+    }
+
     /// Removes the old directory after the clone has run out of disk space. With a correct size
     /// estimate, the directory would have been emptied at the start.
     ///

@@ -195,6 +195,32 @@ class WalCopyTest {
         assertThat(released.shortfall()).isEqualTo(WalCopy.DISK_IS_FULL);
     }
 
+    @Test
+    void walGivesWayWhileTheServerCanStillCreateASegment() throws Exception {
+        write(2, 10, 4);
+        KeptWal kept = copy(10, PLENTY, PLENTY);
+
+        onDisk(64, 300).releaseIfDiskIsFull();
+        assertThat(store().list()).containsExactly(kept);
+
+        onDisk(63, 300).releaseIfDiskIsFull();
+        assertThat(pages(store().list().getFirst())).isEmpty();
+        assertThat(store().isCurrent(kept)).isFalse();
+    }
+
+    @Test
+    void aCopyTakesHalfOfTheSpaceBeyondTheReserve() {
+        assertThat(onDisk(60, 300).spareBytes(16 << 20)).isZero();
+        assertThat(onDisk(70, 300).spareBytes(16 << 20)).isEqualTo(3 << 20);
+        assertThat(onDisk(300, 10_000).spareBytes(16 << 20)).isEqualTo(100 << 20);
+        assertThat(onDisk(1044, 1_000_000).spareBytes(16 << 20)).isEqualTo(10 << 20);
+        assertThat(onDisk(532, 10_000).spareBytes(256 << 20)).isEqualTo(10 << 20);
+    }
+
+    private KeptWalStore onDisk(long freeMegabytes, long totalMegabytes) {
+        return new KeptWalStore(state, () -> freeMegabytes << 20, () -> totalMegabytes << 20);
+    }
+
     private KeptWalStore store() {
         return new KeptWalStore(state);
     }

@@ -170,6 +170,32 @@ class MissingWalTest {
                 .allMatch(it -> it.contains(absent.name() + " had 3 committed transactions"));
         assertThat(report).contains("3 transactions; rows: 3 inserted, 0 updated, 0 deleted");
         assertThat(lost.restoreAndQuery(report, ROWS)).isEqualTo("kept lost1 lost2 lost3");
+
+        rewindWithoutSpaceForTheDivergedWal();
+    }
+
+    /// The disk has enough space for the diverged WAL or for the rewind, but not for both.
+    private void rewindWithoutSpaceForTheDivergedWal() throws SQLException {
+        assertThat(absent.stop(TIMEOUT)).isZero();
+        Sql.execute(
+                primary.postgresPort(),
+                "SELECT pg_logical_emit_message(true, '', repeat('x', 64 << 20))");
+        failOver();
+        SmallDisk disk = SmallDisk.of(cluster, absent);
+        if (disk == null) {
+            return;
+        }
+        Sql.execute(
+                primary.postgresPort(),
+                "COPY (SELECT) TO PROGRAM 'cat && head -c 160M /dev/zero > ballast'");
+        disk.leaveFree(200 << 20);
+
+        absent.start();
+
+        awaitRejoin();
+        assertThat(absent.agent().tail(100))
+                .contains("Removed the diverged WAL")
+                .doesNotContain("pg_rewind has failed");
     }
 
     /// Only the first two rows are in complete segments, which the primary can archive.
@@ -180,6 +206,11 @@ class MissingWalTest {
         insert("lost2");
         Sql.execute(primary.postgresPort(), "SELECT pg_switch_wal()");
         insert("lost3");
+        failOver();
+    }
+
+    /// Kills the primary while the standby is stopped.
+    private void failOver() {
         TestNode former = primary;
         var _ = former.killHard();
         absent.start();

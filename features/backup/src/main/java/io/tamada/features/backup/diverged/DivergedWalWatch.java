@@ -19,6 +19,7 @@ import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlSession;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
@@ -37,10 +38,11 @@ public final class DivergedWalWatch {
     private static final Logger LOG = LoggerFactory.getLogger(DivergedWalWatch.class);
 
     private static final Duration MAX_SLEEP = Duration.ofMinutes(1);
+    private static final Duration SPACE_INTERVAL = Duration.ofMillis(250);
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(5);
 
     /// WAL is read once, and a second time if only the local server can supply missing names.
-    private record ReadAttempt(String name, Instant keptAt, boolean hasLocalServer) {}
+    private record ReadAttempt(KeptWal kept, boolean hasLocalServer) {}
 
     private final FeatureContext context;
     private final Waker waker = new Waker();
@@ -73,6 +75,7 @@ public final class DivergedWalWatch {
                                 boolean _ = waker.sleep(MAX_SLEEP);
                                 tick();
                             });
+            context.threads().repeat("diverged-wal-space", SPACE_INTERVAL, this::checkFreeSpace);
         }
         observedTask = task;
         waker.wake();
@@ -99,19 +102,26 @@ public final class DivergedWalWatch {
         List<KeptWal> all = kept();
         List<String> names = all.stream().map(KeptWal::name).toList();
         contents.keySet().retainAll(names);
-        attempts.removeIf(it -> !names.contains(it.name()));
+        attempts.removeIf(it -> !names.contains(it.kept().name()));
         try {
             for (KeptWal kept : all) {
                 examine(kept, snapshot.postgres().status() != null);
             }
         } finally {
             store().enforce(snapshot.config().divergedWal(), Instant.now());
-            // A rewind or a clone that runs out of space gives up less valuable files first.
-            if (snapshot.postgres().directory() instanceof DataDirectory.Ready
-                    && !(snapshot.postgres().task() instanceof ServerTask.Running running
-                            && running.kind() == ServerTask.TaskKind.CLONE)) {
-                store().releaseIfDiskIsFull();
-            }
+        }
+    }
+
+    /// This has its own thread, because it must not wait for WAL to be read. It does not need etcd,
+    /// which may be failing on the same disk.
+    private void checkFreeSpace() throws IOException {
+        Snapshot snapshot = context.snapshot();
+        // A clone watches the space itself, and gives up less valuable files first.
+        if (snapshot != null
+                && snapshot.postgres().directory() instanceof DataDirectory.Ready
+                && !(snapshot.postgres().task() instanceof ServerTask.Running running
+                        && running.kind() == ServerTask.TaskKind.CLONE)) {
+            store().releaseIfDiskIsFull();
         }
     }
 
@@ -130,11 +140,19 @@ public final class DivergedWalWatch {
                 known != null
                         && known.describes(kept)
                         && (known.commits().hasAllNames() || !hasLocalServer || kept.bytes() == 0);
-        if (isFinal || !attempts.add(new ReadAttempt(kept.name(), kept.keptAt(), hasLocalServer))) {
+        if (isFinal || !attempts.add(new ReadAttempt(kept, hasLocalServer))) {
             return;
         }
-        WalContents read = KeptWalReader.read(kept, names(hasLocalServer));
-        if (read.isHarmless()) {
+        WalContents read;
+        try {
+            read = KeptWalReader.read(kept, names(hasLocalServer));
+        } catch (NoSuchFileException released) {
+            return;
+        }
+        if (!store().isCurrent(kept)) {
+            // Segments may have been removed for space meanwhile. The new state is read next.
+            return;
+        } else if (read.isHarmless()) {
             store().remove(kept, "it has no committed change");
             return;
         } else if (known != null && known.describes(kept) && !read.hasSameLossAs(known)) {
