@@ -162,7 +162,7 @@ final class NodeChecks {
                 about,
                 "does not answer: " + reason,
                 managedEtcd
-                        ? "start the node at that address or, if it is permanently lost, remove it"
+                        ? "start the node at that address or, if it is permanently lost and etcd has a majority, remove it"
                                 + " with tamada node remove NAME"
                         : "start that etcd member, or remove it from etcd3.hosts or from the DNS records of etcd3.srv");
     }

@@ -180,7 +180,7 @@ public final class PromotionRule {
                                     + node
                                     + " may be outdated, and the lost nodes may have commits that no remaining node has";
                 },
-                "the other nodes may be running, although they are unreachable from here");
+                "the other nodes may be running, although they are unreachable from here; power them off to prevent a split brain");
     }
 
     private static PromotionVerdict standbyCluster(PromotionFacts.StandbyCluster facts) {
