@@ -13,7 +13,7 @@ public final class MajorityAdvice {
     private static final String TEXT =
             """
             This node cannot reach a majority of the etcd voters. Without a majority there is no automatic failover.
-            If the nodes are running, etcd may only be overloaded or electing a leader, so try again first.
+            If the nodes are running, etcd may only be overloaded or electing a leader, so try again first. tamada doctor shows the details.
             Start the missing nodes, or make sure that they are powered off and run on one remaining node: tamada node recover-etcd
             A node that is only unreachable may still accept writes; recovering etcd then causes a split brain.""";
 

@@ -45,7 +45,18 @@ public final class RestoreBarrierStore {
 
     /// Reserves the number of the restored timeline, so that no promotion uses it.
     public WriteResult claimTimeline(ClusterView seen, Timeline timeline) {
-        return send(noLeaderChange(seen), List.of(put(keys.timeline, text(timeline))));
+        return claimTimeline(seen, timeline, null);
+    }
+
+    /// @param sync replaces the `sync` key in the same transaction; null leaves the key as it is.
+    public WriteResult claimTimeline(
+            ClusterView seen, Timeline timeline, @Nullable SyncState sync) {
+        Op claim = put(keys.timeline, text(timeline));
+        return send(
+                noLeaderChange(seen),
+                sync == null
+                        ? List.of(claim)
+                        : List.of(claim, put(keys.sync, SyncCodec.encode(sync))));
     }
 
     /// Makes every member stop its server. The `timeline` key is rewritten, because that defeats

@@ -104,7 +104,11 @@ record LocalEtcdRecovery(SupervisedEtcd etcd, AgentSettings agent, Runnable onRe
         Timeline claim =
                 RecoveredEtcdRules.timelineToClaim(view, LastKnownConfig.record(agent), known);
         WriteResult result =
-                new RestoreBarrierStore(connection.kv(), keys).claimTimeline(view, claim);
+                new RestoreBarrierStore(connection.kv(), keys)
+                        .claimTimeline(
+                                view,
+                                claim,
+                                RecoveredEtcdRules.syncAfter(agent.name(), view, known));
         if (result instanceof WriteResult.Done) {
             LOG.info("the next promotion skips the timelines up to {}", claim);
             return true;

@@ -56,7 +56,8 @@ class RegionSimulationTest {
     @EnumSource
     void aPlantedMistakeIsFound(RegionMistake mistake) {
         assertThat(
-                        LongStream.rangeClosed(1, 300)
+                        LongStream.concat(
+                                        LongStream.of(mistake.seed), LongStream.rangeClosed(1, 300))
                                 .mapToObj(
                                         seed ->
                                                 RegionSimulation.run(

@@ -79,6 +79,22 @@ public final class RecoveredEtcdRules {
         return new Timeline(newest + PromotionRule.SKIPPED_TIMELINES * (Math.max(0, position) + 1));
     }
 
+    /// Returns what the `sync` key says after the recovery, or null if it stays as it is. The last
+    /// primary of two nodes has given up its standby, so it does not wait for that standby to
+    /// return.
+    public static @Nullable SyncState syncAfter(
+            MemberName self, ClusterView view, KnownCluster known) {
+        SyncState sync = view.sync();
+        return sync != null
+                        && sync.isLeader(self)
+                        && sync.standbys().size() == 1
+                        && known.members().size() == 2
+                        && known.members().stream()
+                                .allMatch(it -> it.learner() == (it.id() != known.memberId()))
+                ? SyncState.leaderOnly(self)
+                : null;
+    }
+
     /// Returns why the remaining members will not elect a leader, or null if they may.
     ///
     /// @param remaining the reachable members that have data.

@@ -75,4 +75,23 @@ class RecoveredEtcdRulesTest {
         assertThat(claim(ClusterView.EMPTY, 1)).isEqualTo(53);
         assertThat(claim(ClusterView.EMPTY.withClaimedTimeline(new Timeline(40)), 2)).isEqualTo(65);
     }
+
+    @Test
+    void onlyThePrimaryWithTheOnlyVoteOfTwoNodesGivesUpItsStandby() {
+        EtcdMember voter = new EtcdMember(1, "a", List.of(), List.of(), false);
+        EtcdMember learner = new EtcdMember(2, "b", List.of(), List.of(), true);
+        EtcdMember third = new EtcdMember(3, "c", List.of(), List.of(), true);
+        ClusterView view = ClusterView.EMPTY.withSync(BOTH);
+
+        assertThat(RecoveredEtcdRules.syncAfter(PRIMARY, view, known(1, voter, learner)))
+                .isEqualTo(ALONE);
+        assertThat(RecoveredEtcdRules.syncAfter(PRIMARY, view, known(2, voter, learner))).isNull();
+        assertThat(RecoveredEtcdRules.syncAfter(STANDBY, view, known(1, voter, learner))).isNull();
+        assertThat(RecoveredEtcdRules.syncAfter(PRIMARY, view, known(1, voter, learner, third)))
+                .isNull();
+    }
+
+    private static KnownCluster known(long self, EtcdMember... members) {
+        return new KnownCluster(7, self, List.of(members), List.of(), null);
+    }
 }
