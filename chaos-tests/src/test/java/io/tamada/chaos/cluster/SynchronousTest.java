@@ -142,7 +142,8 @@ class SynchronousTest {
         killUnderLoad(cluster, old);
     }
 
-    /// The rows are too large for the buffers of the frozen WAL receiver's connection.
+    /// The rows are too large for the buffers of the frozen WAL receiver's connection. The
+    /// candidate's replay is paused, which keeps PostgreSQL from starting another WAL receiver.
     @Test
     void aCandidateFetchesTheCommitsThatOnlyANofailoverStandbyHas() throws SQLException {
         TestCluster cluster = cluster("quorum", false);
@@ -163,6 +164,7 @@ class SynchronousTest {
                 Long.parseLong(
                         Sql.column(candidate.postgresPort(), "SELECT pid FROM pg_stat_wal_receiver")
                                 .getFirst());
+        Sql.execute(candidate.postgresPort(), "SELECT pg_wal_replay_pause()");
         TestSignal.STOP.to(receiver);
         try {
             Sql.execute(

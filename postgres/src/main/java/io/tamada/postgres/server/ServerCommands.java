@@ -69,7 +69,28 @@ public final class ServerCommands {
 
     public SubmitResult fetchWal(PostgresCommand.FetchWal command) {
         return submitResult(
-                commands.add("follow", () -> pointAt(command.source(), /* withSlot= */ false)));
+                commands.add(
+                        "follow",
+                        () -> {
+                            pointAt(command.source(), /* withSlot= */ false);
+                            resumeReplay();
+                        }));
+    }
+
+    /// PostgreSQL starts a WAL receiver only when replay needs more WAL, so a paused standby would
+    /// fetch nothing. The promotion would end the pause too.
+    private void resumeReplay() {
+        ServerStatus status = instance.monitor().status();
+        if (status == null || status.replayWait() != ServerStatus.ReplayWait.PAUSE) {
+            return;
+        }
+        try {
+            run("SELECT pg_catalog.pg_wal_replay_resume()", CHECK_TIMEOUT);
+            LOG.warn("Resumed the paused WAL replay, in order to fetch WAL for a promotion");
+            instance.monitor().poke();
+        } catch (SQLException failure) {
+            LOG.warn("Cannot resume the paused WAL replay: {}", failure.getMessage());
+        }
     }
 
     /// Whether a command for the server may be in progress.
