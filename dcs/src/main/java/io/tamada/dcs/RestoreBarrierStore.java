@@ -45,18 +45,22 @@ public final class RestoreBarrierStore {
 
     /// Reserves the number of the restored timeline, so that no promotion uses it.
     public WriteResult claimTimeline(ClusterView seen, Timeline timeline) {
-        return claimTimeline(seen, timeline, null);
+        return send(noLeaderChange(seen), List.of(put(keys.timeline, text(timeline))));
     }
 
-    /// @param sync replaces the `sync` key in the same transaction; null leaves the key as it is.
-    public WriteResult claimTimeline(
-            ClusterView seen, Timeline timeline, @Nullable SyncState sync) {
-        Op claim = put(keys.timeline, text(timeline));
-        return send(
-                noLeaderChange(seen),
-                sync == null
-                        ? List.of(claim)
-                        : List.of(claim, put(keys.sync, SyncCodec.encode(sync))));
+    /// Prepares the keys of an etcd that has been recovered from one member's copy.
+    ///
+    /// @param sync replaces the `sync` key; null leaves that key as it is.
+    public WriteResult prepareRecovered(
+            ClusterView seen, Timeline claim, @Nullable SyncState sync, boolean deletesLeaderLock) {
+        List<Op> changes = new ArrayList<>(List.of(put(keys.timeline, text(claim))));
+        if (sync != null) {
+            changes.add(put(keys.sync, SyncCodec.encode(sync)));
+        }
+        if (deletesLeaderLock) {
+            changes.add(new Op.Delete(keys.leader));
+        }
+        return send(noLeaderChange(seen), changes);
     }
 
     /// Makes every member stop its server. The `timeline` key is rewritten, because that defeats

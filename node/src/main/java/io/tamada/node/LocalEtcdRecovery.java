@@ -73,7 +73,7 @@ record LocalEtcdRecovery(SupervisedEtcd etcd, AgentSettings agent, Runnable onRe
                         .withSearch(Etcd3Settings.SearchSettings.NONE);
         try (EtcdConnection connection = EtcdConnection.open(SettingsMapping.etcd(settings))) {
             Members alone = membersIfAlone(connection.cluster());
-            return alone != null && skipTimelines(connection, known) ? alone : null;
+            return alone != null && prepareKeys(connection, known) ? alone : null;
         }
     }
 
@@ -94,7 +94,7 @@ record LocalEtcdRecovery(SupervisedEtcd etcd, AgentSettings agent, Runnable onRe
         return now.members().size() == 1 ? now : null;
     }
 
-    private boolean skipTimelines(EtcdConnection connection, KnownCluster known) {
+    private boolean prepareKeys(EtcdConnection connection, KnownCluster known) {
         ClusterKeys keys = new ClusterKeys(agent.namespace(), agent.scope());
         if (!(new PatroniControlStore(connection.kv(), keys).read(REQUEST_TIMEOUT)
                 instanceof ControlStore.ClusterReadResult.Seen seen)) {
@@ -105,10 +105,11 @@ record LocalEtcdRecovery(SupervisedEtcd etcd, AgentSettings agent, Runnable onRe
                 RecoveredEtcdRules.timelineToClaim(view, LastKnownConfig.record(agent), known);
         WriteResult result =
                 new RestoreBarrierStore(connection.kv(), keys)
-                        .claimTimeline(
+                        .prepareRecovered(
                                 view,
                                 claim,
-                                RecoveredEtcdRules.syncAfter(agent.name(), view, known));
+                                RecoveredEtcdRules.syncAfter(agent.name(), view, known),
+                                RecoveredEtcdRules.deletesLeaderLock(agent.name(), view));
         if (result instanceof WriteResult.Done) {
             LOG.info("the next promotion skips the timelines up to {}", claim);
             return true;

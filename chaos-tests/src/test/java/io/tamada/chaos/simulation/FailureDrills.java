@@ -84,8 +84,9 @@ final class FailureDrills {
         }
         if (world.settings().synchronous().isOn()) {
             pass(world.longestTtlNanos());
-            switch (random.nextInt(3)) {
+            switch (random.nextInt(4)) {
                 case 0 -> failDuringDemotion();
+                case 3 -> failOverToAbsentMember();
                 case 1 -> confirmLate();
                 default -> recoverOutdatedEtcd();
             }
@@ -178,9 +179,46 @@ final class FailureDrills {
             world.scheduler().after(random.nextLong(15 * SECOND), node::boot);
         }
         requireCommit("a restart of all nodes");
-        if (!world.isOver()) {
+        if (!world.isOver() && mayHaveSuccessor(primary())) {
             powerOff(primary());
             requireCommit("the failure of the first primary after a restart");
+        }
+    }
+
+    /// The restart may have made the only member without the tag `nosync` the primary.
+    private boolean mayHaveSuccessor(Node primary) {
+        return world.nodes().stream()
+                .anyMatch(it -> it != primary && !it.tags().neverSynchronous());
+    }
+
+    /// The candidate of a warned failover is cut off. Another member becomes the leader, commits
+    /// alone, and fails before it has removed the request.
+    private void failOverToAbsentMember() {
+        Node primary = primary();
+        Node candidate = world.nodes().get((primary.index() + 1) % world.nodes().size());
+        ClusterView view = world.view();
+        if (view == null || view.config() == null) {
+            return;
+        }
+        isolate(candidate);
+        powerOff(primary);
+        operator.prompt(new MemberName(candidate.name()), view, view.config()).run();
+        time.advanceUntil(
+                world.nowNanos() + 4 * world.longestTtlNanos(),
+                () -> world.nodes().stream().anyMatch(it -> it.instance().acceptsWrites()));
+        List<Node> successors =
+                world.nodes().stream().filter(it -> it.instance().acceptsWrites()).toList();
+        successors.forEach(this::isolate);
+        pass(SECOND);
+        successors.forEach(this::powerOff);
+        world.network().healAll();
+        pass(3 * world.longestTtlNanos());
+    }
+
+    private void isolate(Node node) {
+        for (int other = 0; other <= world.network().etcd(); other++) {
+            world.network().cut(other, node.index());
+            world.network().cut(node.index(), other);
         }
     }
 
@@ -190,10 +228,7 @@ final class FailureDrills {
         Node primary = primary();
         Node survivor = world.nodes().get((primary.index() + 1) % world.nodes().size());
         SimEtcd.Snapshot copy = world.etcd().snapshot();
-        for (int other = 0; other <= world.network().etcd(); other++) {
-            world.network().cut(other, survivor.index());
-            world.network().cut(survivor.index(), other);
-        }
+        isolate(survivor);
         pass(random.nextLong(world.longestTtlNanos()));
         powerOff(primary);
         pass(random.nextLong(3 * world.longestTtlNanos()));

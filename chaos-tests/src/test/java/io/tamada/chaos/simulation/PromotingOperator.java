@@ -155,6 +155,10 @@ final class PromotingOperator {
             ledger.acceptLoss(node.instance());
         }
         world.restoreEtcd(copy);
+        if (RecoveredEtcdRules.deletesLeaderLock(
+                new MemberName(node.name()), Objects.requireNonNull(world.view()))) {
+            boolean _ = world.operator().delete("leader");
+        }
         if (world.mutation() != Mutation.TIMELINES_NOT_SKIPPED_IN_RECOVERY) {
             var alone = new KnownCluster(1, 1, List.of(), List.of(), null);
             world.operator()

@@ -14,7 +14,7 @@ final class PromotionSimulationTest {
     private static final long SEEDS = 60;
 
     /// These seeds have failed once.
-    private static final long[] REMEMBERED = {436, 491};
+    private static final long[] REMEMBERED = {436, 491, 843, 891, 1643, 1713};
 
     @Test
     @Tag("slow")

@@ -94,6 +94,9 @@ final class SimulationTest {
         Simulation.Manner manner = Simulation.Manner.with(mutation);
         Long known = Lists.seedThatShowed(mutation);
         if (known != null && shows(Simulation.run(known, manner), mutation)) {
+            assertThat(Simulation.run(known, manner.mistaken(Mutation.NONE)).violation())
+                    .as("the same seed without the mistake")
+                    .isNull();
             return;
         }
         Set<Violation.Kind> found = EnumSet.noneOf(Violation.Kind.class);

@@ -1,5 +1,6 @@
 package io.tamada.core.decision;
 
+import io.tamada.core.cluster.ClusterRecord;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.lease.LeaderLease;
@@ -11,6 +12,7 @@ import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.quorum.SyncCandidates;
 import io.tamada.core.time.Monotonic;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps synchronous replication on while a cluster comes back from a restart.
@@ -38,6 +40,9 @@ public record StandbyReturn(boolean isStarting, @Nullable Monotonic since) {
         ServerStatus status = postgres.status();
         if (view == null) {
             return this;
+        }
+        if (since != null && noneCanConfirm(facts, view)) {
+            return RUNNING;
         }
         SyncState sync = facts.config().synchronous().isOn() ? view.sync() : null;
         boolean isOwnKey = sync != null && sync.isLeader(facts.self().name());
@@ -70,6 +75,21 @@ public record StandbyReturn(boolean isStarting, @Nullable Monotonic since) {
                         && !sync.standbys().isEmpty()
                 ? new StandbyReturn(isStarting, facts.now())
                 : this;
+    }
+
+    /// Returns whether every other member is back, and has tags that keep it from confirming
+    /// commits.
+    private static boolean noneCanConfirm(Observation facts, ClusterView view) {
+        ClusterRecord record = facts.knowledge().record();
+        List<Member> others =
+                view.members().stream()
+                        .filter(it -> !it.name().equals(facts.self().name()))
+                        .toList();
+        return !others.isEmpty()
+                && others.stream().allMatch(it -> it.tags().neverSynchronous())
+                && (record == null
+                        || record.members().keySet().stream()
+                                .allMatch(it -> view.member(it) != null));
     }
 
     /// A standby can stream before its record says so, and the leader would not choose it until

@@ -102,6 +102,17 @@ public final class FailureTolerance {
                                 sites.hasOtherSite()
                                         ? sites.isElsewhere(it)
                                                 && SyncSites.canHold(it, primary.name())
-                                        : !it.tags().neverSynchronous());
+                                        : !it.tags().neverSynchronous()
+                                                && !isCascading(it, primary, survivors));
+    }
+
+    /// A standby that streams from another one confirms nothing to the primary.
+    private static boolean isCascading(Member standby, Member primary, List<Member> survivors) {
+        return survivors.stream()
+                .anyMatch(
+                        it ->
+                                it.name().equals(standby.tags().replicateFrom())
+                                        && !it.equals(primary)
+                                        && !it.equals(standby));
     }
 }

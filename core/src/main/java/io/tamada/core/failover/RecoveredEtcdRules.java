@@ -79,6 +79,13 @@ public final class RecoveredEtcdRules {
         return new Timeline(newest + PromotionRule.SKIPPED_TIMELINES * (Math.max(0, position) + 1));
     }
 
+    /// Returns whether the recovery deletes the leader lock. The record of another holder may be
+    /// outdated, and this member would discard WAL that only it has left in order to follow that
+    /// leader.
+    public static boolean deletesLeaderLock(MemberName self, ClusterView view) {
+        return view.leader() != null && !view.leader().name().equals(self);
+    }
+
     /// Returns what the `sync` key says after the recovery, or null if it stays as it is. The last
     /// primary of two nodes has given up its standby, so it does not wait for that standby to
     /// return.

@@ -48,11 +48,15 @@ public final class SyncCandidates {
 
     private record Candidate(Member member, Lsn reached, boolean present) {}
 
-    private static Comparator<Candidate> bestFirst(SiteSettings sites) {
+    /// @param named the standbys that commits already wait for. They need time to catch up before
+    ///     they are published, and would never get it if the best one of each moment replaced them.
+    private static Comparator<Candidate> bestFirst(SiteSettings sites, List<String> named) {
         return Comparator.comparing((Candidate c) -> c.member().tags().neverLeads())
                 .thenComparingInt(c -> sites.rank(c.member().site()))
                 .thenComparingInt(c -> -c.member().tags().syncPriority())
                 .thenComparing(c -> !c.present())
+                .thenComparing(
+                        c -> named.stream().noneMatch(c.member().name().value()::equalsIgnoreCase))
                 .thenComparing(Candidate::reached, Comparator.reverseOrder())
                 .thenComparing(c -> c.member().name());
     }
@@ -98,7 +102,10 @@ public final class SyncCandidates {
         }
         Lsn reference = reference(candidates, status);
         candidates.removeIf(c -> isTooFarBehind(c, reference, settings));
-        candidates.sort(bestFirst(sites.settings()));
+        candidates.sort(
+                bestFirst(
+                        sites.settings(),
+                        StandbyNames.parse(status.synchronous().standbyNames()).real()));
 
         int count = Math.min(settings.nodeCount(), candidates.size());
         List<Member> usable = candidates.stream().map(Candidate::member).toList();

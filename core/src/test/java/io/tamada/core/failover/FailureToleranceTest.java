@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -64,5 +65,24 @@ class FailureToleranceTest {
                                 new SyncState("a", names.subList(0, listed), listed - confirming));
 
         assertThat(FailureTolerance.of(config, view)).isEqualTo(tolerated);
+    }
+
+    @Test
+    void inStrictModeAStandbyBehindAnUnsynchronizedOneDoesNotCount() {
+        Member next = SyncFacts.standby(Facts.A);
+        Member relay = SyncFacts.standby(Facts.B).withTags(Facts.tags("nosync", true));
+        Member cascading = SyncFacts.standby(Facts.C).withTags(Facts.tags("replicatefrom", "b"));
+        ClusterConfig config =
+                ClusterConfig.DEFAULTS.withSynchronous(
+                        new ClusterConfig.SyncSettings(SynchronousMode.QUORUM, true, 1, -1));
+
+        assertThat(
+                        FailureTolerance.canCommit(
+                                next, List.of(next, relay, cascading), config, ClusterView.EMPTY))
+                .isFalse();
+        assertThat(
+                        FailureTolerance.canCommit(
+                                next, List.of(next, cascading), config, ClusterView.EMPTY))
+                .isTrue();
     }
 }

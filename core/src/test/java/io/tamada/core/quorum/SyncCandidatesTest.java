@@ -49,6 +49,7 @@ class SyncCandidatesTest {
     private SyncState published = published(0);
     private SynchronousMode mode = SynchronousMode.ON;
     private final List<String> departed = new ArrayList<>();
+    private String names = "";
     private boolean strict;
     private int nodeCount = 1;
     private long maximumLag = -1;
@@ -68,7 +69,7 @@ class SyncCandidatesTest {
                 published,
                 SyncFacts.with(
                         Facts.primaryWithSlots(Facts.lsn(5000), slots),
-                        "",
+                        names,
                         ClientAdmission.OPEN,
                         connections),
                 awaited,
@@ -84,6 +85,13 @@ class SyncCandidatesTest {
                                 .withSync(published)
                                 .withStatus(ClusterStatus.EMPTY.withSites(recorded)),
                         siteSettings));
+    }
+
+    @Test
+    void aStandbyThatIsCatchingUpIsNotReplacedByOneThatIsAheadForAMoment() {
+        assertThat(choose(streams("b", 4990), streams("c", 5000))).isEqualTo(all("c"));
+        names = "b";
+        assertThat(choose(streams("b", 4990), streams("c", 5000))).isEqualTo(all("b"));
     }
 
     /// PostgreSQL counts connections, not names.

@@ -5,6 +5,7 @@ import io.tamada.command.AbsentMembers;
 import io.tamada.command.LeaderHistory;
 import io.tamada.command.PatroniMember;
 import io.tamada.command.TimeArgument;
+import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.LeaderKey;
 import io.tamada.core.cluster.LeaderTerm;
@@ -220,6 +221,17 @@ record WhyText(
             if (at == null
                     || !term.leader().value().equals(entry.newLeader())
                     || TimeArgument.isBefore(at, term.began().at())) {
+                continue;
+            }
+            ClusterConfig config = view.config();
+            if (config != null && (config.standbyCluster() || config.hasOtherRegion())) {
+                // The leader of a standby cluster also records the timelines of its source.
+                text.append(
+                        "  Its timeline changed from %d to %d at %s.\n"
+                                .formatted(
+                                        entry.timeline().id(),
+                                        entry.timeline().id() + 1,
+                                        TimeArgument.shortened(at)));
                 continue;
             }
             if (beganByPromotion) {
