@@ -8,9 +8,11 @@ import io.tamada.dcs.grpc.EtcdConnection;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationState;
 import io.tamada.features.operations.model.OperationStep;
+import io.tamada.features.operations.model.ResourceClaims;
 import io.tamada.features.operations.store.OperationStore;
 import io.tamada.features.operations.store.OperationStoreException;
 import io.tamada.features.operations.store.StoredOperation;
+import io.tamada.platform.dependency.ClusterResource;
 import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -22,7 +24,6 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
@@ -115,7 +116,7 @@ class OperationCommandsTest {
                                         parameters,
                                         List.of(step),
                                         Instant.now()),
-                                Set.of("servers")))
+                                ResourceClaims.replacing(ClusterResource.SERVERS)))
                 .isInstanceOf(OperationStore.StartResult.Created.class);
     }
 

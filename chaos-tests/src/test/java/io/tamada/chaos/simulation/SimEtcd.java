@@ -300,6 +300,9 @@ public final class SimEtcd {
             case Compare.ModRevisionIs(_, long wanted) ->
                     (kv == null ? 0 : kv.modRevision()) == wanted;
             case Compare.LeaseIs(_, long wanted) -> (kv == null ? 0 : kv.leaseId()) == wanted;
+            case Compare.NoneCreatedAfter(Bytes prefix, long last) ->
+                    read(new KeyRange.Prefix(prefix)).stream()
+                            .allMatch(it -> it.createRevision() <= last);
             case Compare.ValueIs(_, Bytes wanted) -> kv != null && kv.value().equals(wanted);
         };
     }

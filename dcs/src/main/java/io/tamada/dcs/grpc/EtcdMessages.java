@@ -89,6 +89,12 @@ final class EtcdMessages {
                     message.setTargetValue(LEASE_TARGET)
                             .setUnknownFields(leaseField(leaseId))
                             .build();
+            case Txn.Compare.NoneCreatedAfter(Bytes prefix, long revision) ->
+                    message.setRangeEnd(endOf(prefix))
+                            .setTarget(CompareTarget.CREATE)
+                            .setResult(CompareResult.LESS)
+                            .setCreateRevision(revision + 1)
+                            .build();
             case Txn.Compare.ValueIs(_, Bytes value) ->
                     message.setTarget(CompareTarget.VALUE).setValue(string(value)).build();
         };

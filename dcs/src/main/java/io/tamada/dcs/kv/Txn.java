@@ -43,6 +43,9 @@ public record Txn(List<Compare> compares, List<Op> then, List<Op> otherwise) {
         record LeaseIs(Bytes key, long leaseId) implements Compare {}
 
         record ValueIs(Bytes key, Bytes value) implements Compare {}
+
+        /// No key that begins with `key` was created after this revision.
+        record NoneCreatedAfter(Bytes key, long revision) implements Compare {}
     }
 
     public sealed interface Op {

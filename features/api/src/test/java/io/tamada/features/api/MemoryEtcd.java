@@ -99,6 +99,9 @@ public final class MemoryEtcd implements EtcdKv {
                     is.revision() == (key == null ? 0 : key.createRevision());
             case Compare.ModRevisionIs is -> is.revision() == (key == null ? 0 : key.modRevision());
             case Compare.LeaseIs is -> is.leaseId() == (key == null ? 0 : key.leaseId());
+            case Compare.NoneCreatedAfter(Bytes prefix, long last) ->
+                    get(new KeyRange.Prefix(prefix)).stream()
+                            .allMatch(it -> it.createRevision() <= last);
             case Compare.ValueIs is -> key != null && key.value().equals(is.value());
         };
     }

@@ -18,9 +18,9 @@ import io.tamada.features.clusters.host.NodeAccess;
 import io.tamada.features.clusters.inventory.ClusterInfo;
 import io.tamada.features.clusters.inventory.ClusterInventory;
 import io.tamada.features.clusters.inventory.DedicatedCluster;
-import io.tamada.features.clusters.step.ClusterSteps;
 import io.tamada.features.operations.OperationsFeature;
 import io.tamada.node.NodeSecret;
+import io.tamada.platform.dependency.ClusterResource;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
@@ -132,7 +132,7 @@ final class ClusterUpkeep {
         return host.context()
                         .features()
                         .get(OperationsFeature.class)
-                        .lockHolder(ClusterSteps.lockOf(cluster.name()))
+                        .replacerOf(ClusterResource.dedicatedCluster(cluster.name()))
                 != null;
     }
 

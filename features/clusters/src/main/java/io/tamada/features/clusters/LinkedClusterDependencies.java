@@ -26,6 +26,7 @@ public final class LinkedClusterDependencies implements DependencySource {
         }
         List<Dependency> all = new ArrayList<>();
         Stream.of(
+                        ClusterResource.MAJOR_VERSION,
                         ClusterResource.SECRET,
                         ClusterResource.password(RotatedAccount.SUPERUSER.label()),
                         ClusterResource.password(RotatedAccount.REPLICATION.label()))

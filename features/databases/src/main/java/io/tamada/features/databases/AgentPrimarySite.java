@@ -14,10 +14,10 @@ import io.tamada.features.databases.catalog.SqlRunner;
 import io.tamada.features.databases.change.PrimarySite;
 import io.tamada.features.databases.model.CatalogSite;
 import io.tamada.features.databases.model.DatabaseSettings;
-import io.tamada.features.databases.shared.ImportTargets;
 import io.tamada.features.operations.OperationsFeature;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationState;
+import io.tamada.platform.dependency.ClusterResource;
 import io.tamada.postgres.pooler.PoolerRole;
 import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.postgres.sql.SqlFailure;
@@ -159,7 +159,7 @@ final class AgentPrimarySite implements PrimarySite {
 
     @Override
     public boolean hasActiveImport(String database) {
-        return operations().lockHolder(ImportTargets.lockOf(database)) != null;
+        return operations().replacerOf(ClusterResource.database(database)) != null;
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.tamada.features.operations;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.ClusterView;
+import io.tamada.platform.dependency.ClusterResource;
 import io.tamada.platform.dependency.Dependencies;
 import io.tamada.platform.dependency.Dependency;
 import io.tamada.rest.api.ApiJson;
@@ -17,7 +18,11 @@ public record DependencyStatus(List<Dependency> dependencies, boolean primaryRun
 
     /// Returns null if nothing is declared.
     public static @Nullable DependencyStatus of(ClusterView view) {
-        List<Dependency> all = Dependencies.of(view).all();
+        // A host that runs an earlier release cannot read the name of this resource.
+        List<Dependency> all =
+                Dependencies.of(view).all().stream()
+                        .filter(it -> !it.resource().equals(ClusterResource.MAJOR_VERSION))
+                        .toList();
         return all.isEmpty() ? null : new DependencyStatus(all, view.runningPrimary() != null);
     }
 

@@ -10,10 +10,12 @@ import io.tamada.dcs.grpc.EtcdConnection;
 import io.tamada.features.api.Feature;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.operations.command.OperationDocument;
+import io.tamada.features.operations.model.Admission;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationKind;
 import io.tamada.features.operations.model.OperationState;
 import io.tamada.features.operations.model.PlanResult;
+import io.tamada.features.operations.model.ResourceClaims;
 import io.tamada.features.operations.restart.RollingRestart;
 import io.tamada.features.operations.restart.RollingRestartPlanner;
 import io.tamada.features.operations.runner.OperationDispatcher;
@@ -22,6 +24,7 @@ import io.tamada.features.operations.store.StoredOperation;
 import io.tamada.platform.audit.AuditCategory;
 import io.tamada.platform.audit.AuditDetails;
 import io.tamada.platform.audit.AuditEntry;
+import io.tamada.platform.dependency.ClusterResource;
 import io.tamada.rest.api.AccessAuthority;
 import io.tamada.rest.api.AccessRole;
 import io.tamada.rest.api.Account;
@@ -190,15 +193,34 @@ public final class OperationsFeature implements Feature {
         return request(store()::list).stream().map(StoredOperation::operation).toList();
     }
 
-    /// Returns the ID of the active operation that holds the lock, or null if none does.
+    /// Returns the active operations.
     ///
     /// @throws ProblemException if etcd is unreachable.
-    public @Nullable String lockHolder(String lock) {
-        return request(store()::active).stream()
-                .filter(stored -> stored.locks().contains(lock))
+    public List<StoredOperation> active() {
+        return request(store()::active);
+    }
+
+    /// Returns the ID of the active operation that is replacing the resource, or null if none is.
+    ///
+    /// @throws ProblemException if etcd is unreachable.
+    public @Nullable String replacerOf(ClusterResource resource) {
+        return active().stream()
+                .filter(stored -> stored.claims().replaces().contains(resource))
                 .map(StoredOperation::id)
                 .findFirst()
                 .orElse(null);
+    }
+
+    /// Refuses an operation as its start would, before a plan is made that takes long.
+    ///
+    /// @throws ProblemException if an active operation conflicts with it, or etcd is unreachable.
+    public void requireNoConflict(ResourceClaims claims) {
+        for (StoredOperation other : active()) {
+            String conflict = Admission.conflict(claims, other.operation(), other.claims());
+            if (conflict != null) {
+                throw new ProblemException(409, "operation_conflict", conflict);
+            }
+        }
     }
 
     private static <T extends @Nullable Object> T request(EtcdRequest<T> request) {
@@ -242,10 +264,12 @@ public final class OperationsFeature implements Feature {
                         parameters,
                         plan.steps(),
                         Instant.now());
-        return switch (store.start(operation, plan.locks())) {
+        return switch (store.start(operation, plan.claims())) {
             case OperationStore.StartResult.Created() ->
                     OperationDocument.of(operation, null, plan.warnings());
-            case OperationStore.StartResult.Conflict(String message) ->
+            case OperationStore.StartResult.Forbidden(String message) ->
+                    throw new ProblemException(409, "operation_not_possible", message);
+            case OperationStore.StartResult.Conflict(String message, _) ->
                     throw new ProblemException(409, "operation_conflict", message);
             case OperationStore.StartResult.TooLarge(String message) ->
                     throw new ProblemException(413, "request_too_large", message);

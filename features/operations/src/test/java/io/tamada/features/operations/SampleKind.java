@@ -8,8 +8,10 @@ import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationKind;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.PlanResult;
+import io.tamada.features.operations.model.ResourceClaims;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
+import io.tamada.platform.dependency.ClusterResource;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,6 +24,9 @@ import java.util.function.BooleanSupplier;
 
 /// A kind of operation whose steps each create one item, and remove it when they are undone.
 public final class SampleKind implements OperationKind {
+
+    public static final ResourceClaims CLAIMS =
+            ResourceClaims.replacing(ClusterResource.database("items"));
 
     public static final String NAME = "sample";
     public static final Duration STEP_TIMEOUT = Duration.ofMinutes(1);
@@ -62,7 +67,7 @@ public final class SampleKind implements OperationKind {
 
     @Override
     public PlanResult plan(JsonNode parameters, ClusterView cluster) {
-        return new PlanResult.Planned(List.of(step("a")), Set.of(NAME), List.of());
+        return new PlanResult.Planned(List.of(step("a")), CLAIMS, List.of());
     }
 
     @Override

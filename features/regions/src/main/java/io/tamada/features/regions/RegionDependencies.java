@@ -23,6 +23,7 @@ public final class RegionDependencies implements DependencySource {
         List<Dependency> all = new ArrayList<>();
         all.add(new Dependency(ClusterResource.SECRET, tie));
         all.add(new Dependency(ClusterResource.DATA, tie));
+        all.add(new Dependency(ClusterResource.MAJOR_VERSION, tie));
         for (RotatedAccount account : RotatedAccount.values()) {
             all.add(new Dependency(ClusterResource.password(account.label()), tie));
         }

@@ -14,15 +14,16 @@ import io.tamada.features.api.ClusterAccess;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.api.MemberClient;
 import io.tamada.features.api.MemberResponse;
+import io.tamada.features.operations.model.Admission;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationKind;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.PlanResult;
+import io.tamada.features.operations.model.ResourceClaims;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
 import io.tamada.features.rotation.ClusterPassword.RotationPhase;
 import io.tamada.platform.dependency.ClusterResource;
-import io.tamada.platform.dependency.Dependencies;
 import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.rest.api.ApiJson;
 import java.time.Duration;
@@ -32,7 +33,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -84,17 +84,19 @@ record RotationOperation(FeatureContext context, PasswordKeeper keeper, BooleanS
                         step(RotationPhase.SWITCHED, "Switch to the new password")
                                 .withIrreversible(true),
                         step(RotationPhase.SETTLED, "Retire the previous password")),
-                // A restore sets the passwords of the roles too.
-                Set.of(PlanResult.Planned.SERVERS_LOCK),
+                claims(account),
                 List.of());
     }
 
     /// Returns which unconfirmed operation or follower needs the present password, or null.
     static @Nullable String conflict(RotatedAccount account, ClusterView cluster) {
-        return Dependencies.of(cluster)
-                .conflict(
-                        ClusterResource.password(account.label()),
-                        "The cluster cannot rotate the %s password".formatted(account.label()));
+        return Admission.obstacle(claims(account), cluster);
+    }
+
+    /// A restore or a restart of the servers would interfere, because it sets the passwords too.
+    private static ResourceClaims claims(RotatedAccount account) {
+        return ResourceClaims.replacing(
+                ClusterResource.SERVERS, ClusterResource.password(account.label()));
     }
 
     private static OperationStep step(RotationPhase phase, String description) {

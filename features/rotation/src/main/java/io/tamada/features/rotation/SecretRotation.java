@@ -7,14 +7,15 @@ import io.tamada.core.cluster.EventKind;
 import io.tamada.dcs.secret.SecretCipher;
 import io.tamada.dcs.secret.SecretStoreException;
 import io.tamada.features.api.FeatureContext;
+import io.tamada.features.operations.model.Admission;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationKind;
 import io.tamada.features.operations.model.PlanResult;
+import io.tamada.features.operations.model.ResourceClaims;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepDefinition;
 import io.tamada.features.operations.model.StepMove;
 import io.tamada.platform.dependency.ClusterResource;
-import io.tamada.platform.dependency.Dependencies;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.Map;
@@ -77,8 +78,9 @@ record SecretRotation(FeatureContext context, ClusterSecretKeeper keeper) implem
             return StepMove.fail(ALREADY_SWITCHED);
         }
         String conflict =
-                Dependencies.of(context.cluster().lastView())
-                        .conflict(ClusterResource.SECRET, "The cluster cannot rotate its secret");
+                Admission.obstacle(
+                        ResourceClaims.replacing(ClusterResource.SECRET),
+                        context.cluster().lastView());
         String obstacle = conflict == null ? state.members().obstacle() : conflict;
         if (obstacle != null) {
             return StepMove.fail(obstacle);

@@ -5,12 +5,13 @@ import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationParameters;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.PlanResult;
+import io.tamada.features.operations.model.ResourceClaims;
+import io.tamada.platform.dependency.ClusterResource;
 import io.tamada.rest.api.ApiJson;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -67,9 +68,10 @@ enum SecretRotationPlan {
         return ApiJson.MAPPER.createObjectNode().put("action", name().toLowerCase(Locale.ROOT));
     }
 
-    /// The operation takes the lock of the servers, because it needs every node to stay up.
+    /// The operation claims the servers, because it needs every node to stay up.
     PlanResult.Planned planned() {
-        return new PlanResult.Planned(steps(), Set.of(PlanResult.Planned.SERVERS_LOCK), List.of());
+        return new PlanResult.Planned(
+                steps(), ResourceClaims.replacing(ClusterResource.SERVERS), List.of());
     }
 
     private List<OperationStep> steps() {

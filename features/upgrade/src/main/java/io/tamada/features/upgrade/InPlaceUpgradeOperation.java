@@ -9,7 +9,6 @@ import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.wal.Lsn;
 import io.tamada.features.api.ClusterAccess;
-import io.tamada.features.backup.shared.UpgradeBackups;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationKind;
 import io.tamada.features.operations.model.OperationParameters;
@@ -27,7 +26,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.UnaryOperator;
 
@@ -38,11 +36,6 @@ import java.util.function.UnaryOperator;
 final class InPlaceUpgradeOperation implements OperationKind {
 
     static final String KIND = "upgrade";
-    static final Set<String> LOCKS =
-            Set.of(
-                    UpgradeCheckOperation.LOCK,
-                    PlanResult.Planned.SERVERS_LOCK,
-                    UpgradeBackups.LOCK);
 
     private static final String PG_UPGRADE = "pg-upgrade";
     private static final String SWITCH = "switch-version";
@@ -110,7 +103,7 @@ final class InPlaceUpgradeOperation implements OperationKind {
                                             SWITCH_TIMEOUT)
                                     .withIrreversible(true));
                     steps.addAll(FollowUpSteps.planned(primary, /* isUpgrade= */ true));
-                    return new PlanResult.Planned(steps, LOCKS, List.of());
+                    return new PlanResult.Planned(steps, UpgradeRules.CLAIMS, List.of());
                 });
     }
 

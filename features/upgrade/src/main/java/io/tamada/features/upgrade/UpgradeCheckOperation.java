@@ -8,20 +8,18 @@ import io.tamada.features.operations.model.OperationKind;
 import io.tamada.features.operations.model.OperationParameters;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.PlanResult;
+import io.tamada.features.operations.model.ResourceClaims;
 import io.tamada.features.operations.model.StepAction;
+import io.tamada.platform.dependency.ClusterResource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /// The operation `upgrade-check`, which changes nothing. Its result is in the note `assessment`.
 final class UpgradeCheckOperation implements OperationKind {
 
     static final String KIND = "upgrade-check";
-
-    /// The lock of every operation that uses the files of an upgrade.
-    static final String LOCK = "upgrade";
 
     private static final String CLEAN_UP = "clean-up";
 
@@ -45,7 +43,10 @@ final class UpgradeCheckOperation implements OperationKind {
                                     primary,
                                     "Remove the trial cluster",
                                     UpgradeRules.SHORT_TIMEOUT));
-                    return new PlanResult.Planned(steps, Set.of(LOCK), List.of());
+                    return new PlanResult.Planned(
+                            steps,
+                            ResourceClaims.replacing(ClusterResource.UPGRADE_FILES),
+                            List.of());
                 });
     }
 

@@ -16,7 +16,6 @@ import io.tamada.command.YesOption;
 import io.tamada.config.DcsSettings;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.features.api.Diagnosis;
-import io.tamada.features.backup.shared.UpgradeBackups;
 import io.tamada.features.clusters.shared.Changeover;
 import io.tamada.features.operations.command.DryRunOption;
 import io.tamada.features.operations.command.NoWaitOption;
@@ -27,7 +26,6 @@ import io.tamada.rest.api.Unaudited;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -52,9 +50,6 @@ import picocli.CommandLine.Option;
         footerHeading = "%nExamples:%n",
         footer = {"  tamada upgrade check --to 17", "  tamada upgrade run --to 17"})
 final class UpgradeCommand extends DcsCommand {
-
-    /// Routine operations that end by themselves, and hold a lock that an upgrade needs.
-    private static final Set<String> ROUTINE_OPERATIONS = Set.of("backup", "backup-proof");
 
     @Mixin private DocumentFormatOption output = new DocumentFormatOption();
 
@@ -278,7 +273,7 @@ final class UpgradeCommand extends DcsCommand {
                 return;
             }
             try (OperationClient client = client(options)) {
-                client.awaitOthers(ROUTINE_OPERATIONS);
+                client.awaitRoutineWork(UpgradeRules.CLAIMS);
                 PlanResult.Planned planned =
                         Objects.requireNonNull(
                                 client.present(
@@ -318,9 +313,7 @@ final class UpgradeCommand extends DcsCommand {
                 PlanResult.Planned planned = client.present(plan);
                 if (planned != null) {
                     promptForName(scope(options));
-                    if (planned.locks().contains(UpgradeBackups.LOCK)) {
-                        client.awaitOthers(ROUTINE_OPERATIONS);
-                    }
+                    client.awaitRoutineWork(planned.claims());
                     client.run(kind, Map.of(), planned, noWait);
                 }
             }

@@ -9,14 +9,15 @@ import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationKind;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.PlanResult;
+import io.tamada.features.operations.model.ResourceClaims;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
 import io.tamada.features.operations.model.StepDefinition;
+import io.tamada.platform.dependency.ClusterResource;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /// The operation `upgrade-confirm`, which deletes the data that was kept from the former version.
 record UpgradeConfirmOperation(UpgradeEffects site) implements OperationKind {
@@ -43,7 +44,7 @@ record UpgradeConfirmOperation(UpgradeEffects site) implements OperationKind {
                         Duration.ofHours(1));
         return new PlanResult.Planned(
                 List.of(step.withIrreversible(true)),
-                Set.of(UpgradeCheckOperation.LOCK),
+                ResourceClaims.replacing(ClusterResource.UPGRADE_FILES),
                 List.of());
     }
 

@@ -103,7 +103,7 @@ final class UpgradeRollbackOperation implements OperationKind {
                                         .truncatedTo(ChronoUnit.SECONDS),
                                 latest,
                                 change.major());
-        return new PlanResult.Planned(steps, InPlaceUpgradeOperation.LOCKS, List.of(loss));
+        return new PlanResult.Planned(steps, UpgradeRules.CLAIMS, List.of(loss));
     }
 
     @Override

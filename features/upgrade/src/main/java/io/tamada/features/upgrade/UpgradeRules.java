@@ -4,7 +4,10 @@ import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.VersionChange;
 import io.tamada.core.wal.Timeline;
-import io.tamada.features.clusters.shared.FollowerSlots;
+import io.tamada.features.operations.model.Admission;
+import io.tamada.features.operations.model.ResourceClaims;
+import io.tamada.platform.dependency.ClusterResource;
+import io.tamada.platform.dependency.Dependencies;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +21,15 @@ final class UpgradeRules {
 
     /// The distance between the timelines of two versions in one archive.
     private static final int TIMELINE_GAP = 20;
+
+    /// The claims of an upgrade in place and of its rollback.
+    static final ResourceClaims CLAIMS =
+            ResourceClaims.replacing(
+                    ClusterResource.MAJOR_VERSION,
+                    ClusterResource.DATA,
+                    ClusterResource.SERVERS,
+                    ClusterResource.REPOSITORY,
+                    ClusterResource.UPGRADE_FILES);
 
     private UpgradeRules() {}
 
@@ -58,7 +70,7 @@ final class UpgradeRules {
 
     /// Returns how a change of the version in place would break another cluster, or null.
     static @Nullable String tieToAnotherCluster(ClusterView view) {
-        return FollowerSlots.obstacle(view.config(), "change its major version in place");
+        return Admission.obstacle(CLAIMS, view);
     }
 
     /// Returns why not even the checks can run, or null.
@@ -66,7 +78,10 @@ final class UpgradeRules {
         ClusterConfig config = view.config();
         if (config != null && config.standbyCluster()) {
             return Objects.requireNonNullElse(
-                    FollowerSlots.obstacle(config, "be upgraded"),
+                    Dependencies.of(view)
+                            .conflict(
+                                    ClusterResource.MAJOR_VERSION,
+                                    "The cluster cannot be upgraded"),
                     "A standby cluster cannot be upgraded, because it follows another cluster.");
         } else if (config != null && config.pause()) {
             return "The cluster is paused. Run tamada cluster resume first.";

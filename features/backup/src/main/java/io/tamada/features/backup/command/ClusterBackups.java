@@ -11,26 +11,22 @@ import io.tamada.core.member.Member;
 import io.tamada.dcs.PatroniControlStore;
 import io.tamada.dcs.grpc.EtcdConnection;
 import io.tamada.features.backup.catalog.RepositoryNumber;
-import io.tamada.features.backup.create.BackupOperation;
-import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.member.DynamicConfigEditor;
-import io.tamada.features.backup.member.RepositoryLocks;
-import io.tamada.features.backup.proof.ProofOperation;
+import io.tamada.features.backup.member.RepositoryClaims;
 import io.tamada.features.backup.report.ArchiverStatus;
 import io.tamada.features.backup.report.BackupOverview;
 import io.tamada.features.backup.repository.Repository;
 import io.tamada.features.backup.settings.RepositorySettings;
 import io.tamada.features.operations.command.NoWaitOption;
 import io.tamada.features.operations.command.OperationClient;
+import io.tamada.features.operations.model.Admission;
 import io.tamada.features.operations.model.PlanResult;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -63,12 +59,6 @@ record ClusterBackups(
     /// Returns the cluster with the settings of this repository in the place of the first one's.
     ClusterView view() {
         return RepositorySettings.project(repositoryNumber, stored);
-    }
-
-    private static Set<String> routineWork(RepositoryNumber repositoryNumber) {
-        return Set.of(
-                repositoryNumber.named(BackupOperation.KIND),
-                repositoryNumber.named(ProofOperation.KIND));
     }
 
     OperationClient operations() throws CommandException {
@@ -145,8 +135,7 @@ record ClusterBackups(
         return overview;
     }
 
-    /// Starts an operation on this repository, and returns its ID. Backups and proofs start by
-    /// themselves, so the command waits for those that hold its locks instead of failing.
+    /// Starts an operation on this repository, and returns its ID.
     @Nullable String run(
             OperationClient client,
             String kind,
@@ -154,16 +143,13 @@ record ClusterBackups(
             PlanResult plan,
             NoWaitOption noWait)
             throws CommandException {
-        PlanResult own = RepositoryLocks.apply(repositoryNumber, plan);
-        if (own instanceof PlanResult.Planned planned && noWait.waits()) {
-            Set<String> awaited = new HashSet<>(routineWork(repositoryNumber));
-            RepositoryNumber other = repositoryNumber.other();
-            if (planned.locks().contains(other.named(BackupServices.BACKUP_LOCK))) {
-                // A repository that hangs must not prevent a restore from the other one.
-                cancelFailingWork(client, other, noWait);
-                awaited.addAll(routineWork(other));
-            }
-            client.awaitOthers(awaited);
+        PlanResult own = RepositoryClaims.apply(repositoryNumber, plan);
+        RepositoryNumber other = repositoryNumber.other();
+        if (own instanceof PlanResult.Planned planned
+                && noWait.waits()
+                && Admission.contested(planned.claims(), RepositoryClaims.on(other)) != null) {
+            // A repository that hangs must not prevent a restore from the other one.
+            cancelFailingWork(client, other, noWait);
         }
         return client.run(repositoryNumber.named(kind), parameters, own, noWait);
     }
@@ -175,11 +161,11 @@ record ClusterBackups(
             return client.runQuietly(
                     repositoryNumber.named(kind),
                     parameters,
-                    RepositoryLocks.apply(repositoryNumber, plan));
+                    RepositoryClaims.apply(repositoryNumber, plan));
         }
     }
 
-    /// Runs an operation that frees space. In a full repository, a backup or a proof holds the lock
+    /// Runs an operation that frees space. In a full repository, a backup or a proof is active
     /// without being able to finish, so it is cancelled as soon as it or archiving fails.
     void runBeforeFailingWork(String kind, Object parameters, PlanResult plan, NoWaitOption noWait)
             throws CommandException {
@@ -193,8 +179,8 @@ record ClusterBackups(
             OperationClient client, RepositoryNumber number, NoWaitOption noWait)
             throws CommandException {
         ApiClient api = api();
-        client.awaitOthers(
-                routineWork(number),
+        client.awaitRoutineWork(
+                RepositoryClaims.on(number),
                 noWait.waits(),
                 other ->
                         other.steps().stream().anyMatch(it -> it.failures() > 0)

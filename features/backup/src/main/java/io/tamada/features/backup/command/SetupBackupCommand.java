@@ -154,8 +154,8 @@ final class SetupBackupCommand extends BackupSubcommand {
         if (takesOver) {
             warnings.add(TAKEOVER_WARNING.formatted(repository.location()));
         }
-        if (plan instanceof PlanResult.Planned(var steps, var locks, _)) {
-            plan = new PlanResult.Planned(steps, locks, warnings);
+        if (plan instanceof PlanResult.Planned(var steps, var claims, _)) {
+            plan = new PlanResult.Planned(steps, claims, warnings);
         }
         if (dryRun.shows(this, plan)) {
             return;

@@ -9,11 +9,12 @@ import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationKind;
 import io.tamada.features.operations.model.OperationParameters;
 import io.tamada.features.operations.model.PlanResult;
+import io.tamada.features.operations.model.ResourceClaims;
 import io.tamada.features.operations.model.StepAction;
+import io.tamada.platform.dependency.ClusterResource;
 import io.tamada.rest.api.AccessRole;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /// The operation `backup`, which takes a backup and then applies the retention period.
 public record BackupOperation(BackupServices services) implements OperationKind {
@@ -33,7 +34,7 @@ public record BackupOperation(BackupServices services) implements OperationKind 
         }
         return new PlanResult.Planned(
                 List.of(TakeBackupStep.planned("Take a backup"), ExpireStep.planned()),
-                Set.of(BackupServices.BACKUP_LOCK),
+                ResourceClaims.replacing(ClusterResource.REPOSITORY).asRoutine(),
                 List.of());
     }
 

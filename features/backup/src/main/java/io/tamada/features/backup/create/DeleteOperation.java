@@ -16,12 +16,13 @@ import io.tamada.features.operations.model.OperationKind;
 import io.tamada.features.operations.model.OperationParameters;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.PlanResult;
+import io.tamada.features.operations.model.ResourceClaims;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
+import io.tamada.platform.dependency.ClusterResource;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The operation `backup-delete`, which removes a backup with the backups that depend on it
@@ -50,7 +51,7 @@ public record DeleteOperation(BackupServices services) implements StepAction, Op
         // The WAL is removed first, so a cancellation would leave a backup that cannot be restored.
         return new PlanResult.Planned(
                 List.of(step.withIrreversible(true)),
-                Set.of(BackupServices.BACKUP_LOCK),
+                ResourceClaims.replacing(ClusterResource.REPOSITORY),
                 List.of());
     }
 

@@ -16,8 +16,10 @@ import io.tamada.features.operations.model.OperationKind;
 import io.tamada.features.operations.model.OperationParameters;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.PlanResult;
+import io.tamada.features.operations.model.ResourceClaims;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
+import io.tamada.platform.dependency.ClusterResource;
 import io.tamada.platform.settings.RetentionSetting;
 import java.time.Duration;
 import java.time.Instant;
@@ -25,7 +27,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The operation `backup-expire`, which applies a retention period without taking a backup first.
@@ -84,7 +85,9 @@ public record ExpireOperation(BackupServices services) implements StepAction, Op
         var step = OperationStep.of(ACTION, period.toString(), description, Duration.ofHours(6));
         return new PlanResult.Planned(
                 List.of(step.withIrreversible(!request.dryRun())),
-                Set.of(request.dryRun() ? KIND : BackupServices.BACKUP_LOCK),
+                request.dryRun()
+                        ? ResourceClaims.NONE
+                        : ResourceClaims.replacing(ClusterResource.REPOSITORY),
                 List.of());
     }
 

@@ -6,6 +6,7 @@ import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.operations.OperationsFeature;
 import io.tamada.features.operations.model.StopAllServers;
+import io.tamada.platform.dependency.ClusterResource;
 import io.tamada.postgres.files.StateDirectory;
 import io.tamada.rest.api.ProblemException;
 import java.io.IOException;
@@ -56,7 +57,7 @@ public final class InPlaceRestoreCleaner {
 
     private boolean isActive(String operation) {
         OperationsFeature operations = services.context().features().get(OperationsFeature.class);
-        return operation.equals(operations.lockHolder(BackupServices.BACKUP_LOCK));
+        return operation.equals(operations.replacerOf(ClusterResource.REPOSITORY));
     }
 
     /// The barrier in etcd decides whether the copy has become the cluster's data.

@@ -22,7 +22,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /// The operation `restore-in-place`, which rolls the whole cluster back.
 ///
@@ -126,7 +125,7 @@ public final class InPlaceRestoreOperation implements OperationKind {
         steps.add(TakeBackupStep.planned("Take a backup"));
         return new PlanResult.Planned(
                 steps,
-                Set.of(PlanResult.Planned.SERVERS_LOCK, BackupServices.BACKUP_LOCK),
+                InPlaceRules.CLAIMS,
                 isStranded
                         ? List.of(
                                 "No running member has the data of the previous restore. Commits since then that are not in the archive will be lost permanently.")

@@ -10,8 +10,9 @@ import io.tamada.core.wal.Timeline;
 import io.tamada.features.backup.catalog.Catalog;
 import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.settings.BackupSettings;
+import io.tamada.features.operations.model.Admission;
+import io.tamada.features.operations.model.ResourceClaims;
 import io.tamada.platform.dependency.ClusterResource;
-import io.tamada.platform.dependency.Dependencies;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -19,6 +20,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Decides from the state in etcd whether and where a cluster can be restored in place.
 public final class InPlaceRules {
+
+    static final ResourceClaims CLAIMS =
+            ResourceClaims.replacing(
+                    ClusterResource.DATA, ClusterResource.SERVERS, ClusterResource.REPOSITORY);
 
     private InPlaceRules() {}
 
@@ -32,9 +37,7 @@ public final class InPlaceRules {
         } else if (config.pause()) {
             return "The cluster is paused. Run tamada cluster resume before you restore it.";
         }
-        String conflict =
-                Dependencies.of(view)
-                        .conflict(ClusterResource.DATA, "The cluster cannot be restored in place");
+        String conflict = Admission.obstacle(CLAIMS, view);
         if (conflict != null) {
             return conflict;
         }

@@ -25,7 +25,6 @@ import io.tamada.features.backup.repository.PgBackRest;
 import io.tamada.features.backup.repository.PgBackRestProgram;
 import io.tamada.features.backup.settings.BackupSettings;
 import io.tamada.features.backup.settings.RepositorySettings;
-import io.tamada.features.backup.shared.UpgradeBackups;
 import io.tamada.features.operations.OperationsFeature;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.postgres.server.SessionSettings;
@@ -51,9 +50,6 @@ import org.slf4j.LoggerFactory;
 /// What the parts of the backup feature share within one agent, for one repository. Any thread may
 /// use it. Tests override the methods that find pgBackRest and that query the server.
 public class BackupServices {
-
-    /// The lock of every operation that adds backups to the repository or removes them.
-    public static final String BACKUP_LOCK = UpgradeBackups.LOCK;
 
     private static final Logger LOG = LoggerFactory.getLogger(BackupServices.class);
 

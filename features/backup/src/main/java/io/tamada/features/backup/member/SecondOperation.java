@@ -30,7 +30,7 @@ public record SecondOperation(OperationKind kind) implements OperationKind {
 
     @Override
     public PlanResult plan(JsonNode parameters, ClusterView cluster) {
-        return RepositoryLocks.apply(
+        return RepositoryClaims.apply(
                 RepositoryNumber.SECOND,
                 kind.plan(
                         parameters, RepositorySettings.project(RepositoryNumber.SECOND, cluster)));

@@ -11,13 +11,14 @@ import io.tamada.features.operations.model.OperationKind;
 import io.tamada.features.operations.model.OperationParameters;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.PlanResult;
+import io.tamada.features.operations.model.ResourceClaims;
 import io.tamada.features.operations.model.StepAction;
+import io.tamada.platform.dependency.ClusterResource;
 import io.tamada.rest.api.AccessRole;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The operation `backup-proof`, which proves by a real restore that the cluster can be recovered
@@ -82,7 +83,7 @@ public final class ProofOperation implements OperationKind {
                                 "Restore and check the newest backup",
                                 settings.timeout()),
                         OperationStep.of(RecordProofStep.ACTION, "", "Record the result", MARGIN)),
-                Set.of(BackupServices.BACKUP_LOCK),
+                ResourceClaims.replacing(ClusterResource.REPOSITORY).asRoutine(),
                 List.of());
     }
 

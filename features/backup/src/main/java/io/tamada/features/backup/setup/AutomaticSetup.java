@@ -14,6 +14,7 @@ import io.tamada.features.backup.repository.RepositorySecrets;
 import io.tamada.features.operations.OperationsFeature;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationState;
+import io.tamada.platform.dependency.ClusterResource;
 import io.tamada.rest.api.ProblemException;
 import io.tamada.rest.api.UnavailableException;
 import java.time.Duration;
@@ -134,7 +135,7 @@ public final class AutomaticSetup {
     private @Nullable String obstacle(InitialBackupSettings initial) {
         try {
             List<MemberReadiness> members = BackupSetupOperation.readiness(services);
-            String active = operations().lockHolder(BackupServices.BACKUP_LOCK);
+            String active = operations().replacerOf(ClusterResource.REPOSITORY);
             return active == null
                     ? initial.obstacle(members)
                     : "Operation %s is still active.".formatted(active);

@@ -16,14 +16,15 @@ import io.tamada.features.operations.model.OperationKind;
 import io.tamada.features.operations.model.OperationParameters;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.PlanResult;
+import io.tamada.features.operations.model.ResourceClaims;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
+import io.tamada.platform.dependency.ClusterResource;
 import io.tamada.rest.api.UnavailableException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /// The operation `backup-setup`. It checks the members and the repository, enables archiving, and
 /// takes the first backup. If a step fails, the cluster returns to its previous configuration.
@@ -54,7 +55,8 @@ public record BackupSetupOperation(BackupServices services) implements Operation
         steps.add(step(EnableArchivingStep.ACTION, "", "Enable WAL archiving"));
         steps.add(step(AWAIT_ARCHIVING, "", "Wait for the members"));
         steps.add(TakeBackupStep.planned("Take a backup"));
-        return new PlanResult.Planned(steps, Set.of(BackupServices.BACKUP_LOCK), List.of());
+        return new PlanResult.Planned(
+                steps, ResourceClaims.replacing(ClusterResource.REPOSITORY), List.of());
     }
 
     private static OperationStep step(String action, String target, String description) {

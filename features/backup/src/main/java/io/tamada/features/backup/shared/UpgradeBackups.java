@@ -7,9 +7,6 @@ import org.jspecify.annotations.Nullable;
 /// What a major upgrade needs from the backups. A feature obtains it from [RunningFeatures#find].
 public interface UpgradeBackups {
 
-    /// The lock of every operation that adds backups to the repository or removes them.
-    String LOCK = "backup";
-
     /// Reports whether the cluster has a recent backup that has passed a test restore.
     void checkUpgrade(int major, Diagnosis diagnosis);
 

@@ -12,6 +12,8 @@ import io.tamada.features.backup.create.TakeBackupStep;
 import io.tamada.features.operations.ModelRun;
 import io.tamada.features.operations.OperationContract;
 import io.tamada.features.operations.model.PlanResult;
+import io.tamada.features.operations.model.ResourceClaims;
+import io.tamada.platform.dependency.ClusterResource;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -56,13 +58,23 @@ class SecondOperationModelTest extends OperationContract<BackupClusterModel> {
 
     @Test
     void onlyAnOperationThatStopsTheServersWaitsForTheFirstRepository() {
-        assertThat(locks(Set.of("backup"))).containsExactly("second-backup");
-        assertThat(locks(Set.of("backup", "servers")))
-                .containsExactlyInAnyOrder("backup", "second-backup", "servers");
+        assertThat(replaced(ClusterResource.REPOSITORY))
+                .containsExactly(ClusterResource.SECOND_REPOSITORY);
+        assertThat(replaced(ClusterResource.REPOSITORY, ClusterResource.DATA))
+                .containsExactlyInAnyOrder(
+                        ClusterResource.REPOSITORY,
+                        ClusterResource.SECOND_REPOSITORY,
+                        ClusterResource.DATA);
     }
 
-    private static Set<String> locks(Set<String> ofFirst) {
-        var plan = new PlanResult.Planned(List.of(TakeBackupStep.planned("")), ofFirst, List.of());
-        return ((PlanResult.Planned) RepositoryLocks.apply(RepositoryNumber.SECOND, plan)).locks();
+    private static Set<ClusterResource> replaced(ClusterResource... ofFirst) {
+        var plan =
+                new PlanResult.Planned(
+                        List.of(TakeBackupStep.planned("")),
+                        ResourceClaims.replacing(ofFirst),
+                        List.of());
+        return ((PlanResult.Planned) RepositoryClaims.apply(RepositoryNumber.SECOND, plan))
+                .claims()
+                .replaces();
     }
 }

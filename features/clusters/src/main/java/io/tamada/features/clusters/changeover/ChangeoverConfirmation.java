@@ -29,7 +29,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -150,11 +149,7 @@ public final class ChangeoverConfirmation implements ClusterOperationKind {
         }
         steps.add(OperationStep.of(RELEASE, "", "End the changeover", STEP_TIMEOUT));
         return new PlanResult.Planned(
-                steps,
-                Set.of(
-                        ClusterSteps.lockOf(request.replaced()),
-                        ClusterSteps.lockOf(request.replacement())),
-                List.of());
+                steps, ClusterSteps.claimsOn(request.replaced(), request.replacement()), List.of());
     }
 
     @Override

@@ -29,7 +29,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -138,11 +137,7 @@ public final class ChangeoverOperation implements ClusterOperationKind {
                 OperationStep.of(
                         FINISH, "", "Move the attachments, and end the replication", STEP_TIMEOUT));
         return new PlanResult.Planned(
-                steps,
-                Set.of(
-                        ClusterSteps.lockOf(request.source()),
-                        ClusterSteps.lockOf(request.newName())),
-                List.of());
+                steps, ClusterSteps.claimsOn(request.source(), request.newName()), List.of());
     }
 
     @Override

@@ -19,7 +19,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -73,9 +72,7 @@ public final class ChangeoverRollback implements ClusterOperationKind {
                                         "Open %s, and repoint the poolers and the attachments"
                                                 .formatted(request.replaced()),
                                         STEP_TIMEOUT)),
-                        Set.of(
-                                ClusterSteps.lockOf(request.replaced()),
-                                ClusterSteps.lockOf(request.replacement())),
+                        ClusterSteps.claimsOn(request.replaced(), request.replacement()),
                         List.of());
     }
 

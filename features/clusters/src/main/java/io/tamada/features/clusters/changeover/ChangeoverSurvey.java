@@ -3,6 +3,7 @@ package io.tamada.features.clusters.changeover;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.command.ShellWord;
 import io.tamada.config.NewCluster;
+import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;
 import io.tamada.features.api.Diagnosis;
 import io.tamada.features.clusters.host.ClusterInspector;
@@ -16,9 +17,10 @@ import io.tamada.features.clusters.inventory.DedicatedCluster;
 import io.tamada.features.clusters.lifecycle.ClusterRequest;
 import io.tamada.features.clusters.shared.Changeover;
 import io.tamada.features.clusters.shared.DedicatedSettings;
-import io.tamada.features.clusters.shared.FollowerSlots;
 import io.tamada.features.logical.AcceptedDifferences;
 import io.tamada.features.logical.CopyObstacle;
+import io.tamada.platform.dependency.ClusterResource;
+import io.tamada.platform.dependency.Dependencies;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlRow;
 import io.tamada.postgres.sql.SqlSession;
@@ -118,7 +120,11 @@ public record ChangeoverSurvey(HostMachine host, Changeover.ChangeoverRequest re
                     .formatted(ClusterRequest.quoted(request.source()));
         }
         NodeAccess node = host.node(info.name());
-        String tie = FollowerSlots.obstacle(node.config(), "be upgraded by changeover");
+        String tie =
+                Dependencies.of(ClusterView.EMPTY.withConfig(node.config()))
+                        .conflict(
+                                ClusterResource.MAJOR_VERSION,
+                                "The cluster cannot be upgraded by changeover");
         if (tie != null) {
             return tie;
         } else if (inventory.find(request.newName()) != null || host.isHost(request.newName())) {

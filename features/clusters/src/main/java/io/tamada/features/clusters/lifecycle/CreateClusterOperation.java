@@ -23,7 +23,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The operations that [CreationKind] lists. Each writes the cluster's record, from which the
@@ -83,8 +82,7 @@ public record CreateClusterOperation(CreationKind kind, HostMachine host, LocalC
                         kind.origin.copiesData()
                                 ? HostMachine.COMMAND_TIMEOUT
                                 : Duration.ofMinutes(5)));
-        return new PlanResult.Planned(
-                steps, Set.of(ClusterSteps.lockOf(request.name())), List.of());
+        return new PlanResult.Planned(steps, ClusterSteps.claimsOn(request.name()), List.of());
     }
 
     @Override

@@ -83,7 +83,7 @@ public final class DedicatedDatabaseCreation implements ClusterOperationKind {
                     steps.add(
                             OperationStep.of(
                                     CREATE, "", "Create the database", Duration.ofMinutes(10)));
-                    return new PlanResult.Planned(steps, planned.locks(), planned.warnings());
+                    return new PlanResult.Planned(steps, planned.claims(), planned.warnings());
                 });
     }
 

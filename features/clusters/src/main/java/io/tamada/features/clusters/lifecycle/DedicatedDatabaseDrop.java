@@ -70,7 +70,7 @@ public final class DedicatedDatabaseDrop implements ClusterOperationKind {
                                     "",
                                     "Check that the drop is still due",
                                     Duration.ofMinutes(2)));
-                    return new PlanResult.Planned(steps, planned.locks(), planned.warnings());
+                    return new PlanResult.Planned(steps, planned.claims(), planned.warnings());
                 });
     }
 

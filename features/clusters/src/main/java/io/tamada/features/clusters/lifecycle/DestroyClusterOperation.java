@@ -25,7 +25,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The operation `destroy-cluster`.
@@ -62,7 +61,7 @@ public record DestroyClusterOperation(HostMachine host, LocalClusters local)
                                         "Take a final backup",
                                         HostMachine.COMMAND_TIMEOUT),
                                 remove),
-                Set.of(ClusterSteps.lockOf(request.name())),
+                ClusterSteps.claimsOn(request.name()),
                 List.of());
     }
 

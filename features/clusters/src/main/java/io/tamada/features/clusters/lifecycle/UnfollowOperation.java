@@ -90,7 +90,7 @@ public record UnfollowOperation(HostMachine host, LocalClusters local)
                                 "",
                                 "Remove the logins of the attached applications from the source",
                                 STEP_TIMEOUT)),
-                Set.of(ClusterSteps.lockOf(request.name())),
+                ClusterSteps.claimsOn(request.name()),
                 warnings);
     }
 

@@ -2,7 +2,6 @@ package io.tamada.features.clusters.shared;
 
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.RemoteSource;
-import io.tamada.features.regions.shared.RegionLink;
 import org.jspecify.annotations.Nullable;
 
 /// Names the permanent replication slots from which followers stream. A follower has the CA and the
@@ -22,18 +21,6 @@ public final class FollowerSlots {
     /// Whether the cluster has a follower, or is one. The new cluster of a changeover counts too.
     public static boolean areUsedBy(ClusterConfig config) {
         return whyTied(config) != null;
-    }
-
-    /// Returns why the cluster cannot make a change alone, or null if it has no follower, is not
-    /// a follower, has no other region, and takes no part in a changeover.
-    ///
-    /// @param change a verb phrase, such as `rotate its secret`.
-    public static @Nullable String obstacle(@Nullable ClusterConfig config, String change) {
-        String reason = config == null ? null : whyTied(config);
-        reason = reason == null ? RegionLink.whyTied(config) : reason;
-        return reason == null
-                ? null
-                : "The cluster cannot %s while it %s.".formatted(change, reason);
     }
 
     public static @Nullable String whyTied(ClusterConfig config) {

@@ -1,11 +1,14 @@
 package io.tamada.features.clusters.step;
 
 import io.tamada.features.operations.model.DurableOperation;
+import io.tamada.features.operations.model.ResourceClaims;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
 import io.tamada.features.operations.model.StepDefinition;
 import io.tamada.features.operations.model.StepMove;
+import io.tamada.platform.dependency.ClusterResource;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What the steps of all operations on dedicated clusters have in common.
@@ -20,8 +23,12 @@ public final class ClusterSteps {
         return operation.parameters().path("name").asText();
     }
 
-    public static String lockOf(@Nullable String name) {
-        return "cluster-" + name;
+    /// Returns the claims of an operation that creates, changes or removes these clusters.
+    public static ResourceClaims claimsOn(@Nullable String... names) {
+        return ResourceClaims.replacing(
+                Stream.of(names)
+                        .map(it -> ClusterResource.dedicatedCluster(String.valueOf(it)))
+                        .toArray(ClusterResource[]::new));
     }
 
     /// The effect of most steps ends when an earlier step removes the cluster, so their results

@@ -225,11 +225,10 @@ class ChangeoverRulesTest {
     void bothClustersOfAChangeoverKeepTheirPasswords() {
         for (String setting : List.of("source", "target")) {
             assertThat(
-                            FollowerSlots.obstacle(
+                            FollowerSlots.whyTied(
                                     config(
                                             "{\"tamada\": {\"changeover\": {\"%s\": \"other\"}}}"
-                                                    .formatted(setting)),
-                                    "rotate a password"))
+                                                    .formatted(setting))))
                     .contains("takes part in a changeover");
         }
     }

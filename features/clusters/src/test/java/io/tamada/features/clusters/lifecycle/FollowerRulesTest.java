@@ -91,9 +91,8 @@ class FollowerRulesTest {
         ObjectNode patch = SourceSlot.addition(config(source), SLOT);
 
         assertThat(patch.at("/tamada/slot_wal_budget").textValue()).isEqualTo(budget);
-        assertThat(FollowerSlots.obstacle(config(source), "change")).isNull();
-        assertThat(FollowerSlots.obstacle(config(patch.toString()), "change"))
-                .contains("has followers");
+        assertThat(FollowerSlots.whyTied(config(source))).isNull();
+        assertThat(FollowerSlots.whyTied(config(patch.toString()))).contains("has followers");
     }
 
     @ParameterizedTest

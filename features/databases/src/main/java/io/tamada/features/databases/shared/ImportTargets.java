@@ -36,11 +36,6 @@ public interface ImportTargets {
                 Supplier<T> work);
     }
 
-    /// Returns the lock that the operation of an import holds.
-    static String lockOf(String database) {
-        return "import-" + database;
-    }
-
     /// Returns why no database can be created with this name, or null.
     @Nullable String obstacle(String name);
 

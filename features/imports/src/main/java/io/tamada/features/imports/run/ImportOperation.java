@@ -5,7 +5,6 @@ import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;
 import io.tamada.features.api.ClusterAccess;
 import io.tamada.features.databases.shared.DatabaseNames;
-import io.tamada.features.databases.shared.ImportTargets;
 import io.tamada.features.imports.model.ImportFailure;
 import io.tamada.features.imports.model.ImportMethod;
 import io.tamada.features.imports.model.ImportPlan;
@@ -17,17 +16,18 @@ import io.tamada.features.operations.model.OperationKind;
 import io.tamada.features.operations.model.OperationParameters;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.PlanResult;
+import io.tamada.features.operations.model.ResourceClaims;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
 import io.tamada.features.operations.model.StepDefinition;
 import io.tamada.features.operations.model.StepMove;
+import io.tamada.platform.dependency.ClusterResource;
 import io.tamada.postgres.sql.SqlFailure;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.Function;
 
 /// The operation `import-database`. The steps before the point of no return share one rule, so each
@@ -66,14 +66,16 @@ public record ImportOperation(ClusterAccess cluster, Function<ImportPlan, Import
                 ImportPlan.class,
                 plan ->
                         plan.wellFormed()
-                                ? new PlanResult.Planned(
-                                        steps(plan),
-                                        Set.of(
-                                                ImportTargets.lockOf(
-                                                        DatabaseNames.checked(plan.database()))),
-                                        List.of())
+                                ? new PlanResult.Planned(steps(plan), claims(plan), List.of())
                                 : new PlanResult.InvalidParameters(
                                         "parameters: expected the plan that POST /v1/imports makes"));
+    }
+
+    /// A restore or a rollback would remove rows that the import has already copied and compared.
+    private static ResourceClaims claims(ImportPlan plan) {
+        return ResourceClaims.replacing(
+                        ClusterResource.database(DatabaseNames.checked(plan.database())))
+                .needing(ClusterResource.DATA);
     }
 
     private static List<OperationStep> steps(ImportPlan plan) {

@@ -10,9 +10,11 @@ import io.tamada.command.StoreConnection;
 import io.tamada.config.DcsSettings;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.dcs.ClusterKeys;
+import io.tamada.features.operations.model.Admission;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationState;
 import io.tamada.features.operations.model.PlanResult;
+import io.tamada.features.operations.model.ResourceClaims;
 import io.tamada.features.operations.restart.RollingRestartOptions;
 import io.tamada.features.operations.restart.RollingRestartPlanner;
 import io.tamada.features.operations.runner.OperationDispatcher;
@@ -27,7 +29,6 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +48,7 @@ public final class OperationClient implements AutoCloseable {
 
     private static final Duration ETCD_OUTAGE_TIMEOUT = Duration.ofMinutes(2);
     private static final int MAX_QUOTED_LENGTH = 80;
-    private static final int START_RETRIES = 3;
+    private static final int START_RETRIES = 4;
 
     /// A request to the store.
     interface StoreRequest<T extends @Nullable Object> {
@@ -58,7 +59,8 @@ public final class OperationClient implements AutoCloseable {
     private final StoreConnection etcd;
     private final OperationStore store;
     private final Consumer<String> out;
-    private Set<String> awaitedKinds = Set.of();
+    /// Whether routine work is awaited even with `--no-wait`.
+    private boolean alwaysQueues;
 
     /// @param cluster null for the cluster in the configuration file.
     /// @param out receives the progress, in whole lines.
@@ -109,7 +111,12 @@ public final class OperationClient implements AutoCloseable {
             var _ = present(plan);
             return null;
         }
-        String id = begin(kind, ApiJson.MAPPER.valueToTree(parameters), planned);
+        String id =
+                begin(
+                        kind,
+                        ApiJson.MAPPER.valueToTree(parameters),
+                        planned,
+                        alwaysQueues || noWait.waits());
         out.accept("Started operation %s (%s).\n".formatted(id, kind));
         if (noWait.waits()) {
             out.accept(
@@ -126,7 +133,8 @@ public final class OperationClient implements AutoCloseable {
     public Map<String, String> runQuietly(String kind, Object parameters, PlanResult plan)
             throws CommandException {
         PlanResult.Planned planned = Objects.requireNonNull(present(plan, _ -> {}));
-        String id = begin(kind, ApiJson.MAPPER.valueToTree(parameters), planned);
+        String id =
+                begin(kind, ApiJson.MAPPER.valueToTree(parameters), planned, /* queues= */ true);
         StoredOperation finished = poll(id, null, stored -> !stored.isActive());
         if (finished.operation().state() != OperationState.SUCCEEDED) {
             requireState(finished, OperationState.SUCCEEDED);
@@ -145,22 +153,26 @@ public final class OperationClient implements AutoCloseable {
         requireState(follow(id, null), OperationState.SUCCEEDED);
     }
 
-    /// Waits until the active operations of these kinds have finished, whatever their result. A
-    /// later [#run] also waits for those that have begun since, because one scheduled operation
-    /// often follows another.
-    public void awaitOthers(Set<String> kinds) throws CommandException {
-        awaitedKinds = kinds;
-        awaitOthers(kinds, true, _ -> false);
+    /// Waits for the routine work that conflicts with these claims, whatever its result. A later
+    /// [#run] also waits for work that has begun since, because one scheduled operation often
+    /// follows another.
+    public void awaitRoutineWork(ResourceClaims claims) throws CommandException {
+        alwaysQueues = true;
+        awaitRoutineWork(claims, true, _ -> false);
     }
 
-    /// As [#awaitOthers(Set)], but cancels an operation as soon as it is failing.
+    /// Waits for the routine work that conflicts with these claims, but cancels an operation as
+    /// soon as it is failing.
     ///
     /// @param waits whether to wait for an operation that is not failing.
-    public void awaitOthers(Set<String> kinds, boolean waits, Predicate<DurableOperation> isFailing)
+    public void awaitRoutineWork(
+            ResourceClaims claims, boolean waits, Predicate<DurableOperation> isFailing)
             throws CommandException {
         for (StoredOperation other : request(OperationStore::active)) {
             String kind = other.operation().kind();
-            if (!kinds.contains(kind) || (!waits && !isFailing.test(other.operation()))) {
+            if (!other.claims().isRoutine()
+                    || Admission.contested(claims, other.claims()) == null
+                    || (!waits && !isFailing.test(other.operation()))) {
                 continue;
             }
             out.accept(
@@ -203,10 +215,12 @@ public final class OperationClient implements AutoCloseable {
         }
     }
 
-    private String begin(String kind, JsonNode parameters, PlanResult.Planned plan)
+    /// @param queues whether to wait for routine work that is in the way.
+    private String begin(String kind, JsonNode parameters, PlanResult.Planned plan, boolean queues)
             throws CommandException {
+        int retries = queues ? START_RETRIES : 0;
         if (settings.isRemote()) {
-            return beginThroughApi(kind, parameters);
+            return beginThroughApi(kind, parameters, plan.claims(), retries);
         }
         String id = OperationStore.newId();
         DurableOperation operation =
@@ -214,24 +228,29 @@ public final class OperationClient implements AutoCloseable {
                         id, kind, OperatorIdentity.name(), parameters, plan.steps(), Instant.now());
         OperationStore.StartResult result = start(operation, plan);
         for (int retry = 0;
-                retry < START_RETRIES
-                        && result instanceof OperationStore.StartResult.Conflict
-                        && !awaitedKinds.isEmpty();
+                retry < retries
+                        && result instanceof OperationStore.StartResult.Conflict conflict
+                        && conflict.withRoutineWork();
                 retry++) {
-            awaitOthers(awaitedKinds);
+            awaitRoutineWork(plan.claims(), true, _ -> false);
+            operation = operation.with().startedAt(Instant.now()).updatedAt(Instant.now()).build();
             result = start(operation, plan);
         }
         switch (result) {
             case OperationStore.StartResult.Created() -> awaitRunner(operation);
-            case OperationStore.StartResult.Conflict(String message) ->
-                    throw new CommandException(1, message + " See tamada operation list.");
+            case OperationStore.StartResult.Conflict(String message, _) ->
+                    throw new CommandException(1, message);
+            case OperationStore.StartResult.Forbidden(String message) ->
+                    throw new CommandException(1, message);
             case OperationStore.StartResult.TooLarge(String message) ->
                     throw CommandException.usage(message);
         }
         return id;
     }
 
-    private String beginThroughApi(String kind, JsonNode parameters) throws CommandException {
+    private String beginThroughApi(
+            String kind, JsonNode parameters, ResourceClaims claims, int retries)
+            throws CommandException {
         var request = Map.of("kind", kind, "parameters", parameters);
         for (int retry = 0; ; retry++) {
             ApiResult<OperationDocument> result =
@@ -244,10 +263,10 @@ public final class OperationClient implements AutoCloseable {
             boolean isConflict =
                     result instanceof ApiResult.Rejected<?>(Problem problem)
                             && problem.code().equals("operation_conflict");
-            if (!isConflict || awaitedKinds.isEmpty() || retry == START_RETRIES) {
+            if (!isConflict || retry == retries) {
                 return RemoteCluster.valueOf(result).id();
             }
-            awaitOthers(awaitedKinds);
+            awaitRoutineWork(claims, true, _ -> false);
         }
     }
 
@@ -265,7 +284,7 @@ public final class OperationClient implements AutoCloseable {
     private OperationStore.StartResult start(DurableOperation operation, PlanResult.Planned plan)
             throws CommandException {
         try {
-            return store.start(operation, plan.locks());
+            return store.start(operation, plan.claims());
         } catch (OperationStoreException failure) {
             throw failure.isRejected()
                     ? new CommandException(1, String.valueOf(failure.getMessage()))

@@ -13,12 +13,13 @@ import io.tamada.core.member.MemberTags;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.PlanResult;
+import io.tamada.features.operations.model.ResourceClaims;
+import io.tamada.platform.dependency.ClusterResource;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 
 /// Plans a rolling restart from the members' records in etcd.
 ///
@@ -162,7 +163,8 @@ public final class RollingRestartPlanner {
             warnings.add(
                     "synchronous_mode_strict is on and there is only one synchronous standby, so commits wait while it restarts.");
         }
-        return new PlanResult.Planned(steps, Set.of(PlanResult.Planned.SERVERS_LOCK), warnings);
+        return new PlanResult.Planned(
+                steps, ResourceClaims.replacing(ClusterResource.SERVERS), warnings);
     }
 
     /// Whether the tags and the configuration allow a switchover to this standby.

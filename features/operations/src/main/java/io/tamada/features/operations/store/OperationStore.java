@@ -1,6 +1,9 @@
 package io.tamada.features.operations.store;
 
+import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.port.ControlStore;
 import io.tamada.dcs.ClusterKeys;
+import io.tamada.dcs.PatroniControlStore;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.dcs.kv.EtcdKv;
 import io.tamada.dcs.kv.EtcdKv.KeyValue;
@@ -10,8 +13,10 @@ import io.tamada.dcs.kv.KvResult;
 import io.tamada.dcs.kv.Txn;
 import io.tamada.dcs.kv.Txn.Compare;
 import io.tamada.dcs.kv.Txn.Op;
+import io.tamada.features.operations.model.Admission;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationTransitions;
+import io.tamada.features.operations.model.ResourceClaims;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -51,7 +56,11 @@ public final class OperationStore {
     public sealed interface StartResult {
         record Created() implements StartResult {}
 
-        record Conflict(String message) implements StartResult {}
+        /// @param withRoutineWork whether only routine operations are in the way.
+        record Conflict(String message, boolean withRoutineWork) implements StartResult {}
+
+        /// The state of the cluster forbids the operation, whatever else is active.
+        record Forbidden(String message) implements StartResult {}
 
         record TooLarge(String message) implements StartResult {}
     }
@@ -110,8 +119,9 @@ public final class OperationStore {
         return active;
     }
 
-    /// Stores the record, takes all locks and trims the history in one transaction.
-    public StartResult start(DurableOperation operation, Set<String> lockNames)
+    /// Applies [Admission]. One transaction then stores the record and the claims, and trims the
+    /// history.
+    public StartResult start(DurableOperation operation, ResourceClaims claims)
             throws OperationStoreException {
         Bytes record = Bytes.utf8(OperationCodec.encode(operation));
         if (record.length() > MAX_PLAN_BYTES) {
@@ -121,13 +131,13 @@ public final class OperationStore {
         }
         for (int attempt = 1; ; attempt++) {
             try {
-                StartResult result = tryStart(operation, record, lockNames);
+                StartResult result = tryStart(operation, record, claims);
                 if (result != null) {
                     return result;
                 }
                 if (attempt == WRITE_ATTEMPTS) {
                     return new StartResult.Conflict(
-                            "Another operation is starting at the same time.");
+                            "Another operation is starting at the same time.", false);
                 }
             } catch (OperationStoreException failure) {
                 // The next attempt finds the record if only the response was lost.
@@ -140,25 +150,27 @@ public final class OperationStore {
 
     /// Returns null if a key has changed between the read and the write.
     private @Nullable StartResult tryStart(
-            DurableOperation operation, Bytes record, Set<String> lockNames)
+            DurableOperation operation, Bytes record, ResourceClaims claims)
             throws OperationStoreException {
-        List<StoredOperation> existing = list();
-        for (StoredOperation other : existing) {
-            if (other.id().equals(operation.id())
-                    && other.operation().startedAt().equals(operation.startedAt())) {
-                return new StartResult.Created();
-            }
-            if (!Collections.disjoint(other.locks(), lockNames)) {
-                return new StartResult.Conflict(
-                        "Operation %s (%s, started by %s) is still active and conflicts with this one."
-                                .formatted(
-                                        other.id(),
-                                        other.operation().kind(),
-                                        other.operation().actor()));
-            }
+        StoreContents contents = contents(new KeyRange.Prefix(keys.operationRecords));
+        List<StoredOperation> existing = contents.operations();
+        if (existing.stream()
+                .map(StoredOperation::operation)
+                .anyMatch(
+                        it ->
+                                it.id().equals(operation.id())
+                                        && it.startedAt().equals(operation.startedAt()))) {
+            return new StartResult.Created();
         }
+        StartResult refusal = refusal(claims, existing);
+        if (refusal != null) {
+            return refusal;
+        }
+        Set<String> lockNames = ClaimKeys.encode(operation.id(), claims);
         List<Compare> conditions = new ArrayList<>();
         List<Op> writes = new ArrayList<>();
+        // Claims that share no lock can conflict too, so every start excludes a simultaneous one.
+        conditions.add(new Compare.NoneCreatedAfter(Bytes.utf8(locks), contents.revision()));
         conditions.add(new Compare.CreateRevisionIs(recordKey(operation.id()), 0));
         writes.add(new Op.Put(recordKey(operation.id()), record, 0));
         for (String name : lockNames) {
@@ -171,6 +183,33 @@ public final class OperationStore {
                 .limit(Math.clamp(history.size() - HISTORY_SIZE, 0, MAX_TRIMMED))
                 .forEach(old -> writes.add(new Op.Delete(recordKey(old.id()))));
         return commit(conditions, writes).succeeded() ? new StartResult.Created() : null;
+    }
+
+    private @Nullable StartResult refusal(ResourceClaims claims, List<StoredOperation> existing)
+            throws OperationStoreException {
+        String obstacle = Admission.obstacle(claims, view());
+        if (obstacle != null) {
+            return new StartResult.Forbidden(obstacle);
+        }
+        // Waiting does not help if one of the operations is not routine work, so that one is named.
+        for (StoredOperation other :
+                existing.stream()
+                        .sorted(Comparator.comparing(it -> it.claims().isRoutine()))
+                        .toList()) {
+            String conflict = Admission.conflict(claims, other.operation(), other.claims());
+            if (conflict != null) {
+                return new StartResult.Conflict(conflict, other.claims().isRoutine());
+            }
+        }
+        return null;
+    }
+
+    private ClusterView view() throws OperationStoreException {
+        return switch (new PatroniControlStore(kv, keys).read(timeout)) {
+            case ControlStore.ClusterReadResult.Seen(ClusterView view, _) -> view;
+            case ControlStore.ClusterReadResult.Unreachable(String reason) ->
+                    throw new OperationStoreException(reason, false);
+        };
     }
 
     /// A lock whose record was deleted by hand can never be released, so it counts as free.
@@ -300,21 +339,29 @@ public final class OperationStore {
         return deletes;
     }
 
-    /// Reads records together with all locks and runners, at one revision.
     private List<StoredOperation> read(KeyRange records) throws OperationStoreException {
-        List<Txn.Response> responses =
+        return contents(records).operations();
+    }
+
+    private record StoreContents(List<StoredOperation> operations, long revision) {}
+
+    /// Reads records together with all locks and runners, at one revision.
+    private StoreContents contents(KeyRange records) throws OperationStoreException {
+        TxnResult result =
                 commit(
-                                List.of(),
-                                List.of(
-                                        new Op.Get(records),
-                                        new Op.Get(new KeyRange.Prefix(keys.activeOperations))))
-                        .responses();
+                        List.of(),
+                        List.of(
+                                new Op.Get(records),
+                                new Op.Get(new KeyRange.Prefix(keys.activeOperations))));
+        List<Txn.Response> responses = result.responses();
         List<KeyValue> active = ((Txn.Response.Got) responses.getLast()).kvs();
-        return ((Txn.Response.Got) responses.getFirst())
-                .kvs().stream()
-                        .sorted(Comparator.comparingLong(KeyValue::createRevision))
-                        .map(record -> stored(record, active))
-                        .toList();
+        return new StoreContents(
+                ((Txn.Response.Got) responses.getFirst())
+                        .kvs().stream()
+                                .sorted(Comparator.comparingLong(KeyValue::createRevision))
+                                .map(record -> stored(record, active))
+                                .toList(),
+                result.header().revision());
     }
 
     private StoredOperation stored(KeyValue record, List<KeyValue> active) {

@@ -1,6 +1,7 @@
 package io.tamada.features.operations.store;
 
 import io.tamada.features.operations.model.DurableOperation;
+import io.tamada.features.operations.model.ResourceClaims;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -22,5 +23,10 @@ public record StoredOperation(
 
     public boolean isActive() {
         return !locks.isEmpty();
+    }
+
+    /// A finished operation claims nothing.
+    public ResourceClaims claims() {
+        return ClaimKeys.decode(operation, locks);
     }
 }

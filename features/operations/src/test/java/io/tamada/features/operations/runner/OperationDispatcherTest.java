@@ -16,7 +16,6 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -87,7 +86,7 @@ class OperationDispatcherTest {
                     blocked.countDown();
                     new CountDownLatch(1).await();
                 };
-        store.start(SampleKind.operation("1", step), Set.of("items"));
+        store.start(SampleKind.operation("1", step), SampleKind.CLAIMS);
         x.wake();
         blocked.await();
     }
@@ -109,7 +108,7 @@ class OperationDispatcherTest {
                     asked.countDown();
                     return false;
                 };
-        store.start(SampleKind.operation("1", SampleKind.step("a")), Set.of("items"));
+        store.start(SampleKind.operation("1", SampleKind.step("a")), SampleKind.CLAIMS);
         x.wake();
         asked.await();
         assertThat(kind.effects).isEmpty();
@@ -121,7 +120,7 @@ class OperationDispatcherTest {
 
     @Test
     void anUnknownKindIsLeftAlone() throws Exception {
-        store.start(SampleKind.operation("1", step("a")).withKind("later"), Set.of("items"));
+        store.start(SampleKind.operation("1", step("a")).withKind("later"), SampleKind.CLAIMS);
         StoredOperation before = store.find("1");
 
         x.wake();

@@ -57,7 +57,7 @@ class StepRunnerTest {
         boolean happened;
 
         RunnerScene(OperationStep... steps) throws OperationStoreException {
-            store.start(SampleKind.operation(ID, steps), Set.of("items"));
+            store.start(SampleKind.operation(ID, steps), SampleKind.CLAIMS);
         }
 
         @Override
@@ -275,7 +275,7 @@ class StepRunnerTest {
         scene.kind.broken.addAll(List.of("c", "-b"));
         scene.run("x");
         assertThat(scene.operation().state()).isEqualTo(OperationState.UNDOING);
-        assertThat(scene.stored().locks()).containsExactly("items");
+        assertThat(scene.stored().claims()).isEqualTo(SampleKind.CLAIMS);
         assertThat(scene.kind.items).containsExactlyInAnyOrder("a", "b");
 
         scene.kind.broken.clear();

@@ -20,8 +20,11 @@ import io.tamada.features.operations.SampleKind;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationState;
 import io.tamada.features.operations.model.OperationTransitions;
+import io.tamada.features.operations.model.ResourceClaims;
 import io.tamada.features.operations.model.StepCheck;
 import io.tamada.features.operations.store.OperationStore.StartResult;
+import io.tamada.platform.dependency.ClusterResource;
+import io.tamada.platform.dependency.ClusterResource.ResourceKind;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -30,6 +33,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -63,8 +68,35 @@ class OperationStoreTest {
         SERVER.close();
     }
 
-    private StartResult start(String id, String... locks) throws OperationStoreException {
-        return store.start(SampleKind.operation(id, step("a")), Set.of(locks));
+    private StartResult start(String id, String... databases) throws OperationStoreException {
+        return start(id, claims(databases));
+    }
+
+    private StartResult start(String id, ResourceClaims claims) throws OperationStoreException {
+        return store.start(SampleKind.operation(id, step("a")), claims);
+    }
+
+    private static ResourceClaims claims(String... databases) {
+        return ResourceClaims.replacing(
+                Stream.of(databases)
+                        .map(ClusterResource::database)
+                        .toArray(ClusterResource[]::new));
+    }
+
+    private Bytes lockKey(String name) {
+        return Bytes.utf8(keys.activeOperations.text() + "locks/" + name);
+    }
+
+    /// Stores an active operation as the first releases did.
+    private void startAsReleased(String id, String kind, String... locks) {
+        write(
+                new Op.Put(
+                        recordKey(id),
+                        Bytes.utf8(
+                                OperationCodec.encode(
+                                        SampleKind.operation(id, step("a")).withKind(kind))),
+                        0));
+        Stream.of(locks).forEach(lock -> write(new Op.Put(lockKey(lock), Bytes.utf8(id), 0)));
     }
 
     private StoredOperation find(String id) throws OperationStoreException {
@@ -112,6 +144,101 @@ class OperationStoreTest {
     }
 
     @Test
+    void aResourceCanBeNeededByManyOperationsButNotReplacedMeanwhile() throws Exception {
+        ResourceClaims restore = ResourceClaims.replacing(ClusterResource.DATA);
+        assertThat(start("1", claims("a").needing(ClusterResource.DATA)))
+                .isInstanceOf(StartResult.Created.class);
+        assertThat(start("2", claims("b").needing(ClusterResource.DATA)))
+                .isInstanceOf(StartResult.Created.class);
+        assertThat(start("3", restore).toString())
+                .contains("because it needs the data of the cluster", "tamada operation cancel 1");
+
+        store.cancel("1", "bob");
+        store.cancel("2", "bob");
+
+        assertThat(start("3", restore)).isInstanceOf(StartResult.Created.class);
+        assertThat(start("4", claims("a").needing(ClusterResource.DATA)).toString())
+                .contains("Operation 3");
+    }
+
+    @Test
+    void claimsWithoutACommonLockAlsoExcludeEachOtherWhenTheyStartTogether() throws Exception {
+        FaultyKv slow = new FaultyKv(etcd);
+        slow.beforeNextRange(
+                () -> {
+                    try {
+                        start("import", ResourceClaims.NONE.needing(ClusterResource.DATA));
+                    } catch (OperationStoreException failure) {
+                        throw new AssertionError(failure);
+                    }
+                });
+
+        assertThat(
+                        new OperationStore(slow, keys, InstantSource.system())
+                                .start(
+                                        SampleKind.operation("1", step("a")),
+                                        ResourceClaims.replacing(ClusterResource.DATA)))
+                .isInstanceOf(StartResult.Conflict.class);
+    }
+
+    @Test
+    void everyClaimIsReadAsItWasStored() throws Exception {
+        Set<ClusterResource> all =
+                Stream.of(ResourceKind.values())
+                        .map(
+                                it ->
+                                        new ClusterResource(
+                                                it,
+                                                it == ResourceKind.DATABASE
+                                                                || it == ResourceKind.PASSWORD
+                                                        ? "a/b"
+                                                        : ""))
+                        .collect(Collectors.toSet());
+        var claims = new ResourceClaims(all, all, true);
+        start("1", claims);
+        assertThat(find("1").claims()).isEqualTo(claims);
+    }
+
+    @Test
+    void theLocksOfAnEarlierReleaseAreHonored() throws Exception {
+        startAsReleased("1", "import-database", "import-shop");
+        startAsReleased("2", "second-backup", "second-backup");
+
+        assertThat(start("3", ResourceClaims.replacing(ClusterResource.DATA)).toString())
+                .contains("Operation 1");
+        assertThat(start("3", "shop").toString()).contains("Operation 1");
+        assertThat(start("3", ResourceClaims.replacing(ClusterResource.SECOND_REPOSITORY)))
+                .isInstanceOfSatisfying(
+                        StartResult.Conflict.class,
+                        it -> assertThat(it.withRoutineWork()).isTrue());
+        assertThat(start("3", ResourceClaims.replacing(ClusterResource.REPOSITORY)))
+                .isInstanceOf(StartResult.Created.class);
+    }
+
+    @Test
+    void anEarlierReleaseFindsTheLocksThatItKnows() throws Exception {
+        start(
+                "1",
+                ResourceClaims.replacing(
+                        ClusterResource.SERVERS,
+                        ClusterResource.REPOSITORY,
+                        ClusterResource.SECOND_REPOSITORY,
+                        ClusterResource.UPGRADE_FILES,
+                        ClusterResource.REGION_TERM,
+                        ClusterResource.database("shop"),
+                        ClusterResource.dedicatedCluster("reports")));
+        assertThat(find("1").locks())
+                .contains(
+                        "servers",
+                        "backup",
+                        "second-backup",
+                        "upgrade",
+                        "region-promote",
+                        "import-shop",
+                        "cluster-reports");
+    }
+
+    @Test
     void onlyOneOfTwoSimultaneousStartsSucceeds() throws Exception {
         FaultyKv slow = new FaultyKv(etcd);
         slow.beforeNextRange(
@@ -125,7 +252,7 @@ class OperationStoreTest {
 
         StartResult result =
                 new OperationStore(slow, keys, InstantSource.system())
-                        .start(SampleKind.operation("1", step("a")), Set.of("servers"));
+                        .start(SampleKind.operation("1", step("a")), claims("servers"));
 
         assertThat(result).isInstanceOf(StartResult.Conflict.class);
         assertThat(store.list()).extracting(StoredOperation::id).containsExactly("rival");
@@ -138,7 +265,7 @@ class OperationStoreTest {
 
         StartResult result =
                 new OperationStore(lossy, keys, InstantSource.system())
-                        .start(SampleKind.operation("1", step("a")), Set.of("servers"));
+                        .start(SampleKind.operation("1", step("a")), claims("servers"));
 
         assertThat(result).isInstanceOf(StartResult.Created.class);
         assertThat(store.active()).hasSize(1);
@@ -206,7 +333,7 @@ class OperationStoreTest {
         DurableOperation large =
                 SampleKind.operation("1", step("a".repeat(OperationStore.MAX_PLAN_BYTES)));
 
-        assertThat(store.start(large, Set.of("servers")).toString()).contains("the limit is 32768");
+        assertThat(store.start(large, claims("servers")).toString()).contains("the limit is 32768");
         assertThat(store.list()).isEmpty();
     }
 
@@ -215,7 +342,7 @@ class OperationStoreTest {
         DurableOperation planned =
                 SampleKind.operation("1", step("a").withNode("x").withIrreversible(true), step("b"))
                         .withNotes(Map.of("k", "v"));
-        store.start(planned, Set.of("servers"));
+        store.start(planned, claims("servers"));
         assertThat(find("1").operation()).isEqualTo(planned);
         editRecord(
                 "1",

@@ -14,6 +14,7 @@ import io.tamada.features.operations.model.OperationKind;
 import io.tamada.features.operations.model.OperationParameters;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.PlanResult;
+import io.tamada.features.operations.model.ResourceClaims;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
 import io.tamada.features.operations.model.StepMove;
@@ -27,6 +28,7 @@ import io.tamada.features.regions.link.RegionStatus;
 import io.tamada.features.regions.link.RegionText;
 import io.tamada.features.regions.shared.RegionLink;
 import io.tamada.features.regions.shared.RegionRole;
+import io.tamada.platform.dependency.ClusterResource;
 import io.tamada.rest.api.UnavailableException;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,7 +36,6 @@ import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -107,7 +108,8 @@ public record PromoteOperation(LocalRegion region, InstantSource clock) implemen
                                 Duration.ofDays(1)),
                         OperationStep.of(PROMOTE, "", "Promote this region", Duration.ofMinutes(10))
                                 .withIrreversible(true)),
-                Set.of(KIND),
+                // No other operation may keep a region from replacing a lost one.
+                ResourceClaims.replacing(ClusterResource.REGION_TERM),
                 Stream.concat(Stream.of(verdict(view, state).warning()), details.stream())
                         .toList());
     }

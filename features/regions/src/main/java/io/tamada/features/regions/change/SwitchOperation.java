@@ -11,6 +11,7 @@ import io.tamada.features.operations.model.OperationKind;
 import io.tamada.features.operations.model.OperationParameters;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.PlanResult;
+import io.tamada.features.operations.model.ResourceClaims;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
 import io.tamada.features.operations.model.StepMove;
@@ -22,6 +23,7 @@ import io.tamada.features.regions.link.RegionState;
 import io.tamada.features.regions.link.RegionText;
 import io.tamada.features.regions.shared.RegionLink;
 import io.tamada.features.regions.shared.RegionRole;
+import io.tamada.platform.dependency.ClusterResource;
 import io.tamada.rest.api.UnavailableException;
 import java.time.Duration;
 import java.util.List;
@@ -90,7 +92,7 @@ public record SwitchOperation(LocalRegion region) implements OperationKind {
                                 "",
                                 "Wait until %s follows".formatted(other),
                                 STEP_TIMEOUT)),
-                Set.of(PlanResult.Planned.SERVERS_LOCK),
+                ResourceClaims.replacing(ClusterResource.SERVERS),
                 List.of());
     }
 

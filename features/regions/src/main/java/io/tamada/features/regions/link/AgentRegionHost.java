@@ -15,7 +15,7 @@ import io.tamada.features.api.FeatureContext;
 import io.tamada.features.api.LocalInstance;
 import io.tamada.features.api.SecretStores;
 import io.tamada.features.operations.OperationsFeature;
-import io.tamada.features.operations.model.DurableOperation;
+import io.tamada.features.operations.store.StoredOperation;
 import io.tamada.features.regions.shared.RegionLink;
 import io.tamada.features.regions.shared.RegionRole;
 import io.tamada.postgres.files.ControlFile;
@@ -30,9 +30,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,8 +44,6 @@ public final class AgentRegionHost implements RegionHost {
 
     /// The server completes a checkpoint even if the client has stopped waiting for it.
     static final Duration CHECKPOINT_TIMEOUT = Duration.ofMinutes(1);
-
-    private static final Pattern ROUTINE_WORK = Pattern.compile("(second-)?backup(-proof)?");
 
     /// The position is read after the wait event. It is final if the startup process was waiting.
     private static final String WAITS =
@@ -210,29 +206,26 @@ public final class AgentRegionHost implements RegionHost {
         return SqlSession.local(server.sessions(), server.settings().roles().superuser(), timeout);
     }
 
-    private Stream<DurableOperation> active() {
-        return context.features().get(OperationsFeature.class).list().stream()
-                .filter(it -> !it.state().isFinished());
+    private OperationsFeature operations() {
+        return context.features().get(OperationsFeature.class);
     }
 
     @Override
     public List<String> activeOperations() {
-        return active().map(DurableOperation::kind)
-                .filter(ROUTINE_WORK.asMatchPredicate().negate())
+        return operations().active().stream()
+                .filter(it -> !it.claims().isRoutine())
+                .map(it -> "%s (%s)".formatted(it.id(), it.operation().kind()))
                 .toList();
     }
 
     @Override
     public void cancelRoutineWork() {
         try {
-            active().filter(it -> ROUTINE_WORK.matcher(it.kind()).matches())
-                    .forEach(
-                            it -> {
-                                var _ =
-                                        context.features()
-                                                .get(OperationsFeature.class)
-                                                .cancel(it.id(), "the demotion of this region");
-                            });
+            for (StoredOperation stored : operations().active()) {
+                if (stored.claims().isRoutine()) {
+                    var _ = operations().cancel(stored.id(), "the demotion of this region");
+                }
+            }
         } catch (ProblemException failure) {
             LOG.warn("A running backup was not cancelled: {}", failure.getMessage());
         }

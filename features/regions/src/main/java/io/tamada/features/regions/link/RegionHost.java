@@ -22,7 +22,7 @@ public interface RegionHost {
     /// Writes a checkpoint, so that a shutdown takes little time.
     void checkpoint() throws UnavailableException;
 
-    /// Returns the kinds of the active operations, apart from the routine work of backups.
+    /// Returns the IDs and kinds of the active operations, apart from routine work.
     List<String> activeOperations();
 
     /// Cancels the backups and test restores, which cannot finish in a read-only cluster.

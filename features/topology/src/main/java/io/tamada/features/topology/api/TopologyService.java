@@ -5,7 +5,7 @@ import io.tamada.core.member.Member;
 import io.tamada.features.api.RunningFeatures;
 import io.tamada.features.operations.command.OperationDocument;
 import io.tamada.features.operations.model.DurableOperation;
-import io.tamada.features.operations.model.PlanResult;
+import io.tamada.features.operations.model.ResourceClaims;
 import io.tamada.features.topology.change.ChangeHistory;
 import io.tamada.features.topology.change.ChangePlanning;
 import io.tamada.features.topology.change.JoinTokens;
@@ -18,6 +18,7 @@ import io.tamada.features.topology.plan.TopologyPlan;
 import io.tamada.features.topology.plan.TopologyRequest;
 import io.tamada.features.topology.plan.TopologyRequestBuilder;
 import io.tamada.features.topology.runtime.TopologyFeature;
+import io.tamada.platform.dependency.ClusterResource;
 import io.tamada.platform.settings.ClusterSettings;
 import io.tamada.rest.api.ProblemException;
 import io.tamada.rest.api.UnavailableException;
@@ -123,14 +124,7 @@ public record TopologyService(TopologySite site) {
     }
 
     StartedChange start(TopologyRequest request, String actor) throws UnavailableException {
-        String running = site.operations().lockHolder(PlanResult.Planned.SERVERS_LOCK);
-        if (running != null) {
-            throw new ProblemException(
-                    409,
-                    "operation_conflict",
-                    "Operation %s is running. Wait for it, or run tamada operation cancel %1$s."
-                            .formatted(running));
-        }
+        site.operations().requireNoConflict(ResourceClaims.replacing(ClusterResource.SERVERS));
         TopologyPlan plan = plan(request);
         String id = site.operations().submit(TopologyOperation.KIND, request, actor);
         DurableOperation operation = Objects.requireNonNull(site.operations().find(id));

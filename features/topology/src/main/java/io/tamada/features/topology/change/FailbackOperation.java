@@ -8,14 +8,15 @@ import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationKind;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.PlanResult;
+import io.tamada.features.operations.model.ResourceClaims;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.topology.plan.TemporaryQuorum;
 import io.tamada.features.topology.plan.TopologySettings;
+import io.tamada.platform.dependency.ClusterResource;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 
 /// The operation `failback`, which switches over to the preferred member in [TemporaryQuorum]
 /// mode. It is durable, so the synchronous mode is restored even if its runner fails.
@@ -67,7 +68,7 @@ public record FailbackOperation(TopologySite site) implements OperationKind {
                                 TemporaryQuorum.END.text(),
                                 "Restore the synchronous mode",
                                 timeout)),
-                Set.of(PlanResult.Planned.SERVERS_LOCK),
+                ResourceClaims.replacing(ClusterResource.SERVERS),
                 List.of());
     }
 

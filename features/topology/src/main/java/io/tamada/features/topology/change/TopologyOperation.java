@@ -7,6 +7,7 @@ import io.tamada.features.operations.model.OperationKind;
 import io.tamada.features.operations.model.OperationParameters;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.PlanResult;
+import io.tamada.features.operations.model.ResourceClaims;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepState;
 import io.tamada.features.topology.plan.ClusterShape;
@@ -17,6 +18,7 @@ import io.tamada.features.topology.plan.StageNames;
 import io.tamada.features.topology.plan.TopologyChange;
 import io.tamada.features.topology.plan.TopologyRequest;
 import io.tamada.features.topology.plan.TopologySettings;
+import io.tamada.platform.dependency.ClusterResource;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.ProblemException;
 import io.tamada.rest.api.UnavailableException;
@@ -24,7 +26,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -100,7 +101,7 @@ public final class TopologyOperation implements OperationKind {
             TopologyChange change = planning.verifiedChange(request);
             return new PlanResult.Planned(
                     planning.steps(request, change),
-                    Set.of(PlanResult.Planned.SERVERS_LOCK),
+                    ResourceClaims.replacing(ClusterResource.SERVERS),
                     change.warnings());
         } catch (PlanRefusal refusal) {
             return refusal.result();

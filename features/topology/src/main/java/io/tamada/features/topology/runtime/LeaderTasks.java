@@ -4,13 +4,13 @@ import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.time.Monotonic;
 import io.tamada.dcs.codec.ClusterConfigCodec;
-import io.tamada.features.operations.model.PlanResult;
 import io.tamada.features.topology.change.FailbackOperation;
 import io.tamada.features.topology.change.TopologySite;
 import io.tamada.features.topology.plan.FailbackTimer;
 import io.tamada.features.topology.plan.SettingsEdit;
 import io.tamada.features.topology.plan.TemporaryQuorum;
 import io.tamada.features.topology.plan.TopologySettings;
+import io.tamada.platform.dependency.ClusterResource;
 import io.tamada.platform.settings.ClusterSettings;
 import io.tamada.platform.settings.SettingValues;
 import io.tamada.rest.api.ApiJson;
@@ -62,7 +62,7 @@ final class LeaderTasks {
 
     private void failBack(String preferred, ClusterView view) {
         try {
-            String operation = site.operations().lockHolder(PlanResult.Planned.SERVERS_LOCK);
+            String operation = site.operations().replacerOf(ClusterResource.SERVERS);
             if (operation == null) {
                 LOG.info("Switching over to the preferred member {}", preferred);
                 ClusterConfig config = view.config();

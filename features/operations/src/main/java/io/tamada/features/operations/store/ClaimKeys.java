@@ -1,0 +1,115 @@
+package io.tamada.features.operations.store;
+
+import io.tamada.features.operations.model.DurableOperation;
+import io.tamada.features.operations.model.ResourceClaims;
+import io.tamada.platform.dependency.ClusterResource;
+import io.tamada.platform.dependency.ClusterResource.ResourceKind;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+
+/// Stores the claims of an active operation as the names of its locks in etcd.
+///
+/// Earlier releases know only exclusive locks. The resources that they locked keep their names, so
+/// the operations of two releases exclude each other. Every other name ends with the ID of the
+/// operation, and therefore excludes nothing by itself. An earlier release deletes these names too
+/// when it finishes the operation.
+final class ClaimKeys {
+
+    private static final Map<ResourceKind, String> RELEASED_NAMES =
+            Map.of(
+                    ResourceKind.SERVERS,
+                    "servers",
+                    ResourceKind.REPOSITORY,
+                    "backup",
+                    ResourceKind.SECOND_REPOSITORY,
+                    "second-backup",
+                    ResourceKind.UPGRADE_FILES,
+                    "upgrade",
+                    ResourceKind.REGION_TERM,
+                    "region-promote",
+                    ResourceKind.DATABASE,
+                    "import-",
+                    ResourceKind.DEDICATED_CLUSTER,
+                    "cluster-");
+
+    private static final ResourceClaims NEW_DATA = ResourceClaims.replacing(ClusterResource.DATA);
+    private static final ResourceClaims ROUTINE = ResourceClaims.NONE.asRoutine();
+
+    /// What the locks of an operation that an earlier release has started do not say.
+    private static final Map<String, ResourceClaims> RELEASED_KINDS =
+            Map.of(
+                    "restore-in-place",
+                    NEW_DATA,
+                    "second-restore-in-place",
+                    NEW_DATA,
+                    "upgrade",
+                    NEW_DATA,
+                    "upgrade-rollback",
+                    NEW_DATA,
+                    "import-database",
+                    ResourceClaims.NONE.needing(ClusterResource.DATA),
+                    "backup",
+                    ROUTINE,
+                    "second-backup",
+                    ROUTINE,
+                    "backup-proof",
+                    ROUTINE,
+                    "second-backup-proof",
+                    ROUTINE);
+
+    private static final String ACTIVE = "active/";
+    private static final String ROUTINE_WORK = "routine/";
+    private static final String REPLACES = "replaces/";
+    private static final String NEEDS = "needs/";
+
+    private ClaimKeys() {}
+
+    /// Returns at least one name, because an operation is active for as long as it has a lock.
+    static Set<String> encode(String id, ResourceClaims claims) {
+        Set<String> names = new HashSet<>();
+        if (claims.isRoutine()) {
+            names.add(ROUTINE_WORK + id);
+        }
+        for (ClusterResource resource : claims.replaces()) {
+            String released = RELEASED_NAMES.get(resource.kind());
+            names.add(
+                    released == null ? REPLACES + path(resource, id) : released + resource.name());
+        }
+        claims.needs().forEach(resource -> names.add(NEEDS + path(resource, id)));
+        return names.isEmpty() ? Set.of(ACTIVE + id) : names;
+    }
+
+    private static String path(ClusterResource resource, String id) {
+        return resource.kind().name() + "/" + resource.name() + "/" + id;
+    }
+
+    /// Ignores the names of a later release.
+    static ResourceClaims decode(DurableOperation operation, Set<String> names) {
+        String id = operation.id();
+        Set<ClusterResource> replaces = new HashSet<>();
+        Set<ClusterResource> needs = new HashSet<>();
+        for (String name : names) {
+            for (ResourceKind kind : ResourceKind.values()) {
+                String released = RELEASED_NAMES.get(kind);
+                if (released != null && (released.endsWith("-") || released.equals(name))) {
+                    addIfNamed(replaces, kind, name, released, "");
+                }
+                addIfNamed(replaces, kind, name, REPLACES + kind.name() + "/", "/" + id);
+                addIfNamed(needs, kind, name, NEEDS + kind.name() + "/", "/" + id);
+            }
+        }
+        var claims = new ResourceClaims(replaces, needs, names.contains(ROUTINE_WORK + id));
+        return names.isEmpty()
+                ? claims
+                : claims.and(RELEASED_KINDS.getOrDefault(operation.kind(), ResourceClaims.NONE));
+    }
+
+    private static void addIfNamed(
+            Set<ClusterResource> to, ResourceKind kind, String name, String prefix, String suffix) {
+        int end = name.length() - suffix.length();
+        if (name.startsWith(prefix) && name.endsWith(suffix) && end >= prefix.length()) {
+            to.add(new ClusterResource(kind, name.substring(prefix.length(), end)));
+        }
+    }
+}
