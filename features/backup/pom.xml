@@ -14,10 +14,6 @@
   <dependencies>
     <dependency>
       <groupId>io.tamada</groupId>
-      <artifactId>tamada-regions</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.tamada</groupId>
       <artifactId>tamada-operations</artifactId>
     </dependency>
     <dependency>

@@ -14,10 +14,6 @@
   <dependencies>
     <dependency>
       <groupId>io.tamada</groupId>
-      <artifactId>tamada-clusters</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.tamada</groupId>
       <artifactId>tamada-rest</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>

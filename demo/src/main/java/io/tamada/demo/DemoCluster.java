@@ -6,6 +6,7 @@ import io.tamada.haproxy.ProxyMember;
 import io.tamada.haproxy.ProxySettings;
 import io.tamada.haproxy.ProxySlots;
 import io.tamada.haproxy.Reconciliation;
+import io.tamada.platform.runtime.Deadline;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -374,9 +375,9 @@ final class DemoCluster {
         nodes.addAll(leaving);
         leaving.clear();
         nodes.forEach(DemoNode::terminate);
-        long deadline = System.nanoTime() + AGENT_STOP.toNanos();
+        Deadline deadline = Deadline.after(AGENT_STOP);
         for (DemoNode node : nodes) {
-            node.awaitEnd(Duration.ofNanos(Math.max(1_000_000, deadline - System.nanoTime())));
+            node.awaitEnd(Duration.ofNanos(Math.max(1_000_000, deadline.remaining().toNanos())));
         }
         stopDedicatedNodes();
         DemoFailure remaining = null;

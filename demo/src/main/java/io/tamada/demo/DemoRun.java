@@ -2,6 +2,7 @@ package io.tamada.demo;
 
 import io.tamada.command.cluster.ReportedCluster;
 import io.tamada.command.cluster.ReportedCluster.ReportedMember;
+import io.tamada.platform.runtime.Deadline;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -250,8 +251,8 @@ final class DemoRun {
     }
 
     private boolean awaitHealthy(Duration timeout) throws DemoFailure, InterruptedException {
-        long deadline = System.nanoTime() + timeout.toNanos();
-        while (!stopping && System.nanoTime() < deadline) {
+        Deadline deadline = Deadline.after(timeout);
+        while (!stopping && !deadline.hasPassed()) {
             observe();
             if (appearsHealthy() && isHealthy()) {
                 return true;
@@ -291,14 +292,14 @@ final class DemoRun {
     }
 
     private void prepareDatabase() throws DemoFailure, InterruptedException {
-        long deadline = System.nanoTime() + PREPARE.toNanos();
+        Deadline deadline = Deadline.after(PREPARE);
         while (!stopping) {
             try {
                 database.prepare();
                 return;
             } catch (SQLException notYet) {
                 // HAProxy detects a new primary slightly later than the cluster does.
-                if (System.nanoTime() > deadline) {
+                if (deadline.hasPassed()) {
                     throw new DemoFailure(
                             "cannot write through HAProxy on port %d: %s"
                                     .formatted(ports.write(), notYet.getMessage()),
@@ -513,7 +514,7 @@ final class DemoRun {
         if (writer.ledger().runs().isEmpty()) {
             return settings.runFor() == null;
         }
-        long deadline = System.nanoTime() + VERIFY.toNanos();
+        Deadline deadline = Deadline.after(VERIFY);
         while (true) {
             try {
                 DemoLedger.LedgerResult verdict = database.verify(writer.ledger());
@@ -523,7 +524,7 @@ final class DemoRun {
                 screen.print("Result: " + verdict.describe() + ".");
                 return verdict.isSound();
             } catch (SQLException notNow) {
-                if (System.nanoTime() > deadline) {
+                if (deadline.hasPassed()) {
                     screen.print("The writes could not be counted: " + notNow.getMessage());
                     return false;
                 }

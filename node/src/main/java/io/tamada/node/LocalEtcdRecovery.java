@@ -23,6 +23,7 @@ import io.tamada.dcs.PatroniControlStore;
 import io.tamada.dcs.RestoreBarrierStore;
 import io.tamada.dcs.grpc.EtcdConnection;
 import io.tamada.node.etcd.SupervisedEtcd;
+import io.tamada.platform.runtime.Deadline;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -48,9 +49,9 @@ record LocalEtcdRecovery(SupervisedEtcd etcd, AgentSettings agent, Runnable onRe
                 known.members().stream()
                         .anyMatch(member -> member.id() == known.memberId() && member.learner());
         etcd.standAlone(self, learner, known.generations().pendingRaftTerm());
-        long end = System.nanoTime() + ATTEMPT_TIMEOUT.toNanos();
+        Deadline deadline = Deadline.after(ATTEMPT_TIMEOUT);
         try {
-            while (System.nanoTime() - end < 0) {
+            while (!deadline.hasPassed()) {
                 String url = etcd.privateListener();
                 HostPort listener = url == null ? null : HostPort.ofUrl(url, 0);
                 Members alone = listener == null ? null : prepare(listener, known);

@@ -6,6 +6,7 @@ import io.tamada.core.loop.MembershipLoop;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.port.ControlStore;
 import io.tamada.node.OperatorRequest.OperatorResponse;
+import io.tamada.platform.runtime.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,8 +38,8 @@ record MajorityRecovery(MembershipLoop loop, ControlStore store, @Nullable Membe
         if (refusal != null) {
             return new OperatorResponse(false, refusal);
         }
-        long end = System.nanoTime() + RECOVERY_TIMEOUT.toNanos();
-        while (System.nanoTime() - end < 0) {
+        Deadline deadline = Deadline.after(RECOVERY_TIMEOUT);
+        while (!deadline.hasPassed()) {
             if (loop.isRecovering()) {
                 Duration _ = loop.tick();
             } else if (!loop.isOnlyMember()) {

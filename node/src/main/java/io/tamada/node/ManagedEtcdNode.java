@@ -37,6 +37,7 @@ import io.tamada.haproxy.RestCheck;
 import io.tamada.node.discovery.DiscoverySources;
 import io.tamada.node.etcd.LocalEtcdSettings;
 import io.tamada.node.etcd.SupervisedEtcd;
+import io.tamada.platform.runtime.Deadline;
 import io.tamada.platform.runtime.SystemClock;
 import io.tamada.platform.runtime.Waker;
 import io.tamada.rest.greeting.HandshakeApi;
@@ -389,9 +390,9 @@ final class ManagedEtcdNode implements NodeServices, AutoCloseable {
 
     /// Waits for the next cycle, and handles operator requests in the meantime.
     private void pause(Duration pause, Circumstances before) throws InterruptedException {
-        long end = System.nanoTime() + pause.toNanos();
+        Deadline deadline = Deadline.after(pause);
         boolean woken = false;
-        while (!woken && !ended && System.nanoTime() - end < 0) {
+        while (!woken && !ended && !deadline.hasPassed()) {
             // Until etcd has responded once, it is unknown whether the node can leave safely.
             if (!membershipStatus.latest().members().isEmpty()) {
                 requests.pollLeave(snapshot());
@@ -399,7 +400,9 @@ final class ManagedEtcdNode implements NodeServices, AutoCloseable {
             Duration left =
                     Duration.ofNanos(
                             Math.clamp(
-                                    end - System.nanoTime(), 0, OPERATOR_POLL_INTERVAL.toNanos()));
+                                    deadline.remaining().toNanos(),
+                                    0,
+                                    OPERATOR_POLL_INTERVAL.toNanos()));
             woken = requests.pollRecovery() || waker.sleep(left) || !circumstances().equals(before);
         }
     }
@@ -437,8 +440,8 @@ final class ManagedEtcdNode implements NodeServices, AutoCloseable {
         // report a failed member. If this write fails, the departure is recorded when the node's
         // record is deleted.
         var _ = departures.announce(name, ANNOUNCE_TIMEOUT);
-        long end = System.nanoTime() + LEAVE_TIMEOUT.toNanos();
-        while (System.nanoTime() - end < 0) {
+        Deadline deadline = Deadline.after(LEAVE_TIMEOUT);
+        while (!deadline.hasPassed()) {
             MembershipStep last = membershipStatus.latest().last();
             if (last != null && last.rule() == MembershipRule.HAS_LEFT) {
                 LOG.info("this node has left its cluster");

@@ -3,6 +3,7 @@ package io.tamada.node;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.os.FileFailure;
 import io.tamada.platform.process.CleanEnvironment;
+import io.tamada.platform.runtime.Deadline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -140,9 +141,9 @@ public final class OperatorRequest {
 
     /// Returns the response, or null if none arrives within the timeout.
     public @Nullable OperatorResponse awaitResponse(Duration timeout) throws InterruptedException {
-        long end = System.nanoTime() + timeout.toNanos();
+        Deadline deadline = Deadline.after(timeout);
         OperatorResponse answer = respond();
-        while (answer == null && System.nanoTime() - end < 0) {
+        while (answer == null && !deadline.hasPassed()) {
             Thread.sleep(POLL_INTERVAL);
             answer = respond();
         }

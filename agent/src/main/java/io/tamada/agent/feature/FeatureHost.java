@@ -19,6 +19,7 @@ import io.tamada.features.api.Feature.CloseReason;
 import io.tamada.features.api.FeatureProvider;
 import io.tamada.features.api.InstalledFeatures;
 import io.tamada.features.api.RunningFeatures;
+import io.tamada.platform.runtime.Deadline;
 import io.tamada.rest.status.FeatureReport;
 import io.tamada.rest.status.FeatureReport.CheckGrade;
 import io.tamada.rest.status.FeatureReport.FeatureCheck;
@@ -132,10 +133,10 @@ public final class FeatureHost implements RunningFeatures, FeatureReports {
 
     /// Like [#find], but waits for a limited time while features are still starting.
     public <T> Optional<T> await(Class<T> type) throws InterruptedException {
-        long endNanos = System.nanoTime() + timeouts.callback().toNanos();
+        Deadline deadline = Deadline.after(timeouts.callback());
         while (find(type) == null
                 && features.stream().anyMatch(it -> it.state() == FeatureState.STARTING)
-                && System.nanoTime() - endNanos < 0) {
+                && !deadline.hasPassed()) {
             Thread.sleep(START_POLL_INTERVAL);
         }
         return Optional.ofNullable(find(type));
@@ -212,10 +213,10 @@ public final class FeatureHost implements RunningFeatures, FeatureReports {
                 reason == CloseReason.SERVER_STOPPED
                         ? timeouts.closeAfterStop()
                         : timeouts.closeForRestart();
-        long endNanos = System.nanoTime() + timeout.toNanos();
+        Deadline deadline = Deadline.after(timeout);
         try {
             for (HostedFeature feature : features) {
-                feature.awaitClose(Duration.ofNanos(endNanos - System.nanoTime()), timeout);
+                feature.awaitClose(deadline.remaining(), timeout);
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();

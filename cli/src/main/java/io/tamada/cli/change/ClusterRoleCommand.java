@@ -14,6 +14,7 @@ import io.tamada.core.member.MemberRole;
 import io.tamada.core.member.MemberState;
 import io.tamada.platform.dependency.ClusterResource;
 import io.tamada.platform.dependency.Dependencies;
+import io.tamada.platform.runtime.Deadline;
 import io.tamada.rest.api.ApiJson;
 import java.time.Duration;
 import java.util.Collections;
@@ -170,8 +171,8 @@ public abstract class ClusterRoleCommand extends ControlCommand {
     }
 
     private void await(ClusterContext place, Member before) throws DcsOptions.CommandException {
-        long end = System.nanoTime() + COMPLETION_TIMEOUT.toNanos();
-        while (System.nanoTime() - end < 0) {
+        Deadline deadline = Deadline.after(COMPLETION_TIMEOUT);
+        while (!deadline.hasPassed()) {
             ClusterView view = place.refresh();
             if (isDone(view, before, wanted)) {
                 print(TimeArgument.stamp() + " cluster is successfully " + verb + "ed\n");

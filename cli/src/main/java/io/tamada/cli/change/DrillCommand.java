@@ -16,6 +16,7 @@ import io.tamada.core.member.Member;
 import io.tamada.core.postgres.Upstream;
 import io.tamada.features.api.RecordedEvents;
 import io.tamada.platform.os.PosixKill;
+import io.tamada.platform.runtime.Deadline;
 import io.tamada.platform.supervision.DelayedSignal;
 import io.tamada.postgres.drill.DrillTable;
 import io.tamada.postgres.drill.DrillWriter;
@@ -249,8 +250,8 @@ public final class DrillCommand extends ControlCommand {
     }
 
     private static boolean awaitHealthy(ClusterContext place) throws CommandException {
-        long endNanos = System.nanoTime() + TIMEOUT.toNanos();
-        while (System.nanoTime() - endNanos < 0 && WatchOptions.slept(POLL_INTERVAL_SECONDS)) {
+        Deadline deadline = Deadline.after(TIMEOUT);
+        while (!deadline.hasPassed() && WatchOptions.slept(POLL_INTERVAL_SECONDS)) {
             ClusterView now = place.refresh();
             if (place.view().members().stream()
                     .allMatch(

@@ -13,6 +13,7 @@ import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.PauseNote;
 import io.tamada.core.member.Member;
 import io.tamada.core.time.Durations;
+import io.tamada.platform.runtime.Deadline;
 import io.tamada.rest.control.JsonBody;
 import io.tamada.rest.control.PausePatch;
 import java.time.Duration;
@@ -196,8 +197,8 @@ public abstract class PauseCommand extends ControlCommand {
         print(
                 "'%s' request sent, waiting until it is recognized by all nodes%n"
                         .formatted(paused ? "pause" : "resume"));
-        long end = System.nanoTime() + PROPAGATION_TIMEOUT.toNanos();
-        while (System.nanoTime() - end < 0) {
+        Deadline deadline = Deadline.after(PROPAGATION_TIMEOUT);
+        while (!deadline.hasPassed()) {
             ClusterView view = place.refresh();
             boolean all = view.members().stream().allMatch(member -> member.pause() == paused);
             // A short pause may end before every member has applied it.

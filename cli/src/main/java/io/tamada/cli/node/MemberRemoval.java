@@ -25,6 +25,7 @@ import io.tamada.dcs.EtcdDepartures;
 import io.tamada.dcs.grpc.EtcdConnection;
 import io.tamada.features.api.RecordedEvents;
 import io.tamada.platform.dependency.Dependencies;
+import io.tamada.platform.runtime.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -163,7 +164,7 @@ final class MemberRemoval {
     private ClusterView awaitExpiry(MemberName name, ClusterView first) throws CommandException {
         Duration ttl = (first.config() == null ? ClusterConfig.DEFAULTS : first.config()).ttl();
         out.accept("%s is unreachable. Waiting for its lease to expire.".formatted(name));
-        long deadline = System.nanoTime() + ttl.plus(LEASE_MARGIN).toNanos();
+        Deadline deadline = Deadline.after(ttl.plus(LEASE_MARGIN));
         ClusterView view = first;
         while (view.member(name) != null && pause(deadline)) {
             view = view();
@@ -200,7 +201,7 @@ final class MemberRemoval {
                     throw new CommandException(
                             1, "etcd did not confirm the change; run the command again: " + reason);
         }
-        long deadline = System.nanoTime() + REMOVAL_TIMEOUT.toNanos();
+        Deadline deadline = Deadline.after(REMOVAL_TIMEOUT);
         while (!areRemoved(removal.nodes(), etcd)) {
             if (!pause(deadline)) {
                 throw new CommandException(
@@ -249,7 +250,7 @@ final class MemberRemoval {
                 : "The leader drops its replication slot.";
     }
 
-    private static boolean pause(long deadline) {
-        return System.nanoTime() - deadline < 0 && WatchOptions.slept(POLL_INTERVAL_SECONDS);
+    private static boolean pause(Deadline deadline) {
+        return !deadline.hasPassed() && WatchOptions.slept(POLL_INTERVAL_SECONDS);
     }
 }

@@ -10,6 +10,7 @@ import io.tamada.core.membership.EtcdMembership;
 import io.tamada.core.port.ControlStore;
 import io.tamada.dcs.PatroniControlStore;
 import io.tamada.dcs.grpc.EtcdConnection;
+import io.tamada.platform.runtime.Deadline;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -55,7 +56,7 @@ public record VoteSettling(DcsSettings settings, Consumer<String> out) {
     }
 
     private VoteWaitResult await(boolean onlyTwoNodes) {
-        long deadline = System.nanoTime() + SETTLE_TIMEOUT.toNanos();
+        Deadline deadline = Deadline.after(SETTLE_TIMEOUT);
         try (EtcdConnection connection =
                 EtcdConnection.open(SettingsMapping.etcd(settings.etcd3()))) {
             EtcdMembership etcd = EtcdMembershipReader.read(connection, settings);
@@ -66,8 +67,7 @@ public record VoteSettling(DcsSettings settings, Consumer<String> out) {
                 return new VoteWaitResult(etcd, /* timedOut= */ false);
             }
             while (etcd == null || !etcd.isSettled(leader(connection))) {
-                if (System.nanoTime() - deadline > 0
-                        || !WatchOptions.slept(POLL_INTERVAL_SECONDS)) {
+                if (deadline.hasPassed() || !WatchOptions.slept(POLL_INTERVAL_SECONDS)) {
                     out.accept("The etcd votes are still changing; see: tamada node list");
                     return new VoteWaitResult(etcd, /* timedOut= */ true);
                 }

@@ -9,6 +9,7 @@ import io.tamada.core.text.Quoting;
 import io.tamada.platform.os.PosixKill;
 import io.tamada.platform.os.UnixUser;
 import io.tamada.platform.process.ShortCommand;
+import io.tamada.platform.runtime.Deadline;
 import io.tamada.postgres.RunningServer;
 import io.tamada.postgres.files.PostmasterPid;
 import java.io.IOException;
@@ -121,9 +122,9 @@ record LocalServer(
 
     void stop() throws IOException {
         PosixKill.signal(pid, PosixKill.SIGINT);
-        long end = System.nanoTime() + STOP_TIMEOUT.toNanos();
+        Deadline deadline = Deadline.after(STOP_TIMEOUT);
         while (PostmasterPid.holder(data) == pid) {
-            if (System.nanoTime() - end > 0 || !WatchOptions.slept(0.05)) {
+            if (deadline.hasPassed() || !WatchOptions.slept(0.05)) {
                 throw new IOException(
                         "the PostgreSQL server with the data directory "
                                 + data

@@ -6,6 +6,7 @@ import io.tamada.command.WatchOptions;
 import io.tamada.core.net.HostPort;
 import io.tamada.node.SupervisedHaproxy;
 import io.tamada.platform.os.VirtualIp;
+import io.tamada.platform.runtime.Deadline;
 import io.tamada.platform.settings.ClusterSettings;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -69,8 +70,8 @@ final class VirtualIpSetup {
             return null;
         }
         progress.begin("Checking the virtual IP address");
-        long endNanos = System.nanoTime() + TIMEOUT.toNanos();
-        while (System.nanoTime() - endNanos < 0 && WatchOptions.slept(POLL_INTERVAL_SECONDS)) {
+        Deadline deadline = Deadline.after(TIMEOUT);
+        while (!deadline.hasPassed() && WatchOptions.slept(POLL_INTERVAL_SECONDS)) {
             try (var socket = new Socket()) {
                 // Another machine that has the address would accept the connection too.
                 if (NetworkInterface.getByInetAddress(InetAddress.ofLiteral(address.host()))

@@ -1,5 +1,6 @@
 package io.tamada.core.cluster;
 
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,21 @@ public record RemoteSource(
 
     public RemoteSource {
         createReplicaMethods = List.copyOf(createReplicaMethods);
+    }
+
+    /// Returns how soon the source should give up a silent standby that uses this slot, or null for
+    /// its default. The leaders of a standby region share one slot. If the machine of one fails,
+    /// the next cannot stream until the former WAL sender has exited, which by default takes a
+    /// minute.
+    public static @Nullable Duration senderTimeoutOf(@Nullable String slot) {
+        return REGION_SLOT.equals(slot) ? Duration.ofSeconds(10) : null;
+    }
+
+    /// Returns whether a standby that uses this slot must not reconnect of its own accord. That
+    /// could happen while the source shuts down for a switch of regions, and keep the last WAL from
+    /// arriving.
+    public static boolean needsSteadyConnection(@Nullable String slot) {
+        return REGION_SLOT.equals(slot);
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.netty.handler.ssl.SslContext;
 import io.tamada.core.net.HostPort;
+import io.tamada.platform.runtime.Deadline;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
@@ -22,8 +23,8 @@ final class Endpoint {
     private boolean retired;
     private boolean unreachable;
     private final AtomicLong unansweredNanos = new AtomicLong();
-    private volatile long avoidedUntilNanos = System.nanoTime();
-    private volatile long slowUntilNanos = System.nanoTime();
+    private volatile Deadline avoidedUntil = Deadline.PASSED;
+    private volatile Deadline slowUntil = Deadline.PASSED;
     private volatile long clusterId;
     private volatile long term;
     private volatile boolean hasFailed;
@@ -92,25 +93,25 @@ final class Endpoint {
     }
 
     void avoidFor(Duration duration) {
-        avoidedUntilNanos = System.nanoTime() + duration.toNanos();
+        avoidedUntil = Deadline.after(duration);
     }
 
     boolean isAvoided() {
-        return avoidedUntilNanos - System.nanoTime() > 0;
+        return !avoidedUntil.hasPassed();
     }
 
     void markSlowFor(Duration duration) {
-        slowUntilNanos = System.nanoTime() + duration.toNanos();
+        slowUntil = Deadline.after(duration);
     }
 
     /// Returns whether a request has recently timed out here, even if others were answered since.
     boolean isSlow() {
-        return slowUntilNanos - System.nanoTime() > 0;
+        return !slowUntil.hasPassed();
     }
 
     /// Whether this one's avoidance ends before the other's.
     boolean isBetterThan(Endpoint other) {
-        return avoidedUntilNanos - other.avoidedUntilNanos < 0;
+        return avoidedUntil.isBefore(other.avoidedUntil);
     }
 
     void answeredFrom(long cluster, long raftTerm) {

@@ -1,6 +1,7 @@
 package io.tamada.dcs.grpc;
 
 import io.tamada.dcs.kv.KvResult;
+import io.tamada.platform.runtime.Deadline;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
@@ -28,7 +29,7 @@ final class EndpointRetry {
     private static final int MAX_DOUBLINGS = 10;
 
     private final Endpoints endpoints;
-    private final long endNanos;
+    private final Deadline deadline;
     private final Duration firstTry;
     private final Set<Endpoint> asked = new HashSet<>();
     private int round;
@@ -39,7 +40,7 @@ final class EndpointRetry {
     EndpointRetry(Endpoints endpoints, Duration timeout) {
         this.endpoints = endpoints;
         endpoints.refresh();
-        endNanos = System.nanoTime() + timeout.toNanos();
+        deadline = Deadline.after(timeout);
         firstTry = endpoints.count() == 1 ? timeout : firstTry(timeout);
     }
 
@@ -82,7 +83,7 @@ final class EndpointRetry {
     }
 
     private long leftNanos() {
-        return endNanos - System.nanoTime();
+        return deadline.remaining().toNanos();
     }
 
     private boolean pause() {

@@ -7,6 +7,7 @@ import io.etcd.jetcd.api.MemberListResponse;
 import io.tamada.core.net.HostPort;
 import io.tamada.dcs.EtcdClientSettings;
 import io.tamada.dcs.EtcdClientSettings.EtcdProtocol;
+import io.tamada.platform.runtime.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,11 +72,11 @@ final class EndpointSearch implements AutoCloseable {
         }
         thread.start();
         if (settings.endpoints().isEmpty()) {
-            long endNanos = System.nanoTime() + FIRST_LOOKUP_TIMEOUT.toNanos();
+            Deadline deadline = Deadline.after(FIRST_LOOKUP_TIMEOUT);
             synchronized (this) {
                 try {
-                    while (!reported && endNanos - System.nanoTime() > 0) {
-                        wait(Math.max(1, (endNanos - System.nanoTime()) / 1_000_000));
+                    while (!reported && !deadline.hasPassed()) {
+                        wait(Math.max(1, deadline.remaining().toMillis()));
                     }
                 } catch (InterruptedException _) {
                     Thread.currentThread().interrupt();

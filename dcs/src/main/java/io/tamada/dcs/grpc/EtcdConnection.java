@@ -11,6 +11,7 @@ import io.tamada.dcs.EtcdClientSettings;
 import io.tamada.dcs.EtcdMaintenance;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.dcs.kv.EtcdKv;
+import io.tamada.platform.runtime.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +43,7 @@ public final class EtcdConnection implements AutoCloseable {
     private final GrpcEtcdCluster cluster;
     private final AtomicReference<List<String>> followed = new AtomicReference<>(List.of());
     private final List<EtcdWatch> watches = new ArrayList<>();
-    private long nextMoveNanos = System.nanoTime();
+    private Deadline nextMove = Deadline.PASSED;
 
     private EtcdConnection(
             EtcdClientSettings settings,
@@ -171,8 +172,8 @@ public final class EtcdConnection implements AutoCloseable {
     /// @param host null for no preference.
     public synchronized void avoid(@Nullable String host) {
         watches.forEach(watch -> watch.avoid(host));
-        if (host != null && System.nanoTime() - nextMoveNanos >= 0 && endpoints.leave(host)) {
-            nextMoveNanos = System.nanoTime() + MOVE_INTERVAL.toNanos();
+        if (host != null && nextMove.hasPassed() && endpoints.leave(host)) {
+            nextMove = Deadline.after(MOVE_INTERVAL);
         }
     }
 

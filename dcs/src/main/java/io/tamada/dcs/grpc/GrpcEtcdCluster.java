@@ -31,6 +31,7 @@ import io.tamada.dcs.grpc.EtcdCalls.EtcdCall;
 import io.tamada.dcs.grpc.EtcdCalls.Repetition;
 import io.tamada.dcs.kv.EtcdKv.Header;
 import io.tamada.dcs.kv.KvResult;
+import io.tamada.platform.runtime.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -271,7 +272,7 @@ final class GrpcEtcdCluster implements EtcdCluster, EtcdMaintenance {
                             + channels.protocol()
                             + " address of an etcd member");
         }
-        long end = System.nanoTime() + timeout.toNanos();
+        Deadline deadline = Deadline.after(timeout);
         Endpoint member =
                 Objects.requireNonNullElseGet(
                         idle.remove(url.address()), () -> new Endpoint(url.address(), channels));
@@ -281,7 +282,7 @@ final class GrpcEtcdCluster implements EtcdCluster, EtcdMaintenance {
             if (unknown != null) {
                 return new EtcdResult.Unknown<>(member + ": " + unknown.reason());
             }
-            Duration left = Duration.ofNanos(Math.max(1, end - System.nanoTime()));
+            Duration left = Duration.ofNanos(Math.max(1, deadline.remaining().toNanos()));
             // A member without a leader still says what it knows of itself.
             return switch (SentRequest.sendAndAwait(
                     member.channel(), method, request, credentials.token(), left)) {

@@ -1,5 +1,6 @@
 package io.tamada.dcs.grpc;
 
+import io.tamada.platform.runtime.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -43,10 +44,11 @@ final class HedgedRequests<R> implements AutoCloseable {
 
     /// The failure of an earlier request is ignored, because it was already reported as a timeout.
     private @Nullable EndpointOutcome<R> next(@Nullable SentRequest<R> latest, Duration timeout) {
-        long end = System.nanoTime() + timeout.toNanos();
+        Deadline deadline = Deadline.after(timeout);
         try {
             while (!open.isEmpty()) {
-                SentRequest<R> done = completed.poll(end - System.nanoTime(), TimeUnit.NANOSECONDS);
+                SentRequest<R> done =
+                        completed.poll(deadline.remaining().toNanos(), TimeUnit.NANOSECONDS);
                 if (done == null) {
                     break;
                 }

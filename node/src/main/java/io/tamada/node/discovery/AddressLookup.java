@@ -4,6 +4,7 @@ import io.tamada.core.membership.DiscoveryResult;
 import io.tamada.core.membership.DiscoveryResult.Listed;
 import io.tamada.core.membership.DiscoveryResult.Location;
 import io.tamada.core.membership.DiscoveryResult.Unusable;
+import io.tamada.platform.runtime.Deadline;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -33,13 +34,12 @@ final class AddressLookup {
         }
     }
 
-    /// @param endNanos the deadline, on the scale of `System.nanoTime`.
-    DiscoveryResult answerBy(long endNanos) {
+    DiscoveryResult answerBy(Deadline deadline) {
         if (pending == null) {
             return new Unusable(source(), "not queried yet");
         }
         try {
-            return pending.get(Math.max(1, endNanos - System.nanoTime()), TimeUnit.NANOSECONDS);
+            return pending.get(Math.max(1, deadline.remaining().toNanos()), TimeUnit.NANOSECONDS);
         } catch (TimeoutException late) {
             return new Unusable(source(), "the lookup timed out");
         } catch (ExecutionException bug) {

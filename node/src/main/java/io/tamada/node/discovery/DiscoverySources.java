@@ -6,6 +6,7 @@ import io.tamada.core.membership.DiscoveryResult.Location;
 import io.tamada.core.membership.DiscoveryResult.Unusable;
 import io.tamada.core.port.NodeDiscovery;
 import io.tamada.platform.http.WebRequests;
+import io.tamada.platform.runtime.Deadline;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -43,7 +44,7 @@ public final class DiscoverySources implements NodeDiscovery {
 
     @Override
     public List<DiscoveryResult> discover(Duration timeout) {
-        long end = System.nanoTime() + timeout.toNanos();
+        Deadline deadline = Deadline.after(timeout);
         names.forEach(AddressLookup::begin);
         List<DiscoveryResult> answers = new ArrayList<>();
         if (!apis.isEmpty()) {
@@ -54,7 +55,7 @@ public final class DiscoverySources implements NodeDiscovery {
             }
         }
         for (AddressLookup name : names) {
-            answers.add(name.answerBy(end));
+            answers.add(name.answerBy(deadline));
         }
         if (!hosts.isEmpty()) {
             answers.add(

@@ -1,6 +1,7 @@
 package io.tamada.platform.http;
 
 import io.tamada.core.net.HostPort;
+import io.tamada.platform.runtime.Deadline;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -9,7 +10,6 @@ import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
@@ -30,15 +30,14 @@ final class HttpTransfer {
     private static final int OK = 200;
 
     private final WebClient client;
-    private final long deadlineNanos;
+    private final Deadline deadline;
     private @Nullable Socket socket;
     private boolean aborted;
     private boolean sent;
 
-    /// @param deadlineNanos an instant of `System.nanoTime`.
-    HttpTransfer(WebClient client, long deadlineNanos) {
+    HttpTransfer(WebClient client, Deadline deadline) {
         this.client = client;
-        this.deadlineNanos = deadlineNanos;
+        this.deadline = deadline;
     }
 
     /// Sends one request on a new connection. See [WebClient#send] for the exceptions.
@@ -193,7 +192,7 @@ final class HttpTransfer {
     }
 
     private int remainingMillis() throws SocketTimeoutException {
-        long remaining = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
+        long remaining = deadline.remaining().toMillis();
         if (remaining <= 0) {
             throw new SocketTimeoutException(TIMED_OUT);
         }

@@ -1,5 +1,6 @@
 package io.tamada.platform.http;
 
+import io.tamada.platform.runtime.Deadline;
 import io.tamada.platform.tls.TlsFileException;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -76,7 +77,7 @@ public final class PeerRound {
             ResponseParser<T> reading) {
         // The first use of this class loads the codec, which must not consume the timeout.
         WebClient defaults = WebClient.DEFAULT;
-        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        Deadline deadline = Deadline.after(timeout);
         SSLContext context =
                 tls != null && targets.stream().anyMatch(PeerTarget::isSecure)
                         ? tlsContext(tls)
@@ -95,7 +96,7 @@ public final class PeerRound {
         List<HttpTransfer> transfers = new ArrayList<>(targets.size());
         for (int i = 0; i < targets.size(); i++) {
             PeerTarget target = targets.get(i);
-            HttpTransfer transfer = new HttpTransfer(client, deadlineNanos);
+            HttpTransfer transfer = new HttpTransfer(client, deadline);
             transfers.add(transfer);
             int slot = i;
             boolean lacksTls = tls != null && context == null && target.isSecure();
@@ -119,7 +120,7 @@ public final class PeerRound {
                                 }
                             });
         }
-        await(unanswered, deadlineNanos);
+        await(unanswered, deadline);
         List<T> all = new ArrayList<>(targets.size());
         for (int i = 0; i < targets.size(); i++) {
             T result = results.get(i);
@@ -170,9 +171,9 @@ public final class PeerRound {
         }
     }
 
-    private static void await(CountDownLatch unanswered, long deadlineNanos) {
+    private static void await(CountDownLatch unanswered, Deadline deadline) {
         try {
-            boolean _ = unanswered.await(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+            boolean _ = unanswered.await(deadline.remaining().toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException _) {
             // The caller is being stopped. It gets the results so far, and sees the interrupt.
             Thread.currentThread().interrupt();

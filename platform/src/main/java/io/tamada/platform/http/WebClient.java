@@ -1,6 +1,7 @@
 package io.tamada.platform.http;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
+import io.tamada.platform.runtime.Deadline;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.ConnectException;
@@ -57,7 +58,7 @@ public record WebClient(
     /// @throws SocketTimeoutException if the response was not complete in time.
     /// @throws InterruptedIOException if the calling thread was interrupted.
     public WebResponse send(WebRequest request, Duration timeout) throws IOException {
-        HttpTransfer transfer = new HttpTransfer(this, System.nanoTime() + timeout.toNanos());
+        HttpTransfer transfer = new HttpTransfer(this, Deadline.after(timeout));
         FutureTask<WebResponse> response = new FutureTask<>(() -> transfer.execute(request));
         Thread.ofPlatform().daemon().name("http-request").start(response);
         try {

@@ -1,6 +1,7 @@
 package io.tamada.platform.process;
 
 import io.tamada.platform.os.PosixKill;
+import io.tamada.platform.runtime.Deadline;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -92,9 +93,9 @@ public final class ScriptRun {
     /// @return whether the script exited by itself.
     public boolean endsWithin(Duration limit, BooleanSupplier unwanted)
             throws InterruptedException {
-        long end = System.nanoTime() + limit.toNanos();
+        Deadline deadline = Deadline.after(limit);
         while (!await(ROUND)) {
-            if (unwanted.getAsBoolean() || System.nanoTime() - end > 0) {
+            if (unwanted.getAsBoolean() || deadline.hasPassed()) {
                 kill();
                 return false;
             }

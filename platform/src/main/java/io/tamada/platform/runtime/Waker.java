@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 public final class Waker {
 
     private boolean isCalled;
-    private long dueNanos;
+    private Deadline due = Deadline.PASSED;
 
     public void wake() {
         wakeWithin(Duration.ZERO);
@@ -16,10 +16,10 @@ public final class Waker {
     /// Requests a wake-up within the given delay, for an event that is not urgent. A cycle that
     /// starts earlier for another reason also satisfies the request.
     public synchronized void wakeWithin(Duration timeout) {
-        long due = System.nanoTime() + timeout.toNanos();
-        if (!isCalled || due - dueNanos < 0) {
+        Deadline wanted = Deadline.after(timeout);
+        if (!isCalled || wanted.isBefore(due)) {
             isCalled = true;
-            dueNanos = due;
+            due = wanted;
             notifyAll();
         }
     }
@@ -31,8 +31,8 @@ public final class Waker {
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
-        long endNanos = System.nanoTime() + limit.toNanos();
-        for (long left = nanosLeft(endNanos); left > 0; left = nanosLeft(endNanos)) {
+        Deadline end = Deadline.after(limit);
+        for (long left = nanosLeft(end); left > 0; left = nanosLeft(end)) {
             TimeUnit.NANOSECONDS.timedWait(this, left);
         }
         boolean woken = isCalled;
@@ -40,8 +40,7 @@ public final class Waker {
         return woken;
     }
 
-    private long nanosLeft(long endNanos) {
-        long now = System.nanoTime();
-        return isCalled ? Math.min(endNanos - now, dueNanos - now) : endNanos - now;
+    private long nanosLeft(Deadline end) {
+        return (isCalled && due.isBefore(end) ? due : end).remaining().toNanos();
     }
 }

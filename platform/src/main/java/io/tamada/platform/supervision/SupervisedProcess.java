@@ -2,6 +2,7 @@ package io.tamada.platform.supervision;
 
 import io.tamada.platform.os.PosixKill;
 import io.tamada.platform.os.PosixPidfd;
+import io.tamada.platform.runtime.Deadline;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -117,8 +118,8 @@ public final class SupervisedProcess implements AutoCloseable {
         if (descriptor != null) {
             return descriptor.awaitExit(timeout);
         }
-        long end = System.nanoTime() + timeout.toNanos();
-        while (handle.isAlive() && end - System.nanoTime() > 0) {
+        Deadline deadline = Deadline.after(timeout);
+        while (handle.isAlive() && !deadline.hasPassed()) {
             Thread.sleep(POLL_ROUND);
         }
         return !handle.isAlive();

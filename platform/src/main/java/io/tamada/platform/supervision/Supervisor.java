@@ -2,6 +2,7 @@ package io.tamada.platform.supervision;
 
 import io.tamada.platform.os.FileFailure;
 import io.tamada.platform.os.PosixKill;
+import io.tamada.platform.runtime.Deadline;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -51,7 +52,7 @@ public final class Supervisor implements AutoCloseable {
     /// The delay before the next start if a start fails.
     private Duration pause = MIN_RETRY_DELAY;
 
-    private long notBeforeNanos = System.nanoTime();
+    private Deadline notBefore = Deadline.PASSED;
     private long startedNanos;
 
     /// @param output the file that receives the program's output. The program runs in that file's
@@ -107,9 +108,9 @@ public final class Supervisor implements AutoCloseable {
     /// @return whether the process has exited.
     public synchronized boolean stopWithTimeout(Duration timeout) throws InterruptedException {
         stop();
-        long end = System.nanoTime() + timeout.toNanos();
-        while (!hasStopped() && end - System.nanoTime() > 0) {
-            wait(Math.max(1, (end - System.nanoTime()) / 1_000_000));
+        Deadline deadline = Deadline.after(timeout);
+        while (!hasStopped() && !deadline.hasPassed()) {
+            wait(Math.max(1, deadline.remaining().toMillis()));
         }
         return hasStopped();
     }
@@ -122,7 +123,7 @@ public final class Supervisor implements AutoCloseable {
     /// Resets the backoff, so that the next start is not delayed by an earlier failure.
     public synchronized void hurry() {
         pause = MIN_RETRY_DELAY;
-        notBeforeNanos = System.nanoTime();
+        notBefore = Deadline.PASSED;
         notifyAll();
     }
 
@@ -253,14 +254,14 @@ public final class Supervisor implements AutoCloseable {
 
     /// Schedules the next start after the current delay, and doubles the delay up to its maximum.
     private synchronized void waitLonger() {
-        notBeforeNanos = System.nanoTime() + pause.toNanos();
+        notBefore = Deadline.after(pause);
         Duration doubled = pause.multipliedBy(2);
         pause = doubled.compareTo(MAX_RETRY_DELAY) < 0 ? doubled : MAX_RETRY_DELAY;
     }
 
     private void launch() throws IOException, InterruptedException {
         synchronized (this) {
-            if (wanted != DesiredState.RUNNING || System.nanoTime() - notBeforeNanos < 0) {
+            if (wanted != DesiredState.RUNNING || !notBefore.hasPassed()) {
                 return;
             }
             starting = true;

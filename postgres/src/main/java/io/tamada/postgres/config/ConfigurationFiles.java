@@ -83,10 +83,6 @@ public final class ConfigurationFiles {
         }
     }
 
-    /// The leaders of a standby region share one slot. If the machine of one fails, the next cannot
-    /// stream until the former WAL sender has exited, which by default takes a minute.
-    private static final Duration REGION_SENDER_TIMEOUT = Duration.ofSeconds(10);
-
     private static final List<String> OF_AN_ARCHIVE =
             List.of(
                     "restore_command",
@@ -179,9 +175,8 @@ public final class ConfigurationFiles {
                         settings.pgpass(),
                         recovery.mayShareName() ? nameElsewhere() : ownName(),
                         major < FAILOVER_SLOTS ? null : settings.localAccess().database());
-        return RemoteSource.REGION_SLOT.equals(recovery.slot())
-                ? ConnInfo.withSenderTimeout(conninfo, REGION_SENDER_TIMEOUT)
-                : conninfo;
+        Duration timeout = RemoteSource.senderTimeoutOf(recovery.slot());
+        return timeout == null ? conninfo : ConnInfo.withSenderTimeout(conninfo, timeout);
     }
 
     /// The version of the data, and so of the server that reads the files; zero for none.

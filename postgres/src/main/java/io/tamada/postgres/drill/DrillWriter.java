@@ -1,6 +1,7 @@
 package io.tamada.postgres.drill;
 
 import io.tamada.core.postgres.Upstream;
+import io.tamada.platform.runtime.Deadline;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -80,13 +81,13 @@ public final class DrillWriter {
     public synchronized void awaitWrites(int more, Duration timeout)
             throws IOException, InterruptedException {
         int wanted = acknowledged.size() + more;
-        long endNanos = System.nanoTime() + timeout.toNanos();
+        Deadline deadline = Deadline.after(timeout);
         while (acknowledged.size() < wanted) {
-            if (System.nanoTime() - endNanos > 0) {
+            if (deadline.hasPassed()) {
                 throw new IOException(
                         "the drill cannot write to %s: %s".formatted(places, problem));
             }
-            TimeUnit.NANOSECONDS.timedWait(this, endNanos - System.nanoTime());
+            TimeUnit.NANOSECONDS.timedWait(this, deadline.remaining().toNanos());
         }
     }
 

@@ -3,6 +3,7 @@ package io.tamada.postgres.files;
 import io.tamada.core.postgres.DataDirectory;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.process.CleanEnvironment;
+import io.tamada.platform.runtime.Deadline;
 import io.tamada.postgres.files.StateDirectory.Mark;
 import io.tamada.postgres.settings.InstanceSettings;
 import java.io.IOException;
@@ -160,9 +161,9 @@ public final class DirectoryWatch {
     ///
     /// @param runs whether a server is running.
     public void begin(BooleanSupplier runs, Duration timeout) {
-        long end = System.nanoTime() + timeout.toNanos();
+        Deadline deadline = Deadline.after(timeout);
         refresh(Freshness.EXACT);
-        while (unclearSinceNanos != null && System.nanoTime() - end < 0 && runs.getAsBoolean()) {
+        while (unclearSinceNanos != null && !deadline.hasPassed() && runs.getAsBoolean()) {
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());
             refresh(Freshness.EXACT);
         }

@@ -2,6 +2,7 @@ package io.tamada.postgres.hooks;
 
 import io.tamada.platform.process.CommandLine;
 import io.tamada.platform.process.ScriptRun;
+import io.tamada.platform.runtime.Deadline;
 import io.tamada.postgres.hooks.CallbackWatch.CallbackCall;
 import io.tamada.postgres.hooks.CallbackWatch.CallbackEvent;
 import io.tamada.postgres.hooks.CallbackWatch.CallbackRole;
@@ -126,11 +127,11 @@ public final class Callbacks implements AutoCloseable {
         }
 
         synchronized void awaitIdle(Duration timeout) {
-            long end = System.nanoTime() + timeout.toNanos();
+            Deadline deadline = Deadline.after(timeout);
             try {
                 for (long left = timeout.toMillis(); working && left > 0; ) {
                     wait(left);
-                    left = (end - System.nanoTime()) / 1_000_000;
+                    left = deadline.remaining().toMillis();
                 }
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();

@@ -3,6 +3,7 @@ package io.tamada.postgres.operation;
 import io.tamada.platform.os.PosixKill;
 import io.tamada.platform.process.CleanEnvironment;
 import io.tamada.platform.process.Tool;
+import io.tamada.platform.runtime.Deadline;
 import io.tamada.postgres.config.ManagedArchiveCommand;
 import io.tamada.postgres.files.ConfiguredSettings;
 import io.tamada.postgres.files.StateDirectory;
@@ -94,7 +95,7 @@ public final class ArchiveBacklog {
     /// @param timeout applies to all files together.
     /// @throws IOException if the server has an archive, and a file is not in it afterward.
     public void archiveAll(Duration timeout) throws IOException, InterruptedException {
-        long endNanos = System.nanoTime() + timeout.toNanos();
+        Deadline deadline = Deadline.after(timeout);
         SortedSet<String> segments = ready();
         if (segments.isEmpty() || configured().of("archive_mode").equals("off")) {
             return;
@@ -106,11 +107,7 @@ public final class ArchiveBacklog {
             return;
         }
         for (String segment : segments) {
-            String failure =
-                    archive(
-                            command,
-                            segment,
-                            tool -> await(tool, Duration.ofNanos(endNanos - System.nanoTime())));
+            String failure = archive(command, segment, tool -> await(tool, deadline.remaining()));
             if (failure != null) {
                 throw new IOException(failure);
             }
@@ -144,14 +141,13 @@ public final class ArchiveBacklog {
                 command.equals(
                         ManagedArchiveCommand.resolve(
                                 ManagedArchiveCommand.ARCHIVE, settings.stateDirectory()));
-        long endNanos = System.nanoTime() + MANAGED_BACKLOG_TIMEOUT.toNanos();
+        Deadline deadline = Deadline.after(MANAGED_BACKLOG_TIMEOUT);
         for (String segment : segments) {
             if (operation.isCancelled()) {
                 return;
             }
             operation.progress("archiving " + segment);
-            Duration timeout =
-                    isManaged ? Duration.ofNanos(endNanos - System.nanoTime()) : SEGMENT_TIMEOUT;
+            Duration timeout = isManaged ? deadline.remaining() : SEGMENT_TIMEOUT;
             String failure =
                     timeout.isNegative()
                             ? "the repository is too slow"

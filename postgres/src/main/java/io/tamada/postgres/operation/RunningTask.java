@@ -3,6 +3,7 @@ package io.tamada.postgres.operation;
 import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.time.Monotonic;
 import io.tamada.platform.process.Tool;
+import io.tamada.platform.runtime.Deadline;
 import io.tamada.postgres.server.ProgressCounter;
 import java.io.IOException;
 import java.time.Duration;
@@ -65,11 +66,11 @@ public final class RunningTask {
     public Tool.ToolResult finish(Tool started, Duration limit)
             throws IOException, InterruptedException {
         running(started);
-        long end = System.nanoTime() + limit.toNanos();
+        Deadline deadline = Deadline.after(limit);
         while (!started.await(PROGRESS_INTERVAL)) {
             progress(started.progress());
             progressCounter.ofTool(started.pid(), started.printedBytes());
-            if (System.nanoTime() - end > 0) {
+            if (deadline.hasPassed()) {
                 started.kill();
             }
         }
@@ -82,7 +83,7 @@ public final class RunningTask {
     public boolean await(Tool started, Duration timeout, Duration stallTimeout)
             throws IOException, InterruptedException {
         running(started);
-        long end = System.nanoTime() + timeout.toNanos();
+        Deadline deadline = Deadline.after(timeout);
         long progressAt = System.nanoTime();
         long count = progressCounter.count();
         while (!started.await(PROGRESS_INTERVAL)) {
@@ -91,7 +92,7 @@ public final class RunningTask {
             if (progressCounter.count() != count) {
                 count = progressCounter.count();
                 progressAt = now;
-                if (now - end > 0) {
+                if (deadline.hasPassed()) {
                     return false;
                 }
             } else if (now - progressAt > stallTimeout.toNanos()) {

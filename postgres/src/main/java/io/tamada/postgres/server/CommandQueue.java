@@ -1,5 +1,6 @@
 package io.tamada.postgres.server;
 
+import io.tamada.platform.runtime.Deadline;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -60,8 +61,10 @@ public final class CommandQueue {
 
     /// Waits until nothing is left to do, for so long at the most.
     public synchronized void awaitIdle(Duration atMost) throws InterruptedException {
-        long end = System.nanoTime() + atMost.toNanos();
-        for (long left = atMost.toNanos(); working && left > 0; left = end - System.nanoTime()) {
+        Deadline deadline = Deadline.after(atMost);
+        for (long left = atMost.toNanos();
+                working && left > 0;
+                left = deadline.remaining().toNanos()) {
             TimeUnit.NANOSECONDS.timedWait(this, left);
         }
     }

@@ -1,6 +1,7 @@
 package io.tamada.postgres.server;
 
 import io.tamada.platform.os.PosixKill;
+import io.tamada.platform.runtime.Deadline;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,7 +32,7 @@ public final class OrphanedProcesses {
     /// killed, even if the caller considered it dead.
     public static void end(InstanceProcesses processes, BooleanSupplier givenUp) {
         List<Long> left = found(processes, givenUp);
-        long patientUntil = System.nanoTime() + TIMEOUT.toNanos();
+        Deadline patientUntil = Deadline.after(TIMEOUT);
         boolean told = false;
         while (!givenUp.getAsBoolean()) {
             List<Long> orphans;
@@ -45,7 +46,7 @@ public final class OrphanedProcesses {
             if (left.isEmpty()) {
                 return;
             }
-            if (!orphans.isEmpty() && System.nanoTime() - patientUntil > 0) {
+            if (!orphans.isEmpty() && patientUntil.hasPassed()) {
                 if (!told) {
                     LOG.warn(
                             "Killing {} server processes that kept running after their"

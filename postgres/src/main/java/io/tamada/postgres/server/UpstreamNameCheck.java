@@ -54,10 +54,9 @@ final class UpstreamNameCheck {
             return false;
         }
         leftoverSlot = false;
-        // A new name restarts the WAL receiver. That would happen while the source shuts down for a
-        // switch of regions, and keep the last WAL from arriving.
+        // A new name restarts the WAL receiver.
         boolean isFree =
-                !RemoteSource.REGION_SLOT.equals(instance.configuration().slotThere())
+                !RemoteSource.needsSteadyConnection(instance.configuration().slotThere())
                         && isFree(server);
         askedAtNanos = System.nanoTime();
         return instance.configuration().useOwnNameThere(isFree);

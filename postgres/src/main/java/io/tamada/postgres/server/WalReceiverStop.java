@@ -2,6 +2,7 @@ package io.tamada.postgres.server;
 
 import io.tamada.core.wal.Lsn;
 import io.tamada.platform.os.PosixKill;
+import io.tamada.platform.runtime.Deadline;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -56,8 +57,8 @@ final class WalReceiverStop {
                 return null;
             }
             var _ = PosixKill.signal(startup, PosixKill.SIGHUP);
-            long end = System.nanoTime() + TIMEOUT.toNanos();
-            while (System.nanoTime() - end < 0) {
+            Deadline deadline = Deadline.after(TIMEOUT);
+            while (!deadline.hasPassed()) {
                 String position =
                         sleepsWithoutSignals(startup)
                                 ? Sessions.one(connection, FINAL_POSITION)

@@ -143,7 +143,7 @@ final class ConfigRequests {
 
     /// Waits until this member has read the change, so that the next request sees it.
     private void awaitSeen(ObjectNode config) {
-        ResultWaiter.Deadline timeout = waits.until(VISIBILITY_TIMEOUT);
+        ResultWaiter.ResultWait timeout = waits.until(VISIBILITY_TIMEOUT);
         while (!isSeen(config)) {
             if (!timeout.pause()) {
                 return;

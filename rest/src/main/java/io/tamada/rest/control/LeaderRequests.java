@@ -303,7 +303,7 @@ final class LeaderRequests {
                 (twoCycles.compareTo(RESULT_TIMEOUT) > 0 ? twoCycles : RESULT_TIMEOUT)
                         .plus(wanted.options().stop().waitTime());
         Member former = before.leaderMember();
-        ResultWaiter.Deadline deadline =
+        ResultWaiter.ResultWait deadline =
                 ports.waits()
                         .until(
                                 former == null || former.usableSlots() == null

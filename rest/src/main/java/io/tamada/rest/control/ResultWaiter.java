@@ -1,7 +1,7 @@
 package io.tamada.rest.control;
 
 import io.tamada.core.port.TimeSource;
-import io.tamada.core.time.Monotonic;
+import io.tamada.platform.runtime.Deadline;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
@@ -16,19 +16,13 @@ final class ResultWaiter {
         this.time = time;
     }
 
-    final class Deadline {
-
-        private final Monotonic end;
-
-        private Deadline(Monotonic end) {
-            this.end = end;
-        }
+    record ResultWait(Deadline deadline) {
 
         /// Waits for a moment.
         ///
         /// @return false when the time is up, or the server ends.
         boolean pause() {
-            if (time.now().isAtOrAfter(end)) {
+            if (deadline.hasPassed()) {
                 return false;
             }
             try {
@@ -41,7 +35,7 @@ final class ResultWaiter {
         }
     }
 
-    Deadline until(Duration timeout) {
-        return new Deadline(time.now().plus(timeout));
+    ResultWait until(Duration timeout) {
+        return new ResultWait(Deadline.after(timeout, time));
     }
 }

@@ -222,7 +222,7 @@ final class ServerRequestApi {
     }
 
     private ServerRequestResult await(Ticket ticket, Duration timeout) {
-        ResultWaiter.Deadline deadline = waits.until(timeout);
+        ResultWaiter.ResultWait deadline = waits.until(timeout);
         do {
             Ticket now = serverRequests.latest();
             if (now != null && now.at().equals(ticket.at()) && now.result() != null) {

@@ -1,6 +1,7 @@
 package io.tamada.rest.peer;
 
 import io.tamada.core.membership.NodeAddress;
+import io.tamada.platform.runtime.Deadline;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -47,7 +48,7 @@ final class ReachabilityProbe {
     ///
     /// @param findsNames whether names of others are found now.
     List<NodeAddress> among(List<NodeAddress> addresses, boolean findsNames, Duration timeout) {
-        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        Deadline deadline = Deadline.after(timeout);
         int portCount = 4;
         AtomicIntegerArray verdicts = new AtomicIntegerArray(addresses.size() * portCount);
         CountDownLatch open = new CountDownLatch(verdicts.length());
@@ -69,18 +70,14 @@ final class ReachabilityProbe {
                                 try {
                                     verdicts.set(
                                             slot,
-                                            verdict(
-                                                    address.host(),
-                                                    port,
-                                                    findsNames,
-                                                    deadlineNanos));
+                                            verdict(address.host(), port, findsNames, deadline));
                                 } finally {
                                     free.release();
                                     open.countDown();
                                 }
                             });
         }
-        await(open, deadlineNanos);
+        await(open, deadline);
         List<NodeAddress> silent = new ArrayList<>();
         for (int i = 0; i < addresses.size(); i++) {
             int worst = UNREACHABLE;
@@ -103,10 +100,10 @@ final class ReachabilityProbe {
         };
     }
 
-    private int verdict(String host, int port, boolean findsNames, long deadlineNanos) {
+    private int verdict(String host, int port, boolean findsNames, Deadline deadline) {
         try (Socket socket = new Socket()) {
             InetAddress found = names.find(host);
-            long millis = (deadlineNanos - System.nanoTime()) / 1_000_000;
+            long millis = deadline.remaining().toMillis();
             if (millis <= 0) {
                 return NOT_TRIED;
             }
@@ -129,9 +126,9 @@ final class ReachabilityProbe {
         return text.contains("Network is unreachable") || text.contains("Network is down");
     }
 
-    private static void await(CountDownLatch open, long deadlineNanos) {
+    private static void await(CountDownLatch open, Deadline deadline) {
         try {
-            boolean _ = open.await(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+            boolean _ = open.await(deadline.remaining().toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }

@@ -1,5 +1,6 @@
 package io.tamada.features.api;
 
+import io.tamada.platform.runtime.Deadline;
 import io.tamada.platform.settings.SettingDefinition;
 import io.tamada.platform.settings.SettingsProvider;
 import java.time.Duration;
@@ -107,9 +108,9 @@ public final class InstalledFeatures implements SettingsProvider {
 
     private static boolean join(List<Thread> threads, Duration timeout)
             throws InterruptedException {
-        long endNanos = System.nanoTime() + timeout.toNanos();
+        Deadline deadline = Deadline.after(timeout);
         for (Thread thread : threads) {
-            if (!thread.join(Duration.ofNanos(endNanos - System.nanoTime()))) {
+            if (!thread.join(deadline.remaining())) {
                 return false;
             }
         }

@@ -3,7 +3,7 @@ package io.tamada.features.clusters;
 import io.tamada.config.RotatedAccount;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
-import io.tamada.features.clusters.shared.ChangeoverSettings;
+import io.tamada.features.api.link.ChangeoverSettings;
 import io.tamada.features.clusters.shared.FollowerSlots;
 import io.tamada.platform.dependency.ClusterResource;
 import io.tamada.platform.dependency.Dependency;

@@ -7,7 +7,7 @@ import io.tamada.core.cluster.EventKind;
 import io.tamada.core.member.Member;
 import io.tamada.core.postgres.Upstream;
 import io.tamada.features.api.FeatureContext;
-import io.tamada.features.clusters.shared.ChangeoverSettings;
+import io.tamada.features.api.link.ChangeoverSettings;
 import io.tamada.features.clusters.shared.HostedClusters;
 import io.tamada.features.databases.catalog.KeyVault;
 import io.tamada.features.databases.catalog.SqlRunner;

@@ -8,6 +8,7 @@ import io.tamada.features.databases.model.AttachmentRequest;
 import io.tamada.features.databases.model.AttachmentRules;
 import io.tamada.features.databases.model.NameRule;
 import io.tamada.features.databases.model.QueryString;
+import io.tamada.platform.runtime.Deadline;
 import io.tamada.rest.api.ProblemException;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
@@ -183,14 +184,14 @@ final class ClusterRouter {
     }
 
     private static ConnectionDocument awaitReplay(HostDatabases all, String follower, String path) {
-        long endNanos = System.nanoTime() + REPLAY_TIMEOUT.toNanos();
+        Deadline deadline = Deadline.after(REPLAY_TIMEOUT);
         while (true) {
             try {
                 return all.send(follower, "GET", path, null, "", ConnectionDocument.class);
             } catch (ProblemException failure) {
                 if (failure.problem().status() != 404) {
                     throw failure;
-                } else if (System.nanoTime() - endNanos > 0) {
+                } else if (deadline.hasPassed()) {
                     throw ProblemException.unavailable(
                             "The attachment exists, but the follower %s has not replayed it yet. Repeat the command later."
                                     .formatted(follower));

@@ -1,5 +1,6 @@
 package io.tamada.features.logical;
 
+import io.tamada.platform.runtime.Deadline;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlSession;
 import java.io.IOException;
@@ -69,10 +70,10 @@ public record CopyProgress(String schema) {
     /// Returns whether the mark has arrived within the timeout.
     boolean awaitMark(SqlSession target, String mark, Duration timeout)
             throws SqlFailure, InterruptedException {
-        long endNanos = System.nanoTime() + timeout.toNanos();
+        Deadline deadline = Deadline.after(timeout);
         while (target.rows("SELECT FROM %s WHERE id = ?::bigint".formatted(marks()), mark)
                 .isEmpty()) {
-            if (System.nanoTime() - endNanos > 0) {
+            if (deadline.hasPassed()) {
                 return false;
             }
             Thread.sleep(POLL_INTERVAL);

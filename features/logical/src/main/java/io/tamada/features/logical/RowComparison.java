@@ -1,6 +1,7 @@
 package io.tamada.features.logical;
 
 import io.tamada.features.logical.RelationReader.RowChecksum;
+import io.tamada.platform.runtime.Deadline;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlSession;
 import java.io.IOException;
@@ -259,11 +260,11 @@ public record RowComparison(DatabasePair pair, Consumer<String> onTable) {
             pair.source().execute(snapshot);
             // This fails unless the lock has been held until now.
             locker.execute("ROLLBACK");
-            long endNanos = System.nanoTime() + MARK_TIMEOUT.toNanos();
+            Deadline deadline = Deadline.after(MARK_TIMEOUT);
             String isStopped =
                     "SELECT FROM %s AND mode = 'RowExclusiveLock' AND NOT granted".formatted(LOCKS);
             while (gate.rows(isStopped, pair.progress().marks()).isEmpty()) {
-                if (System.nanoTime() - endNanos > 0 || isWanted(table, watcher)) {
+                if (deadline.hasPassed() || isWanted(table, watcher)) {
                     throw new TableInUse();
                 }
                 Thread.sleep(MARK_POLL_INTERVAL);

@@ -42,6 +42,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the durable operations of the cluster in this agent, and gives the REST API and other
@@ -193,20 +194,22 @@ public final class OperationsFeature implements Feature {
         return request(store()::list).stream().map(StoredOperation::operation).toList();
     }
 
-    /// Returns the active operations.
+    /// Returns the active operations whose claims meet the condition.
     ///
     /// @throws ProblemException if etcd is unreachable.
-    public List<StoredOperation> active() {
-        return request(store()::active);
+    public List<DurableOperation> active(Predicate<ResourceClaims> condition) {
+        return request(store()::active).stream()
+                .filter(it -> condition.test(it.claims()))
+                .map(StoredOperation::operation)
+                .toList();
     }
 
     /// Returns the ID of the active operation that is replacing the resource, or null if none is.
     ///
     /// @throws ProblemException if etcd is unreachable.
     public @Nullable String replacerOf(ClusterResource resource) {
-        return active().stream()
-                .filter(stored -> stored.claims().replaces().contains(resource))
-                .map(StoredOperation::id)
+        return active(claims -> claims.replaces().contains(resource)).stream()
+                .map(DurableOperation::id)
                 .findFirst()
                 .orElse(null);
     }
@@ -215,7 +218,7 @@ public final class OperationsFeature implements Feature {
     ///
     /// @throws ProblemException if an active operation conflicts with it, or etcd is unreachable.
     public void requireNoConflict(ResourceClaims claims) {
-        for (StoredOperation other : active()) {
+        for (StoredOperation other : request(store()::active)) {
             String conflict = Admission.conflict(claims, other.operation(), other.claims());
             if (conflict != null) {
                 throw new ProblemException(409, "operation_conflict", conflict);

@@ -10,7 +10,7 @@ import io.tamada.core.port.TimeSource;
 import io.tamada.core.postgres.Upstream;
 import io.tamada.core.time.Monotonic;
 import io.tamada.features.api.FeatureThreads;
-import io.tamada.features.clusters.shared.ChangeoverSettings;
+import io.tamada.features.api.link.ChangeoverSettings;
 import io.tamada.platform.runtime.Waker;
 import io.tamada.postgres.pooler.PooledServer;
 import io.tamada.postgres.pooler.PoolerRole;

@@ -5,6 +5,7 @@ import io.tamada.core.text.Quoting;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.os.FileFailure;
 import io.tamada.platform.os.PosixKill;
+import io.tamada.platform.runtime.Deadline;
 import io.tamada.platform.supervision.DelayedSignal;
 import io.tamada.platform.supervision.SupervisedProcess;
 import io.tamada.platform.supervision.SupervisedProgram;
@@ -40,7 +41,7 @@ final class PgBouncer implements SupervisedProgram, PoolerProcess {
     private final Supervisor supervisor;
     private volatile @Nullable PoolerConfig config;
     private volatile @Nullable Runnable expiry;
-    private long expiryNanos;
+    private Deadline pauseEnd = Deadline.PASSED;
     private boolean reloadDue;
     private @Nullable PoolLimits limits;
 
@@ -149,7 +150,7 @@ final class PgBouncer implements SupervisedProgram, PoolerProcess {
         if (process == null || limits == null) {
             return;
         }
-        boolean paused = expiry != null && System.nanoTime() - expiryNanos < 0;
+        boolean paused = expiry != null && !pauseEnd.hasPassed();
         // After a server failure, pause first, because clients that arrive until then get errors.
         if (!paused && !serverLives) {
             console.execute("PAUSE");
@@ -166,7 +167,7 @@ final class PgBouncer implements SupervisedProgram, PoolerProcess {
     }
 
     private void limitPause(SupervisedProcess process, Duration limit) throws IOException {
-        expiryNanos = System.nanoTime() + limit.toNanos();
+        pauseEnd = Deadline.after(limit);
         // SIGHUP reverts the values that were changed with SET, and SIGUSR2 resumes.
         expireBy(DelayedSignal.arm(process.pid(), "HUP USR2", limit));
         limits = Objects.requireNonNull(limits).withWaitTimeout(PoolLimits.WAIT_TIMEOUT);
@@ -180,7 +181,7 @@ final class PgBouncer implements SupervisedProgram, PoolerProcess {
     @Override
     public synchronized void resume() throws IOException {
         if (expiry != null && supervisor.isRunning()) {
-            if (System.nanoTime() - expiryNanos < 0) {
+            if (!pauseEnd.hasPassed()) {
                 // A new client then waits for a real login. Otherwise it would get the cached error
                 // of a client whose password has changed. The pause has closed the connections.
                 console.execute("RECONNECT");
@@ -279,9 +280,9 @@ final class PgBouncer implements SupervisedProgram, PoolerProcess {
 
     private boolean awaitNoServer(Predicate<Map<String, String>> which, Duration time)
             throws IOException {
-        long end = System.nanoTime() + time.toNanos();
+        Deadline deadline = Deadline.after(time);
         while (show("SERVERS").stream().anyMatch(which)) {
-            if (System.nanoTime() - end > 0) {
+            if (deadline.hasPassed()) {
                 return false;
             }
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.ClusterPoolingSettings;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.Member;
+import io.tamada.platform.runtime.Deadline;
 import io.tamada.rest.control.JsonBody;
 import java.io.IOException;
 import java.time.Duration;
@@ -72,14 +73,12 @@ final class PoolerRequests {
 
     private boolean pause(String member) {
         Duration budget = settings().pauseBudget();
-        long endNanos = System.nanoTime() + budget.toNanos();
+        Deadline deadline = Deadline.after(budget);
         boolean drained = true;
         for (Pool pool : pools) {
             try {
                 if (drained && pool.pauseFor(member, budget)) {
-                    drained =
-                            pool.bouncer()
-                                    .drainsWithin(Duration.ofNanos(endNanos - System.nanoTime()));
+                    drained = pool.bouncer().drainsWithin(deadline.remaining());
                 }
             } catch (IOException failure) {
                 // A broken pooler must not block a switchover.

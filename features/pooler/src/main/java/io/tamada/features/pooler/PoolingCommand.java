@@ -12,6 +12,7 @@ import io.tamada.command.WatchOptions;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterPoolingSettings;
 import io.tamada.core.cluster.ClusterView;
+import io.tamada.platform.runtime.Deadline;
 import io.tamada.rest.api.ApiJson;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -136,9 +137,9 @@ final class PoolingCommand extends ControlCommand {
         PoolerSettings now = poolingOf(place.refresh());
         PoolStatus.PoolState due =
                 now.enabled() ? PoolStatus.PoolState.SERVING : PoolStatus.PoolState.OFF;
-        long endNanos = System.nanoTime() + (changes.isEmpty() ? 0 : TIMEOUT.toNanos());
+        Deadline deadline = Deadline.after(changes.isEmpty() ? Duration.ZERO : TIMEOUT);
         List<MemberPooler> poolers = query(place);
-        while (System.nanoTime() - endNanos < 0 && WatchOptions.slept(POLL_INTERVAL_SECONDS)) {
+        while (!deadline.hasPassed() && WatchOptions.slept(POLL_INTERVAL_SECONDS)) {
             poolers = query(place);
             if (poolers.stream().allMatch(pooler -> pooler.status() == null || pooler.isIn(due))) {
                 break;

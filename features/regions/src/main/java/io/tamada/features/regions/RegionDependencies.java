@@ -2,7 +2,7 @@ package io.tamada.features.regions;
 
 import io.tamada.config.RotatedAccount;
 import io.tamada.core.cluster.ClusterView;
-import io.tamada.features.regions.shared.RegionLink;
+import io.tamada.features.api.link.RegionLink;
 import io.tamada.platform.dependency.ClusterResource;
 import io.tamada.platform.dependency.Dependency;
 import io.tamada.platform.dependency.DependencySource;

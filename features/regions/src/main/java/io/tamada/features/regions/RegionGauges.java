@@ -3,8 +3,8 @@ package io.tamada.features.regions;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
+import io.tamada.features.api.link.RegionRole;
 import io.tamada.features.regions.link.RegionStatus;
-import io.tamada.features.regions.shared.RegionRole;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -6,7 +6,7 @@ import io.tamada.core.cluster.RemoteSource;
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.features.api.ClusterAccess;
-import io.tamada.features.regions.shared.RegionLink;
+import io.tamada.features.api.link.RegionLink;
 import org.jspecify.annotations.Nullable;
 
 /// Records the promotion of a standby cluster that is not a region. The agent does that, because

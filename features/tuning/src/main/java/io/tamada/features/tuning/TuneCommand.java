@@ -15,6 +15,7 @@ import io.tamada.features.operations.command.DryRunOption;
 import io.tamada.features.operations.command.OperationClient;
 import io.tamada.features.operations.model.PlanResult;
 import io.tamada.features.tuning.TuningReport.TunedParameter;
+import io.tamada.platform.runtime.Deadline;
 import io.tamada.rest.api.ApiJson;
 import java.time.Duration;
 import java.time.Instant;
@@ -163,9 +164,9 @@ final class TuneCommand extends ControlCommand {
     private void restart(ClusterContext place, List<String> names, Consumer<String> progress)
             throws CommandException, InterruptedException {
         // The planner derives the order from the pending changes that the members have published.
-        long deadline = System.nanoTime() + APPLY_TIMEOUT.toNanos();
+        Deadline deadline = Deadline.after(APPLY_TIMEOUT);
         ClusterView view = place.refresh();
-        while (System.nanoTime() - deadline < 0
+        while (!deadline.hasPassed()
                 && view.members().stream()
                         .anyMatch(
                                 member ->
@@ -190,7 +191,7 @@ final class TuneCommand extends ControlCommand {
     private List<TuningReport> await(
             ClusterContext place, List<String> names, String request, boolean allowsPending)
             throws CommandException, InterruptedException {
-        long deadline = System.nanoTime() + APPLY_TIMEOUT.toNanos();
+        Deadline deadline = Deadline.after(APPLY_TIMEOUT);
         List<TuningReport> reports = new ArrayList<>();
         while (reports.size() < names.size()) {
             Member member = place.member(names.get(reports.size()));
@@ -204,7 +205,7 @@ final class TuneCommand extends ControlCommand {
                     continue;
                 }
             }
-            if (System.nanoTime() - deadline > 0) {
+            if (deadline.hasPassed()) {
                 throw new CommandException(
                         1,
                         "The change is stored, but has not taken effect on %s within %d s: %s. See tamada why %1$s."

@@ -4,6 +4,7 @@ import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.os.PosixKill;
 import io.tamada.platform.process.CleanEnvironment;
 import io.tamada.platform.process.Tool;
+import io.tamada.platform.runtime.Deadline;
 import io.tamada.postgres.config.StartupMessages;
 import io.tamada.postgres.files.PostmasterPid;
 import io.tamada.postgres.server.InstanceProcesses;
@@ -112,12 +113,12 @@ final class RehearsalServer implements AutoCloseable {
         Path log = root.resolve("server.log");
         Tool started = Tool.start(command, CleanEnvironment.forServer(), root, log);
         server = started;
-        long endNanos = System.nanoTime() + TIMEOUT.toNanos();
+        Deadline deadline = Deadline.after(TIMEOUT);
         while (!started.await(POLL_INTERVAL)) {
             PostmasterPid lock = PostmasterPid.read(data());
             if (lock != null && lock.status() == PostmasterPid.PostmasterStatus.READY) {
                 return null;
-            } else if (System.nanoTime() - endNanos > 0) {
+            } else if (deadline.hasPassed()) {
                 throw new IOException(
                         "The temporary server has not started within %d s."
                                 .formatted(TIMEOUT.toSeconds()));

@@ -4,7 +4,7 @@ import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.VersionChange;
 import io.tamada.core.member.MemberName;
-import io.tamada.features.clusters.shared.ChangeoverSettings;
+import io.tamada.features.api.link.ChangeoverSettings;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Objects;

@@ -1,12 +1,12 @@
 package io.tamada.features.backup.archive;
 
 import io.tamada.core.time.Monotonic;
+import io.tamada.features.api.link.RegionLink;
 import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.member.RepositoryOwnership;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.PgBackRest;
 import io.tamada.features.backup.repository.Repository;
-import io.tamada.features.regions.shared.RegionLink;
 import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

@@ -27,6 +27,7 @@ import io.tamada.features.backup.setup.SetupRules;
 import io.tamada.features.operations.command.DryRunOption;
 import io.tamada.features.operations.command.NoWaitOption;
 import io.tamada.features.operations.model.PlanResult;
+import io.tamada.platform.runtime.Deadline;
 import io.tamada.postgres.config.ManagedArchiveCommand;
 import io.tamada.rest.api.ApiJson;
 import java.nio.file.Files;
@@ -260,7 +261,7 @@ final class SetupBackupCommand extends BackupSubcommand {
     /// A member that is restarted before it has read the change would keep the old value.
     private static ClusterView awaitPendingRestart(ClusterBackups backups, List<String> names)
             throws CommandException {
-        long endNanos = System.nanoTime() + RELOAD_TIMEOUT.toNanos();
+        Deadline deadline = Deadline.after(RELOAD_TIMEOUT);
         do {
             ClusterView view = DcsOptions.read(backups.settings(), backups.scope()).view();
             if (view.members().stream()
@@ -268,7 +269,7 @@ final class SetupBackupCommand extends BackupSubcommand {
                     .allMatch(member -> member.restart().changes().containsKey("archive_mode"))) {
                 return view;
             }
-        } while (System.nanoTime() - endNanos < 0 && WatchOptions.slept(POLL_INTERVAL_SECONDS));
+        } while (!deadline.hasPassed() && WatchOptions.slept(POLL_INTERVAL_SECONDS));
         throw new CommandException(
                 1,
                 "Not every member has applied archive_mode within %d s. Check tamada list, and run this command again."

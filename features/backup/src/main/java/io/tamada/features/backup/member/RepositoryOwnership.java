@@ -1,6 +1,7 @@
 package io.tamada.features.backup.member;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tamada.features.api.link.RegionLink;
 import io.tamada.features.backup.catalog.Catalog;
 import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.owner.OwnerRecord;
@@ -13,7 +14,6 @@ import io.tamada.features.backup.repository.PgBackRest;
 import io.tamada.features.backup.repository.Repository;
 import io.tamada.features.backup.repository.StanzaFiles;
 import io.tamada.features.backup.settings.RepositorySettings;
-import io.tamada.features.regions.shared.RegionLink;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;

@@ -1,11 +1,11 @@
 package io.tamada.features.backup.owner;
 
 import io.tamada.core.wal.Lsn;
+import io.tamada.features.api.link.RegionLink;
 import io.tamada.features.backup.catalog.Ancestry;
 import io.tamada.features.backup.catalog.Catalog;
 import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.catalog.WalSegment;
-import io.tamada.features.regions.shared.RegionLink;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -2,11 +2,11 @@ package io.tamada.features.backup.owner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.features.api.link.RegionLink;
 import io.tamada.features.backup.catalog.Ancestry;
 import io.tamada.features.backup.catalog.Catalog;
 import io.tamada.features.backup.catalog.CatalogSketch;
 import io.tamada.features.backup.catalog.RepositoryNumber;
-import io.tamada.features.regions.shared.RegionLink;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

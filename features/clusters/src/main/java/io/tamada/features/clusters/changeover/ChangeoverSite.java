@@ -1,7 +1,7 @@
 package io.tamada.features.clusters.changeover;
 
+import io.tamada.features.api.link.ChangeoverSettings;
 import io.tamada.features.clusters.shared.Changeover;
-import io.tamada.features.clusters.shared.ChangeoverSettings;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepMove;

@@ -1,10 +1,10 @@
 package io.tamada.features.clusters.changeover;
 
 import io.tamada.core.net.HostPort;
+import io.tamada.features.api.link.ChangeoverSettings;
 import io.tamada.features.clusters.host.ClusterInspector;
 import io.tamada.features.clusters.host.HostMachine;
 import io.tamada.features.clusters.inventory.ClusterInfo;
-import io.tamada.features.clusters.shared.ChangeoverSettings;
 import io.tamada.node.LastKnownConfig;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlSession;

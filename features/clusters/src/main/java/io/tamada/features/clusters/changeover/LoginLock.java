@@ -1,5 +1,6 @@
 package io.tamada.features.clusters.changeover;
 
+import io.tamada.platform.runtime.Deadline;
 import io.tamada.postgres.pooler.PoolerRole;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlSession;
@@ -101,9 +102,9 @@ record LoginLock(ChangeoverCluster cluster) {
         String remaining =
                 "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE pid = ANY (ARRAY[%s]::int[]) OR usename NOT IN %s"
                         .formatted(String.join(",", ending), cluster.ownRoles());
-        long endNanos = System.nanoTime() + EXIT_TIMEOUT.toNanos();
+        Deadline deadline = Deadline.after(EXIT_TIMEOUT);
         while (!server.rows(remaining).isEmpty()) {
-            if (System.nanoTime() - endNanos > 0) {
+            if (deadline.hasPassed()) {
                 throw new IOException("A session of %s does not end.".formatted(cluster.name()));
             }
             Thread.sleep(POLL_INTERVAL);
@@ -113,12 +114,12 @@ record LoginLock(ChangeoverCluster cluster) {
     /// Waits until the streaming standbys have the lock, so that a failover cannot remove it.
     void awaitStandbys(SqlSession primary) throws IOException, SqlFailure, InterruptedException {
         String position = primary.row("SELECT pg_current_wal_flush_lsn()").text(1);
-        long endNanos = System.nanoTime() + EXIT_TIMEOUT.toNanos();
+        Deadline deadline = Deadline.after(EXIT_TIMEOUT);
         while (!primary.rows(
                         "SELECT FROM pg_stat_replication JOIN pg_stat_activity USING (pid) WHERE datid IS NULL AND pg_stat_replication.state = 'streaming' AND flush_lsn < ?::pg_lsn",
                         position)
                 .isEmpty()) {
-            if (System.nanoTime() - endNanos > 0) {
+            if (deadline.hasPassed()) {
                 throw new IOException(
                         "A standby of %s does not confirm the WAL.".formatted(cluster.name()));
             }

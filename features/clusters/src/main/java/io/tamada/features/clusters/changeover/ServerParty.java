@@ -1,9 +1,9 @@
 package io.tamada.features.clusters.changeover;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tamada.features.api.link.ChangeoverSettings;
 import io.tamada.features.clusters.host.HostMachine;
 import io.tamada.features.clusters.host.NodeAccess;
-import io.tamada.features.clusters.shared.ChangeoverSettings;
 import io.tamada.features.logical.CopyProgress;
 import io.tamada.features.logical.DatabasePair;
 import io.tamada.features.logical.DdlBlock;

@@ -2,6 +2,7 @@ package io.tamada.features.clusters.shared;
 
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.RemoteSource;
+import io.tamada.features.api.link.ChangeoverSettings;
 import org.jspecify.annotations.Nullable;
 
 /// Names the permanent replication slots from which followers stream. A follower has the CA and the

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.net.HostPort;
+import io.tamada.features.api.link.ChangeoverSettings;
 import io.tamada.features.clusters.lifecycle.ClusterRequest;
 import io.tamada.features.clusters.lifecycle.CreateClusterOperation;
 import io.tamada.features.clusters.shared.Changeover;
-import io.tamada.features.clusters.shared.ChangeoverSettings;
 import io.tamada.features.clusters.step.ClusterSteps;
 import io.tamada.features.operations.OperationModel;
 import io.tamada.features.operations.model.DurableOperation;

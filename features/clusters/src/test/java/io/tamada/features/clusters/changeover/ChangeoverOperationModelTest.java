@@ -3,7 +3,7 @@ package io.tamada.features.clusters.changeover;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.net.HostPort;
-import io.tamada.features.clusters.shared.ChangeoverSettings;
+import io.tamada.features.api.link.ChangeoverSettings;
 import io.tamada.features.operations.ModelRun;
 import io.tamada.features.operations.ModelScenario;
 import io.tamada.features.operations.OperationContract;

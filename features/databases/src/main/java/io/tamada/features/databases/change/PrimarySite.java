@@ -1,7 +1,7 @@
 package io.tamada.features.databases.change;
 
 import io.tamada.core.cluster.EventKind;
-import io.tamada.features.clusters.shared.ChangeoverSettings;
+import io.tamada.features.api.link.ChangeoverSettings;
 import io.tamada.features.databases.catalog.KeyVault;
 import io.tamada.features.databases.catalog.SqlRunner;
 import io.tamada.features.databases.model.CatalogSite;

@@ -12,6 +12,7 @@ import io.tamada.features.imports.model.ImportState;
 import io.tamada.features.imports.model.ImportStatus;
 import io.tamada.features.operations.command.DryRunOption;
 import io.tamada.features.operations.command.NoWaitOption;
+import io.tamada.platform.runtime.Deadline;
 import io.tamada.rest.api.Problem;
 import io.tamada.rest.api.RevealsPassword;
 import io.tamada.rest.api.Unaudited;
@@ -125,13 +126,13 @@ final class ImportFollowUps {
         /// Repeats the request if a restart of the agent has lost it.
         private ImportStatus finish(ImportClient client)
                 throws CommandException, InterruptedException {
-            long endNanos = System.nanoTime() + IN_STEP_TIMEOUT.toNanos();
+            Deadline deadline = Deadline.after(IN_STEP_TIMEOUT);
             while (true) {
                 ApiResult<ImportStatus> result =
                         client.request("/finish", new ImportStatus.FinishImportRequest(accepted));
                 if (result instanceof ApiResult.Rejected(Problem problem)
                         && problem.code().equals("import_not_in_step")
-                        && System.nanoTime() - endNanos < 0) {
+                        && !deadline.hasPassed()) {
                     Thread.sleep(Duration.ofSeconds(1));
                     continue;
                 }

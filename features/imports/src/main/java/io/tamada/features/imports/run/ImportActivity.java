@@ -9,6 +9,7 @@ import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationState;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.StepState;
+import io.tamada.platform.runtime.Deadline;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
@@ -51,7 +52,7 @@ public final class ImportActivity {
     private long errorsBefore;
 
     private String fingerprint = "";
-    private long nextComparisonNanos = System.nanoTime();
+    private Deadline nextComparison = Deadline.PASSED;
 
     /// @param onProblem receives each problem when it begins.
     public ImportActivity(Consumer<String> onProblem) {
@@ -136,7 +137,7 @@ public final class ImportActivity {
     }
 
     synchronized boolean isComparisonDue() {
-        return System.nanoTime() - nextComparisonNanos >= 0;
+        return nextComparison.hasPassed();
     }
 
     synchronized boolean hasCompared(String definitions) {
@@ -147,7 +148,7 @@ public final class ImportActivity {
     /// the time.
     synchronized void compared(String definitions, long beganNanos) {
         fingerprint = definitions;
-        nextComparisonNanos = System.nanoTime() + 20 * (System.nanoTime() - beganNanos);
+        nextComparison = Deadline.after(Duration.ofNanos(20 * (System.nanoTime() - beganNanos)));
     }
 
     public synchronized ImportStatus status(DurableOperation operation) {

@@ -15,6 +15,7 @@ import io.tamada.features.logical.DatabasePair;
 import io.tamada.features.logical.DefinitionComparison;
 import io.tamada.features.logical.RowComparison;
 import io.tamada.features.logical.SequenceCopy;
+import io.tamada.platform.runtime.Deadline;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlSession;
 import java.io.IOException;
@@ -154,8 +155,8 @@ record ImportCutover(ImportResources resources) {
     private void awaitStandbys() throws SqlFailure, InterruptedException {
         try (SqlSession local = resources.local()) {
             String position = local.row("SELECT pg_current_wal_flush_lsn()").text(1);
-            long endNanos = System.nanoTime() + STANDBY_TIMEOUT.toNanos();
-            while (System.nanoTime() - endNanos < 0
+            Deadline deadline = Deadline.after(STANDBY_TIMEOUT);
+            while (!deadline.hasPassed()
                     && !local.rows(
                                     "SELECT FROM pg_stat_replication WHERE state = 'streaming' AND flush_lsn < ?::pg_lsn",
                                     position)

@@ -5,6 +5,7 @@ import io.tamada.features.imports.model.ImportPlan;
 import io.tamada.features.logical.AcceptedDifferences;
 import io.tamada.features.logical.CopiedTables;
 import io.tamada.features.logical.CopyProgress;
+import io.tamada.platform.runtime.Deadline;
 import io.tamada.postgres.sql.SqlCursor;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlSession;
@@ -126,7 +127,7 @@ public record ImportSlot(ImportPlan plan, SqlSession source) {
 
     /// Drops the slot, even while the subscription keeps connecting to it.
     public void drop() throws SqlFailure, InterruptedException {
-        long endNanos = System.nanoTime() + EXIT_TIMEOUT.toNanos();
+        Deadline deadline = Deadline.after(EXIT_TIMEOUT);
         String slot = "FROM pg_replication_slots WHERE slot_name = '%s'".formatted(plan.name());
         while (true) {
             try {
@@ -134,7 +135,7 @@ public record ImportSlot(ImportPlan plan, SqlSession source) {
                 source.execute("SELECT pg_drop_replication_slot(slot_name) " + slot);
                 return;
             } catch (SqlFailure failure) {
-                if (!failure.state().equals(OBJECT_IN_USE) || System.nanoTime() - endNanos > 0) {
+                if (!failure.state().equals(OBJECT_IN_USE) || deadline.hasPassed()) {
                     throw failure;
                 }
                 Thread.sleep(POLL_INTERVAL);

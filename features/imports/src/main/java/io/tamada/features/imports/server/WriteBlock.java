@@ -2,6 +2,7 @@ package io.tamada.features.imports.server;
 
 import io.tamada.features.imports.model.ImportPlan;
 import io.tamada.features.logical.CopyScope;
+import io.tamada.platform.runtime.Deadline;
 import io.tamada.postgres.sql.SqlCursor;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlRow;
@@ -166,9 +167,9 @@ public record WriteBlock(ImportPlan plan, SqlSession source) {
     }
 
     private boolean haveEnded(String writers) throws SqlFailure, InterruptedException {
-        long endNanos = System.nanoTime() + WRITER_TIMEOUT.toNanos();
+        Deadline deadline = Deadline.after(WRITER_TIMEOUT);
         while (source.value(writers) != null) {
-            if (System.nanoTime() - endNanos > 0) {
+            if (deadline.hasPassed()) {
                 return false;
             }
             Thread.sleep(POLL_INTERVAL);

@@ -1,5 +1,6 @@
 package io.tamada.features.observability.events;
 
+import io.tamada.platform.runtime.Deadline;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
@@ -15,7 +16,7 @@ final class WebhookSender {
     private EventDestination destination;
     private boolean running;
     private int consecutiveFailures;
-    private long nextAttemptNanos = System.nanoTime();
+    private Deadline nextAttempt = Deadline.PASSED;
 
     WebhookSender(
             EventDestination destination,
@@ -37,7 +38,7 @@ final class WebhookSender {
             queue.enable();
             if (!configured.equals(destination)) {
                 consecutiveFailures = 0;
-                nextAttemptNanos = System.nanoTime();
+                nextAttempt = Deadline.PASSED;
                 notifyAll();
             }
             destination = configured;
@@ -90,7 +91,7 @@ final class WebhookSender {
             for (WebhookQueue.QueuedEvent entry = queue.next();
                     entry != null;
                     entry = queue.next()) {
-                long remainingNanos = nextAttemptNanos - System.nanoTime();
+                long remainingNanos = nextAttempt.remaining().toNanos();
                 if (remainingNanos <= 0) {
                     return new DeliveryAttempt(destination, entry);
                 }
@@ -110,8 +111,7 @@ final class WebhookSender {
                     result.kind() == WebhookResult.DeliveryStatus.DELIVERED
                             ? 0
                             : consecutiveFailures + 1;
-            nextAttemptNanos =
-                    System.nanoTime() + queue.attempted(attempt.entry(), result).toNanos();
+            nextAttempt = Deadline.after(queue.attempted(attempt.entry(), result));
         }
     }
 }

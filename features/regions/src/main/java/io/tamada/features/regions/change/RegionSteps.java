@@ -2,6 +2,7 @@ package io.tamada.features.regions.change;
 
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
+import io.tamada.features.api.link.RegionLink;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.PlanResult;
 import io.tamada.features.operations.model.StepCheck;
@@ -10,7 +11,6 @@ import io.tamada.features.operations.model.StepMove;
 import io.tamada.features.regions.link.LeaderServer;
 import io.tamada.features.regions.link.LocalRegion;
 import io.tamada.features.regions.link.RegionState;
-import io.tamada.features.regions.shared.RegionLink;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

@@ -12,6 +12,7 @@ import io.tamada.config.DcsSettings;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;
 import io.tamada.features.api.Diagnosis;
+import io.tamada.features.api.link.RegionRole;
 import io.tamada.features.operations.command.DryRunOption;
 import io.tamada.features.operations.command.NoWaitOption;
 import io.tamada.features.operations.command.OperationClient;
@@ -21,7 +22,7 @@ import io.tamada.features.regions.change.SwitchOperation;
 import io.tamada.features.regions.link.RegionInvitations;
 import io.tamada.features.regions.link.RegionStatus;
 import io.tamada.features.regions.link.RegionText;
-import io.tamada.features.regions.shared.RegionRole;
+import io.tamada.platform.runtime.Deadline;
 import io.tamada.rest.api.RevealsPassword;
 import io.tamada.rest.api.Unaudited;
 import java.time.Duration;
@@ -223,7 +224,7 @@ public final class RegionCommand extends DcsCommand {
                             "POST", RegionStatus.PATH + "/follow", Map.of(), RegionStatus.class);
             printLine(
                     "Waiting until all members stream. They continue if you interrupt this command.");
-            long endNanos = System.nanoTime() + TIMEOUT.toNanos();
+            Deadline deadline = Deadline.after(TIMEOUT);
             do {
                 ClusterView view = region.view();
                 Member leader = view.leaderMember();
@@ -240,7 +241,7 @@ public final class RegionCommand extends DcsCommand {
                     printLine(RegionText.role(RegionRole.STANDBY, status.name(), status.other()));
                     return;
                 }
-            } while (System.nanoTime() - endNanos < 0 && WatchOptions.slept(1));
+            } while (!deadline.hasPassed() && WatchOptions.slept(1));
             throw new CommandException(
                     1,
                     "Not all members stream after %d minutes, and their agents keep trying. Run tamada why."

@@ -14,10 +14,11 @@ import io.tamada.dcs.secret.SecretStoreException;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.api.LocalInstance;
 import io.tamada.features.api.SecretStores;
+import io.tamada.features.api.link.RegionLink;
+import io.tamada.features.api.link.RegionRole;
 import io.tamada.features.operations.OperationsFeature;
-import io.tamada.features.operations.store.StoredOperation;
-import io.tamada.features.regions.shared.RegionLink;
-import io.tamada.features.regions.shared.RegionRole;
+import io.tamada.features.operations.model.DurableOperation;
+import io.tamada.features.operations.model.ResourceClaims;
 import io.tamada.postgres.files.ControlFile;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlRow;
@@ -212,19 +213,16 @@ public final class AgentRegionHost implements RegionHost {
 
     @Override
     public List<String> activeOperations() {
-        return operations().active().stream()
-                .filter(it -> !it.claims().isRoutine())
-                .map(it -> "%s (%s)".formatted(it.id(), it.operation().kind()))
+        return operations().active(claims -> !claims.isRoutine()).stream()
+                .map(it -> "%s (%s)".formatted(it.id(), it.kind()))
                 .toList();
     }
 
     @Override
     public void cancelRoutineWork() {
         try {
-            for (StoredOperation stored : operations().active()) {
-                if (stored.claims().isRoutine()) {
-                    var _ = operations().cancel(stored.id(), "the demotion of this region");
-                }
+            for (DurableOperation routine : operations().active(ResourceClaims::isRoutine)) {
+                var _ = operations().cancel(routine.id(), "the demotion of this region");
             }
         } catch (ProblemException failure) {
             LOG.warn("A running backup was not cancelled: {}", failure.getMessage());

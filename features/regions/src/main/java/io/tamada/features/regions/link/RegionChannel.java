@@ -9,7 +9,7 @@ import io.tamada.core.wal.TimelineHistory;
 import io.tamada.features.api.ClusterAccess;
 import io.tamada.features.api.MemberClient;
 import io.tamada.features.api.MemberResponse;
-import io.tamada.features.regions.shared.RegionLink;
+import io.tamada.features.api.link.RegionLink;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.ProblemException;
 import java.time.Duration;

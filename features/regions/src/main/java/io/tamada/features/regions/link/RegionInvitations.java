@@ -10,7 +10,7 @@ import io.tamada.core.postgres.Upstream;
 import io.tamada.core.text.Quoting;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.api.JoinTokenStore;
-import io.tamada.features.regions.shared.RegionLink;
+import io.tamada.features.api.link.RegionLink;
 import io.tamada.platform.dependency.ClusterResource;
 import io.tamada.platform.dependency.Dependencies;
 import io.tamada.rest.api.ProblemException;

@@ -1,8 +1,8 @@
 package io.tamada.features.regions.link;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
-import io.tamada.features.regions.shared.RegionLink;
-import io.tamada.features.regions.shared.RegionRole;
+import io.tamada.features.api.link.RegionLink;
+import io.tamada.features.api.link.RegionRole;
 import io.tamada.rest.api.ProblemException;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.tamada.features.regions.link;
 
 import io.tamada.command.ReadableUnits;
 import io.tamada.features.api.Diagnosis;
-import io.tamada.features.regions.shared.RegionRole;
+import io.tamada.features.api.link.RegionRole;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.stream.Stream;

@@ -1,8 +1,8 @@
 package io.tamada.features.regions.link;
 
 import io.tamada.command.ReadableUnits;
-import io.tamada.features.regions.shared.RegionLink;
-import io.tamada.features.regions.shared.RegionRole;
+import io.tamada.features.api.link.RegionLink;
+import io.tamada.features.api.link.RegionRole;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.EventKind;
+import io.tamada.features.api.link.RegionRole;
 import io.tamada.features.operations.ModelRun;
 import io.tamada.features.operations.OperationContract;
 import io.tamada.features.operations.model.OperationState;
 import io.tamada.features.regions.link.HandoverRequest;
 import io.tamada.features.regions.link.RegionStatus;
 import io.tamada.features.regions.link.RegionsModel;
-import io.tamada.features.regions.shared.RegionRole;
 import io.tamada.rest.api.UnavailableException;
 import java.time.Instant;
 import java.time.InstantSource;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.tamada.features.api.link.RegionRole;
 import io.tamada.features.operations.ModelRun;
 import io.tamada.features.operations.ModelScenario;
 import io.tamada.features.operations.OperationContract;
@@ -14,7 +15,6 @@ import io.tamada.features.regions.link.HandoverRequest;
 import io.tamada.features.regions.link.RegionConfig;
 import io.tamada.features.regions.link.RegionRules;
 import io.tamada.features.regions.link.RegionsModel;
-import io.tamada.features.regions.shared.RegionRole;
 import io.tamada.rest.api.UnavailableException;
 import java.time.Instant;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.tamada.features.topology.plan;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.member.MemberName;
-import io.tamada.features.regions.shared.RegionLink;
+import io.tamada.features.api.link.RegionLink;
 import io.tamada.platform.dependency.Dependencies;
 import io.tamada.rest.api.ApiJson;
 import java.time.Instant;

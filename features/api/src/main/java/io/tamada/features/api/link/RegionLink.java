@@ -1,4 +1,4 @@
-package io.tamada.features.regions.shared;
+package io.tamada.features.api.link;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.databind.JsonNode;

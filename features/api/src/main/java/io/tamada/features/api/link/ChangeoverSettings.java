@@ -1,4 +1,4 @@
-package io.tamada.features.clusters.shared;
+package io.tamada.features.api.link;
 
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.net.HostPort;

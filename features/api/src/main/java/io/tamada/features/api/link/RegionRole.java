@@ -1,4 +1,4 @@
-package io.tamada.features.regions.shared;
+package io.tamada.features.api.link;
 
 import java.util.Locale;
 
