@@ -4,6 +4,7 @@ import io.tamada.command.ControlCommand.ClusterContext;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.TimeArgument;
 import io.tamada.core.member.Member;
+import io.tamada.platform.runtime.Deadline;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -17,17 +18,16 @@ record PromotionWait(ClusterContext place, Consumer<String> out) {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     void run() throws CommandException {
-        long began = System.nanoTime();
+        Deadline deadline = Deadline.after(TIMEOUT); Deadline silence = Deadline.after(SILENCE);
         boolean hasSpoken = false;
         Member first = leader();
         for (Member leader = first; first != null && isPending(leader); leader = leader()) {
-            Duration waited = Duration.ofNanos(System.nanoTime() - began);
-            if (waited.compareTo(TIMEOUT) > 0) {
+            if (deadline.hasPassed()) {
                 throw new CommandException(
                         1,
                         "%s has acquired the leader lock, but the cluster has no primary after %d minutes. Run tamada why."
                                 .formatted(first.name(), TIMEOUT.toMinutes()));
-            } else if (!hasSpoken && waited.compareTo(SILENCE) > 0) {
+            } else if (!hasSpoken && silence.hasPassed()) {
                 hasSpoken = true;
                 out.accept(
                         "%s %s has acquired the leader lock, and is not promoted yet.%n"

@@ -13,6 +13,7 @@ import io.tamada.core.wal.TimelineHistory;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.process.CleanEnvironment;
 import io.tamada.platform.process.Tool;
+import io.tamada.platform.runtime.Deadline;
 import io.tamada.postgres.config.ConnInfo;
 import io.tamada.postgres.config.LiveConfiguration.ServerRole;
 import io.tamada.postgres.config.ManagedArchiveCommand;
@@ -396,9 +397,9 @@ public final class PgRewind {
             if (lacking != null) {
                 return new RewindSource.Unfit(lacking);
             }
-            long end = System.nanoTime() + CHECKPOINT_TIMEOUT.toNanos();
+            Deadline deadline = Deadline.after(CHECKPOINT_TIMEOUT);
             boolean asked = false;
-            while (System.nanoTime() - end < 0 && !operation.isCancelled()) {
+            while (!deadline.hasPassed() && !operation.isCancelled()) {
                 Timelines timelines = readTimelines(connection);
                 if (timelines.current() == 0) {
                     return new RewindSource.Unfit(

@@ -5,6 +5,7 @@ import io.tamada.core.wal.Timeline;
 import io.tamada.core.wal.TimelineHistory;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.os.FileFailure;
+import io.tamada.platform.runtime.Deadline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,7 +48,7 @@ final class WalCopy {
     private final LocalWal wal;
     private final ForkPoint fork;
     private final ProgressListener listener;
-    private final long deadlineNanos = System.nanoTime() + COPY_TIMEOUT.toNanos();
+    private final Deadline deadline = Deadline.after(COPY_TIMEOUT);
 
     /// The number of bytes that are kept of each segment.
     private final Map<String, Long> kept = new HashMap<>();
@@ -172,7 +173,7 @@ final class WalCopy {
     private @Nullable String copy(SegmentFile segment, Path directory)
             throws IOException, InterruptedException {
         listener.copying(segment.name());
-        if (System.nanoTime() - deadlineNanos > 0) {
+        if (deadline.hasPassed()) {
             return "the copy has taken more than %d s".formatted(COPY_TIMEOUT.toSeconds());
         }
         Path target = directory.resolve(segment.name());

@@ -7,6 +7,7 @@ import io.tamada.core.wal.Lsn;
 import io.tamada.platform.os.PosixKill;
 import io.tamada.platform.process.CommandLine;
 import io.tamada.platform.process.ScriptRun;
+import io.tamada.platform.runtime.Deadline;
 import io.tamada.postgres.config.LiveConfiguration.ServerRole;
 import io.tamada.postgres.files.SkippedTimelines;
 import io.tamada.postgres.server.InstanceParts;
@@ -144,11 +145,11 @@ public final class Promotion {
         ServerMonitor monitor = instance.monitor();
         monitor.pace().hurry();
         try {
-            long end = System.nanoTime() + TIMEOUT.toNanos();
+            Deadline deadline = Deadline.after(TIMEOUT);
             Lsn reached = replayed;
-            long wakeAt = System.nanoTime() + WAKE_DELAY.toNanos();
+            Deadline wakeAt = Deadline.after(WAKE_DELAY);
             boolean isWoken = false;
-            while (System.nanoTime() - end < 0) {
+            while (!deadline.hasPassed()) {
                 ServerStatus status = monitor.status();
                 if (status != null && !status.inRecovery()) {
                     instance.configuration().follow(null);
@@ -159,7 +160,7 @@ public final class Promotion {
                 if (status != null && !Objects.equals(status.replayed(), reached)) {
                     // The server first replays all WAL that it has, however long that takes.
                     reached = status.replayed();
-                    end = System.nanoTime() + TIMEOUT.toNanos();
+                    deadline = Deadline.after(TIMEOUT);
                 }
                 if (monitor.postmaster() != postmaster) {
                     return new TaskResult.Failed("the server exited during the promotion");
@@ -167,7 +168,7 @@ public final class Promotion {
                 if (operation.isCancelled()) {
                     return TaskResult.CANCELLED;
                 }
-                if (!isWoken && System.nanoTime() - wakeAt >= 0) {
+                if (!isWoken && wakeAt.hasPassed()) {
                     isWoken = true;
                     postmaster.signal(PosixKill.SIGHUP);
                 }
