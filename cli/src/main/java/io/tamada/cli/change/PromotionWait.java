@@ -18,7 +18,8 @@ record PromotionWait(ClusterContext place, Consumer<String> out) {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     void run() throws CommandException {
-        Deadline deadline = Deadline.after(TIMEOUT); Deadline silence = Deadline.after(SILENCE);
+        Deadline deadline = Deadline.after(TIMEOUT);
+        Deadline silence = Deadline.after(SILENCE);
         boolean hasSpoken = false;
         Member first = leader();
         for (Member leader = first; first != null && isPending(leader); leader = leader()) {

@@ -117,7 +117,10 @@ record MemberChecks(Diagnosis diagnosis, @Nullable LeaderChange change) {
             diagnosis.fail(
                     "leader",
                     "the cluster has no leader",
-                    "run tamada why to see why each member is not eligible");
+                    "run tamada why to see why each member is not eligible"
+                            + (lacksCandidate
+                                    ? ""
+                                    : "; tamada failover --candidate NAME --dry-run shows what a manual failover may lose"));
             return;
         }
         diagnosis.fail(

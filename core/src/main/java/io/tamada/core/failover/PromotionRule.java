@@ -62,7 +62,7 @@ public final class PromotionRule {
         MemberName candidate = facts.candidate();
         ClusterView view = facts.view();
         if (SyncRace.active(facts.config(), view) == null) {
-            return SyncRace.whyInactive(facts.config());
+            return SyncRace.whyInactive(facts.config()) + knownLag(facts);
         }
         if (view.leader() != null) {
             return "%s still holds the leader lock, and may acknowledge commits that do not reach %s"
@@ -89,6 +89,18 @@ public final class PromotionRule {
                 : "%s is not known to have them all: %s"
                         .formatted(
                                 candidate, Objects.requireNonNullElse(whoIsAhead(own, facts), why));
+    }
+
+    /// The last leader has published a position, and may have written more since.
+    private static String knownLag(PromotionFacts.ManualFailover facts) {
+        long bytes =
+                reportOf(facts.candidate().value(), facts) instanceof PeerReport.Answered own
+                        ? facts.view().status().optime().bytesSince(own.position())
+                        : 0;
+        return bytes <= 0
+                ? ""
+                : ", and %s lacks at least %d bytes of the last leader's WAL"
+                        .formatted(facts.candidate(), bytes);
     }
 
     private static @Nullable String whoIsAhead(

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.Facts;
 import io.tamada.core.Scene;
+import io.tamada.core.cluster.ClusterStatus;
+import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.cluster.SynchronousMode;
 import io.tamada.core.decision.Observation;
@@ -11,6 +13,7 @@ import io.tamada.core.failover.PromotionVerdict.Risk;
 import io.tamada.core.failover.PromotionVerdict.RiskKind;
 import java.util.List;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -71,5 +74,17 @@ class ManualFailoverVerdictTest {
                                 assertThat(it.risks())
                                         .extracting(Risk::kind)
                                         .containsExactly(RiskKind.OTHER_PRIMARY));
+    }
+
+    @Test
+    void anAsynchronousFailoverNamesTheLagThatIsKnown() {
+        Observation seen = Scene.leaderless().observation();
+        ClusterView view =
+                Objects.requireNonNull(seen.view())
+                        .withStatus(new ClusterStatus(Facts.lsn(5300), new TreeMap<>(), List.of()));
+        var facts =
+                new PromotionFacts.ManualFailover(
+                        Facts.A, seen.config(), view, List.of(Facts.standbyPeer(Facts.A, 1, 5000)));
+        assertThat(PromotionRule.decide(facts).warning()).contains("a lacks at least 300 bytes");
     }
 }
