@@ -69,7 +69,12 @@ public record LeaderChange(
 
         public static Evidence none(long nowEpochMillis) {
             return new Evidence(
-                    nowEpochMillis, Collections.emptySortedSet(), null, false, null, Set.of());
+                    nowEpochMillis,
+                    Collections.emptySortedSet(),
+                    null,
+                    false,
+                    null,
+                    Collections.emptySortedSet());
         }
     }
 

@@ -167,11 +167,19 @@ final class ClusterChangeDetector {
                             EventKind.LEADER_LOST, published.leader(), "the cluster has no leader");
             RuleId rule = snapshot.decision().rule();
             var detector = new LeaderChangeDetector(view, LeaderChange.Evidence.none(0));
+            Member self = snapshot.self();
             List<String> candidates = detector.candidates();
+            // etcd does not show that the only candidate lacks WAL or votes, but that member knows
+            // it.
             String reason =
-                    candidates.isEmpty()
-                            ? "no member is eligible yet (" + detector.obstacles() + ")"
-                            : LeaderChangeDetector.oneOf(candidates) + " can take over";
+                    self != null
+                                    && snapshot.whyNot() != null
+                                    && candidates.equals(List.of(self.name().value()))
+                            ? "no member is eligible yet (%s: %s)"
+                                    .formatted(self.name(), snapshot.whyNot())
+                            : candidates.isEmpty()
+                                    ? "no member is eligible yet (" + detector.obstacles() + ")"
+                                    : LeaderChangeDetector.oneOf(candidates) + " can take over";
             return event.withRule(TermCauses.declinesLock(rule.code()) ? rule.code() : "")
                     .withReason(snapshot.config().pause() ? "the cluster is paused" : reason);
         }
