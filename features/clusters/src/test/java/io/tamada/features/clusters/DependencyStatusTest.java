@@ -43,13 +43,14 @@ class DependencyStatusTest {
     }
 
     @Test
-    void followersNeedOnlyTheSharedCredentials() {
+    void followersNeedOnlyTheSharedCredentialsAndTheVersion() {
         ClusterView view = cluster("{\"slots\":{\"tamada_follower_a_1\":{\"type\":\"physical\"}}}");
 
         assertThat(Dependencies.of(view).all())
                 .allMatch(it -> it.condition().startsWith("it has followers"))
                 .extracting(it -> it.resource())
                 .containsExactlyInAnyOrder(
+                        ClusterResource.MAJOR_VERSION,
                         ClusterResource.SECRET,
                         ClusterResource.password("superuser"),
                         ClusterResource.password("replication"));

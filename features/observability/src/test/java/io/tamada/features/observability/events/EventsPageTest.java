@@ -171,7 +171,7 @@ class EventsPageTest {
             case NODE_RECOVERED -> "A member that was reported as unhealthy is healthy again.";
             case REPLICA_ADDED -> "A new member has joined the cluster and is streaming.";
             case WAL_DIVERGED ->
-                    "`member` is being rewound or re-cloned, and had committed transactions that the cluster does not have. The text gives their number and their times. `tamada why` names the tables, and the command that [restores the transactions](../how-to/restore.md).";
+                    "`member` is being rewound or re-cloned, and had committed transactions that the cluster does not have. The text gives their number, their times, and up to five of their tables. `tamada why` shows all tables, and the command that [restores the transactions](../how-to/restore.md).";
             case CLONE_STARTED ->
                     "A member of a cluster with backups is being cloned. The text says [which method is used](../concepts/rejoin.md#where-the-copy-comes-from), and why.";
             case REPLICA_REMOVED ->
