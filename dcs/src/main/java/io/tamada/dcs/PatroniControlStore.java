@@ -137,6 +137,11 @@ public final class PatroniControlStore implements ControlStore {
         return configuration.write(json, null, author, timeout);
     }
 
+    /// Deletes the `sync` key of a cluster that has given up its own commits.
+    public synchronized WriteResult deleteSync(Duration timeout) {
+        return write(List.of(), new Op.Delete(keys.sync), timeout);
+    }
+
     /// Records a change of the configuration that was made outside Tamada, if there was one.
     ///
     /// @return null if the call should be retried.

@@ -18,7 +18,7 @@ class RegionSimulationTest {
     private static final int SEEDS = 40;
 
     /// These seeds have failed once.
-    private static final long[] REMEMBERED = {346};
+    private static final long[] REMEMBERED = {346, 1946, 1980};
 
     private static RegionResult run(long seed) {
         return RegionSimulation.run(seed, /* mistake= */ null, /* echo= */ false);

@@ -20,6 +20,7 @@ import io.tamada.features.operations.model.StepMove;
 import io.tamada.features.regions.link.HandoverRequest;
 import io.tamada.features.regions.link.LeaderServer;
 import io.tamada.features.regions.link.LocalRegion;
+import io.tamada.features.regions.link.RegionContact;
 import io.tamada.features.regions.link.RegionRules;
 import io.tamada.features.regions.link.RegionState;
 import io.tamada.features.regions.link.RegionText;
@@ -187,7 +188,11 @@ public record SwitchOperation(LocalRegion region) implements OperationKind {
         if (own.mayAcceptWrites()) {
             return StepMove.done("This region has been promoted by force.");
         }
-        RegionState other = region.exchange();
+        RegionContact contact = region.contact();
+        if (contact.isUnlinked()) {
+            return StepMove.done("The region %s has removed the link.".formatted(own.other()));
+        }
+        RegionState other = contact.requireState();
         if (other.link().term() == term) {
             return StepMove.execute(
                     "Letting the other region accept writes again.",

@@ -106,7 +106,7 @@ public final class LocalRegion {
         };
     }
 
-    private ControlStore store() throws UnavailableException {
+    private PatroniControlStore store() throws UnavailableException {
         return new PatroniControlStore(cluster.kv(), cluster.keys());
     }
 
@@ -378,6 +378,9 @@ public final class LocalRegion {
                             RegionRules.follow(config);
                             RegionRules.learn(config, other);
                         });
+        // The key protects the commits that have just been given up. The HA loop removes it only
+        // after a later timeline, and that of the other region may have a lower number.
+        ClusterAccess.require(store().deleteSync(ClusterAccess.ETCD_TIMEOUT));
     }
 
     public void remove(String actor) throws UnavailableException {
