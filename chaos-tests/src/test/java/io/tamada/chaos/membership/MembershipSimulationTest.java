@@ -23,7 +23,7 @@ class MembershipSimulationTest {
 
     /// They have failed once.
     private static final List<Long> REMEMBERED =
-            List.of(120L, 197L, 223L, 687L, 1220L, 1459L, 1508L);
+            List.of(120L, 197L, 223L, 687L, 1031L, 1220L, 1459L, 1508L);
 
     /// A mistake that so many clusters survive would not be found in the field's first year either.
     private static final int SEEDS_FOR_A_MISTAKE = 40;

@@ -124,6 +124,10 @@ public final class MembershipLoop {
     private List<NodeRecord> records = List.of();
     private @Nullable NodeRecord written;
     private @Nullable Monotonic writtenAt;
+
+    /// The generation of etcd in which the member list was last read.
+    private long lastGeneration;
+
     private @Nullable Monotonic lastRound;
     private @Nullable Monotonic firstMembersAt;
     private int missing;
@@ -523,6 +527,11 @@ public final class MembershipLoop {
                 && (asked.clusterId() == 0 || read.clusterId() == asked.clusterId())
                 && read.generation() >= generations().newest()) {
             members = read;
+            if (read.generation() != lastGeneration) {
+                // A recovered etcd does not have what this node wrote to the replaced one.
+                writtenAt = null;
+                lastGeneration = read.generation();
+            }
             coordinator.saw(read.members(), ports.time().now());
             if (!isRecovering()) {
                 setGenerations(
