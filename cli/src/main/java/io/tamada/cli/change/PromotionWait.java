@@ -3,6 +3,7 @@ package io.tamada.cli.change;
 import io.tamada.command.ControlCommand.ClusterContext;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.TimeArgument;
+import io.tamada.command.WatchOptions;
 import io.tamada.core.member.Member;
 import io.tamada.platform.runtime.Deadline;
 import java.time.Duration;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// lock, as Patroni does, and the leader may then still have to fetch or replay WAL.
 record PromotionWait(ClusterContext place, Consumer<String> out) {
 
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+    private static final double POLL_INTERVAL_SECONDS = 0.1;
     private static final Duration SILENCE = Duration.ofSeconds(2);
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
@@ -21,23 +22,20 @@ record PromotionWait(ClusterContext place, Consumer<String> out) {
         Deadline deadline = Deadline.after(TIMEOUT);
         Deadline silence = Deadline.after(SILENCE);
         boolean hasSpoken = false;
-        Member first = leader();
-        for (Member leader = first; first != null && isPending(leader); leader = leader()) {
+        for (Member leader = leader(); isPending(leader); leader = leader()) {
+            String name = leader == null ? "The candidate" : leader.name().value();
             if (deadline.hasPassed()) {
                 throw new CommandException(
                         1,
                         "%s has acquired the leader lock, but the cluster has no primary after %d minutes. Run tamada why."
-                                .formatted(first.name(), TIMEOUT.toMinutes()));
+                                .formatted(name, TIMEOUT.toMinutes()));
             } else if (!hasSpoken && silence.hasPassed()) {
                 hasSpoken = true;
                 out.accept(
                         "%s %s has acquired the leader lock, and is not promoted yet.%n"
-                                .formatted(TimeArgument.stamp(), first.name()));
+                                .formatted(TimeArgument.stamp(), name));
             }
-            try {
-                Thread.sleep(POLL_INTERVAL);
-            } catch (InterruptedException _) {
-                Thread.currentThread().interrupt();
+            if (!WatchOptions.slept(POLL_INTERVAL_SECONDS)) {
                 throw new CommandException(
                         1, "The command was interrupted. The promotion continues.");
             }
