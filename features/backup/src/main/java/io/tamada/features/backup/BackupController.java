@@ -54,10 +54,8 @@ final class BackupController {
             throw ProblemException.invalidRequest(
                     "max_age: found other text, expected a number of seconds");
         }
-        BackupFeature feature = features.get(BackupFeature.class);
-        return new OverviewReader(
-                        feature.services(repositoryNumber),
-                        () -> feature.archiver(repositoryNumber))
+        return features.get(BackupFeature.class)
+                .overview(repositoryNumber)
                 .read(maxAge == null ? DEFAULT_MAX_AGE : Duration.parse("PT" + maxAge + "S"));
     }
 

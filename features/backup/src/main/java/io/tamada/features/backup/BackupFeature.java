@@ -13,19 +13,16 @@ import io.tamada.features.backup.archive.SecondArchiveKeeper;
 import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.catalog.RestoreTargets;
 import io.tamada.features.backup.clone.StandbyCloner;
-import io.tamada.features.backup.create.BackupOperation;
 import io.tamada.features.backup.create.BackupScheduler;
-import io.tamada.features.backup.create.DeleteOperation;
-import io.tamada.features.backup.create.ExpireOperation;
 import io.tamada.features.backup.diverged.DivergedWalReporter;
 import io.tamada.features.backup.diverged.DivergedWalWatch;
 import io.tamada.features.backup.inplace.InPlaceRestoreCleaner;
-import io.tamada.features.backup.inplace.InPlaceRestoreOperation;
-import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.backup.inplace.RestorePreviewer;
+import io.tamada.features.backup.member.LocalRepository;
 import io.tamada.features.backup.member.ReadinessProbe;
+import io.tamada.features.backup.member.RepositoryConfig;
 import io.tamada.features.backup.member.SecondOperation;
 import io.tamada.features.backup.monitoring.BackupMeters;
-import io.tamada.features.backup.proof.ProofOperation;
 import io.tamada.features.backup.proof.ProofScheduler;
 import io.tamada.features.backup.rebuild.CopyRestore;
 import io.tamada.features.backup.report.ArchiverStatus;
@@ -34,7 +31,6 @@ import io.tamada.features.backup.repository.Repository;
 import io.tamada.features.backup.settings.BackupSettings;
 import io.tamada.features.backup.settings.RepositorySettings;
 import io.tamada.features.backup.setup.AutomaticSetup;
-import io.tamada.features.backup.setup.BackupSetupOperation;
 import io.tamada.features.backup.setup.InitialBackupSettings;
 import io.tamada.features.backup.shared.SharedRepository;
 import io.tamada.features.backup.shared.SharedRepository.SetupInvocation;
@@ -72,9 +68,9 @@ final class BackupFeature
     private static final Duration CONFIGURE_INTERVAL = Duration.ofSeconds(2);
 
     private final FeatureContext context;
-    private final BackupServices services;
+    private final RepositoryWiring first;
     private final ArchiveKeeper archive;
-    private final BackupServices second;
+    private final RepositoryWiring second;
     private final SecondArchiveKeeper secondArchive;
     private final BackupMeters secondMeters;
     private final ReadinessProbe readiness;
@@ -94,21 +90,29 @@ final class BackupFeature
 
     BackupFeature(FeatureContext context) {
         this.context = context;
-        this.services = new BackupServices(context, RepositoryNumber.FIRST);
-        this.second = new BackupServices(context, RepositoryNumber.SECOND);
-        this.secondArchive = new SecondArchiveKeeper(second, services);
-        this.secondMeters = new BackupMeters(second, secondArchive::status);
-        this.archive = new ArchiveKeeper(services, secondArchive);
-        this.readiness = new ReadinessProbe(services);
-        this.automaticSetup = new AutomaticSetup(services);
-        this.standbyServer = new StandbyServer(services);
-        this.meters = new BackupMeters(services, archive::status);
-        this.cloner = new StandbyCloner(services);
+        this.first = new RepositoryWiring(context, RepositoryNumber.FIRST);
+        this.second = new RepositoryWiring(context, RepositoryNumber.SECOND);
+        this.secondArchive = second.archiverFactory().secondKeeper(first.reader());
+        this.secondMeters = second.meters(secondArchive::status);
+        this.archive = first.archiverFactory().keeper(secondArchive);
+        this.readiness = first.readinessProbe();
+        this.automaticSetup = first.automaticSetup();
+        this.standbyServer = first.standbyServer();
+        this.meters = first.meters(archive::status);
+        this.cloner = first.cloner();
         this.divergedWal = new DivergedWalWatch(context);
     }
 
-    BackupServices services(RepositoryNumber repositoryNumber) {
-        return repositoryNumber == RepositoryNumber.FIRST ? services : second;
+    private RepositoryWiring wiring(RepositoryNumber number) {
+        return number == RepositoryNumber.FIRST ? first : second;
+    }
+
+    OverviewReader overview(RepositoryNumber number) {
+        return wiring(number).overviewReader(() -> archiver(number));
+    }
+
+    RestorePreviewer restorePreviewer(RepositoryNumber number) {
+        return wiring(number).restorePreviewer();
     }
 
     /// Returns null unless this member archives WAL to that repository.
@@ -123,7 +127,7 @@ final class BackupFeature
     }
 
     DivergedWalReporter divergedWal() {
-        return new DivergedWalReporter(divergedWal, services);
+        return first.divergedWalReporter(divergedWal);
     }
 
     ReadinessProbe readiness() {
@@ -133,19 +137,8 @@ final class BackupFeature
     @Override
     public List<OperationKind> kinds() {
         return Stream.concat(
-                        kindsOf(services).stream(),
-                        kindsOf(second).stream().map(SecondOperation::new))
+                        first.kinds().stream(), second.kinds().stream().map(SecondOperation::new))
                 .toList();
-    }
-
-    private static List<OperationKind> kindsOf(BackupServices services) {
-        return List.of(
-                new BackupSetupOperation(services),
-                new BackupOperation(services),
-                new DeleteOperation(services),
-                new ExpireOperation(services),
-                new ProofOperation(services),
-                new InPlaceRestoreOperation(services));
     }
 
     @Override
@@ -176,34 +169,38 @@ final class BackupFeature
 
     private void startThreads() {
         FeatureThreads threads = context.threads();
-        startThreadsOf(services, archive::isArchiveComplete);
-        var restores = new InPlaceRestoreCleaner(services);
+        startThreadsOf(first, archive::isArchiveComplete);
+        InPlaceRestoreCleaner restores = first.restoreCleaner();
         threads.repeat("restore-cleanup", InPlaceRestoreCleaner.INTERVAL, restores::tick);
         archive.start();
     }
 
-    private void startThreadsOf(BackupServices of, BooleanSupplier isArchiveComplete) {
+    private void startThreadsOf(RepositoryWiring wiring, BooleanSupplier isArchiveComplete) {
+        RepositoryNumber number = wiring.config().number();
         FeatureThreads threads = context.threads();
         threads.repeat(
-                of.repositoryNumber().named("configure"), CONFIGURE_INTERVAL, () -> configure(of));
+                number.named("configure"),
+                CONFIGURE_INTERVAL,
+                () -> configure(wiring.config(), wiring.localRepository()));
         threads.repeat(
-                of.repositoryNumber().named("schedule"),
+                number.named("schedule"),
                 BackupScheduler.INTERVAL,
-                new BackupScheduler(of, isArchiveComplete)::tick);
+                wiring.backupScheduler(isArchiveComplete)::tick);
         threads.repeat(
-                of.repositoryNumber().named("proof-schedule"),
+                number.named("proof-schedule"),
                 ProofScheduler.INTERVAL,
-                new ProofScheduler(of, isArchiveComplete)::tick);
+                wiring.proofScheduler(isArchiveComplete)::tick);
     }
 
     /// A standby needs the archive script too, because it can be promoted at any time.
-    private void configure(BackupServices of) throws IOException {
-        RepositoryNumber number = of.repositoryNumber();
+    private void configure(RepositoryConfig config, LocalRepository localRepository)
+            throws IOException {
+        RepositoryNumber number = config.number();
         try {
-            if (of.settings().repository() != null) {
-                var _ = of.pgBackRest();
+            if (config.settings().repository() != null) {
+                var _ = localRepository.pgBackRest();
                 if (number == RepositoryNumber.FIRST) {
-                    of.localRepository().recordFollowedRegion();
+                    localRepository.recordFollowedRegion();
                 }
             }
             configurationProblems.remove(number);
@@ -211,7 +208,7 @@ final class BackupFeature
             if (!failure.reason().equals(configurationProblems.put(number, failure.reason()))) {
                 LOG.warn(
                         "{}",
-                        of.labeled(
+                        number.labeled(
                                 "This member cannot archive WAL or take backups. "
                                         + failure.reason()));
             }
@@ -248,17 +245,17 @@ final class BackupFeature
 
     @Override
     public void checkUpgrade(int major, Diagnosis diagnosis) {
-        new RepositoryUpgrade(services).check(major, diagnosis);
+        first.upgrade().check(major, diagnosis);
     }
 
     @Override
     public @Nullable String whyUnsupported(int major) {
-        return new RepositoryUpgrade(services).whyUnsupported(major);
+        return first.upgrade().whyUnsupported(major);
     }
 
     @Override
     public boolean adoptVersion() throws IOException, InterruptedException {
-        return new RepositoryUpgrade(services).adoptVersion();
+        return first.upgrade().adoptVersion();
     }
 
     @Override
@@ -268,13 +265,13 @@ final class BackupFeature
 
     @Override
     public SetupInvocation prepareSetup(String location) throws IOException {
-        return new NestedRepositories(services).prepareSetup(location);
+        return first.nestedRepositories().prepareSetup(location);
     }
 
     @Override
     public boolean removeUnlessContinued(String location, String cluster, Instant since)
             throws IOException, InterruptedException {
-        return new NestedRepositories(services).removeUnlessContinued(location, cluster, since);
+        return first.nestedRepositories().removeUnlessContinued(location, cluster, since);
     }
 
     @Override

@@ -1,6 +1,8 @@
 package io.tamada.features.backup;
 
-import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.backup.member.LocalRepository;
+import io.tamada.features.backup.member.RepositoryConfig;
+import io.tamada.features.backup.member.RepositoryOwnership;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.PgBackRest;
 import io.tamada.features.backup.repository.PgBackRestConfig;
@@ -24,15 +26,25 @@ final class NestedRepositories {
 
     private static final Duration REMOVAL_TIMEOUT = Duration.ofHours(1);
 
-    private final BackupServices services;
+    private final LocalRepository localRepository;
+    private final RepositoryOwnership ownership;
+    private final Path stateDirectory;
     private final Repository own;
 
-    NestedRepositories(BackupServices services) throws IOException {
-        Repository repository = BackupSettings.of(services.clusterConfig()).repository();
+    NestedRepositories(
+            RepositoryConfig config,
+            LocalRepository localRepository,
+            RepositoryOwnership ownership,
+            Path stateDirectory)
+            throws IOException {
+        Repository repository = BackupSettings.of(config.clusterConfig()).repository();
         if (repository == null) {
             throw new IOException("The host cluster has no backup repository.");
         }
-        this.services = services;
+
+        this.localRepository = localRepository;
+        this.ownership = ownership;
+        this.stateDirectory = stateDirectory;
         this.own = repository;
     }
 
@@ -49,10 +61,10 @@ final class NestedRepositories {
     boolean removeUnlessContinued(String location, String cluster, Instant since)
             throws IOException, InterruptedException {
         Repository nested = own.withLocation(location);
-        Path work = Files.createTempDirectory(services.context().stateDirectory(), "expiry");
+        Path work = Files.createTempDirectory(stateDirectory, "expiry");
         try {
             // A clone of the host has the same list of destroyed clusters.
-            services.ownership().require(services.pgBackRest());
+            ownership.require(localRepository.pgBackRest());
             PgBackRest tool =
                     PgBackRest.configure(
                             PgBackRestProgram.find(),
@@ -84,7 +96,7 @@ final class NestedRepositories {
 
     private RepositorySecrets secrets() throws IOException {
         try {
-            return services.localRepository().secrets(own);
+            return localRepository.secrets(own);
         } catch (BackupException failure) {
             throw new IOException(failure.reason(), failure);
         }

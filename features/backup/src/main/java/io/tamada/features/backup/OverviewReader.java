@@ -1,11 +1,13 @@
 package io.tamada.features.backup;
 
-import io.tamada.core.member.Member;
 import io.tamada.features.backup.catalog.Catalog;
 import io.tamada.features.backup.catalog.RecoveryWindow;
 import io.tamada.features.backup.create.ScheduleRules;
-import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.backup.member.BackupRecords;
 import io.tamada.features.backup.member.CatalogCache;
+import io.tamada.features.backup.member.CurrentTimeline;
+import io.tamada.features.backup.member.LocalRepository;
+import io.tamada.features.backup.member.RepositoryConfig;
 import io.tamada.features.backup.report.ArchiverStatus;
 import io.tamada.features.backup.report.BackupDocument;
 import io.tamada.features.backup.report.BackupOverview;
@@ -25,26 +27,41 @@ final class OverviewReader {
     /// A repository that hangs must not occupy the threads of the REST API.
     private static final Duration CATALOG_TIMEOUT = Duration.ofSeconds(1);
 
-    private final BackupServices services;
-    private final Supplier<@Nullable ArchiverStatus> localArchiver;
+    private final RepositoryConfig config;
+    private final LocalRepository localRepository;
+    private final CatalogCache catalogs;
+    private final CurrentTimeline currentTimeline;
+    private final BackupRecords records;
+    private final Supplier<@Nullable ArchiverStatus> archiver;
 
-    OverviewReader(BackupServices services, Supplier<@Nullable ArchiverStatus> localArchiver) {
-        this.services = services;
-        this.localArchiver = localArchiver;
+    /// @param archiver returns the status of archiving on the leader.
+    OverviewReader(
+            RepositoryConfig config,
+            LocalRepository localRepository,
+            CatalogCache catalogs,
+            CurrentTimeline currentTimeline,
+            BackupRecords records,
+            Supplier<@Nullable ArchiverStatus> archiver) {
+        this.config = config;
+        this.localRepository = localRepository;
+        this.catalogs = catalogs;
+        this.currentTimeline = currentTimeline;
+        this.records = records;
+        this.archiver = archiver;
     }
 
     BackupOverview read(Duration maxAge) throws UnavailableException, InterruptedException {
-        BackupSettings settings = services.settings();
+        BackupSettings settings = config.settings();
         Repository repository = settings.repository();
         CatalogCache.CachedCatalog cached =
                 repository == null
                         ? new CatalogCache.CachedCatalog(null, null, null, true)
-                        : services.catalogs().get(maxAge, CATALOG_TIMEOUT);
+                        : catalogs.get(maxAge, CATALOG_TIMEOUT);
         Catalog catalog = cached.catalog();
         RecoveryWindow window =
                 catalog == null
                         ? new RecoveryWindow(List.of(), List.of(), false)
-                        : RecoveryWindow.of(catalog, services.currentTimeline(catalog));
+                        : RecoveryWindow.of(catalog, currentTimeline.of(catalog));
         List<BackupDocument> backups = new ArrayList<>();
         List<BackupOverview.RestorablePeriod> periods = new ArrayList<>();
         for (Catalog version : catalog == null ? List.<Catalog>of() : catalog.all()) {
@@ -63,7 +80,7 @@ final class OverviewReader {
         }
         return new BackupOverview(
                 repository == null ? null : repository.location(),
-                repository != null && services.localRepository().isEncrypted(),
+                repository != null && localRepository.isEncrypted(),
                 settings.schedule(),
                 settings.fullSchedule(),
                 settings.timeZone().getId(),
@@ -83,16 +100,9 @@ final class OverviewReader {
                                                 it.after()))
                         .toList(),
                 window.reachesEnd(),
-                repository == null ? null : archiver(),
+                repository == null ? null : archiver.get(),
                 repository == null
                         ? null
-                        : services.record(ProofResult.RECORD, ProofResult.class).find());
-    }
-
-    private @Nullable ArchiverStatus archiver() {
-        Member leader = services.cluster().lastView().leaderMember();
-        return leader == null || leader.name().value().equals(services.name())
-                ? localArchiver.get()
-                : services.archiverOf(leader);
+                        : records.of(ProofResult.RECORD, ProofResult.class).find());
     }
 }

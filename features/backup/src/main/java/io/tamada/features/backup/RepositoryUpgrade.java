@@ -1,7 +1,11 @@
 package io.tamada.features.backup;
 
 import io.tamada.features.api.Diagnosis;
-import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.backup.member.BackupRecords;
+import io.tamada.features.backup.member.CatalogCache;
+import io.tamada.features.backup.member.LocalRepository;
+import io.tamada.features.backup.member.RepositoryConfig;
+import io.tamada.features.backup.member.RepositoryOwnership;
 import io.tamada.features.backup.report.ProofResult;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.PgBackRestProgram;
@@ -13,13 +17,18 @@ import java.time.temporal.ChronoUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Carries the repository across a change of PostgreSQL's major version.
-record RepositoryUpgrade(BackupServices services) {
+record RepositoryUpgrade(
+        RepositoryConfig config,
+        LocalRepository localRepository,
+        RepositoryOwnership ownership,
+        CatalogCache catalogs,
+        BackupRecords records) {
 
     private static final String SUBJECT = "backups";
     private static final Duration RECENT = Duration.ofDays(1);
 
     private boolean hasRepository() {
-        return services.settings().repository() != null;
+        return config.settings().repository() != null;
     }
 
     void check(int major, Diagnosis diagnosis) {
@@ -32,7 +41,7 @@ record RepositoryUpgrade(BackupServices services) {
             return;
         }
         try {
-            ProofResult proof = services.record(ProofResult.RECORD, ProofResult.class).find();
+            ProofResult proof = records.of(ProofResult.RECORD, ProofResult.class).find();
             Instant proven = proof == null ? null : proof.lastSuccessAt();
             String text =
                     proven == null
@@ -68,8 +77,8 @@ record RepositoryUpgrade(BackupServices services) {
             return false;
         }
         try {
-            services.ownership().adoptVersion();
-            var _ = services.catalogs().require(Duration.ZERO);
+            ownership.adoptVersion(localRepository.pgBackRest());
+            var _ = catalogs.require(Duration.ZERO);
             return true;
         } catch (BackupException failure) {
             throw new IOException(failure.reason(), failure);

@@ -50,13 +50,12 @@ final class RestorePreviewController {
             throw ProblemException.invalidRequest(problem);
         }
         try {
-            return RestorePreview.of(
-                    features.get(BackupFeature.class)
-                            .services(
-                                    "true".equals(second)
-                                            ? RepositoryNumber.SECOND
-                                            : RepositoryNumber.FIRST),
-                    request);
+            return features.get(BackupFeature.class)
+                    .restorePreviewer(
+                            "true".equals(second)
+                                    ? RepositoryNumber.SECOND
+                                    : RepositoryNumber.FIRST)
+                    .preview(request);
         } catch (BackupException failure) {
             throw ProblemException.unavailable(failure.reason());
         }

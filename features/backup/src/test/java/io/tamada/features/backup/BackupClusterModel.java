@@ -11,6 +11,7 @@ import io.tamada.core.member.Member;
 import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
 import io.tamada.features.api.AgentFixtures;
+import io.tamada.features.api.ClusterAccess;
 import io.tamada.features.api.ClusterScene;
 import io.tamada.features.api.FakeCluster;
 import io.tamada.features.api.FakeContext;
@@ -21,7 +22,10 @@ import io.tamada.features.backup.catalog.Ancestry;
 import io.tamada.features.backup.catalog.BackupEntry;
 import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.catalog.WalSegment;
-import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.backup.member.BackupEvents;
+import io.tamada.features.backup.member.LocalRepository;
+import io.tamada.features.backup.member.MemberServer;
+import io.tamada.features.backup.member.RepositoryOwnership;
 import io.tamada.features.backup.owner.OwnerRules;
 import io.tamada.features.backup.report.MemberReadiness;
 import io.tamada.features.backup.repository.BackupException;
@@ -135,11 +139,11 @@ public abstract class BackupClusterModel implements OperationModel {
 
     /// Returns a model for a kind that needs no fakes of its own.
     public static BackupClusterModel of(
-            Path directory, Function<BackupServices, OperationKind> factory) {
+            Path directory, Function<RepositoryWiring, OperationKind> factory) {
         return new BackupClusterModel(directory) {
             @Override
-            protected OperationKind kind(BackupServices services) {
-                return factory.apply(services);
+            protected OperationKind kind(String member, RepositoryWiring wiring) {
+                return factory.apply(wiring);
             }
         };
     }
@@ -182,10 +186,10 @@ public abstract class BackupClusterModel implements OperationModel {
         addBackup(NEWEST, 1, Map.of());
         var _ = switchWal();
         lastProtectedSegment = lastSegment;
-        BackupServices services = services("db1");
+        RepositoryOwnership ownership = ownership("db1");
         try {
-            String token = services.ownership().tokens().issue(LOCATION, true);
-            services.ownership().write(services.pgBackRest(), token);
+            String token = ownership.tokens().issue(LOCATION, true);
+            ownership.write(localRepository("db1").pgBackRest(), token);
         } catch (BackupException | InterruptedException failure) {
             throw new AssertionError(failure);
         }
@@ -238,9 +242,28 @@ public abstract class BackupClusterModel implements OperationModel {
         var _ = switchWal();
     }
 
-    /// Returns the services of an agent that has just started, and so has cached nothing.
-    public final BackupServices services(String member) {
-        return new ModelServices(Objects.requireNonNull(contexts.get(member)));
+    /// Returns the wiring of an agent that has just started, and so has cached nothing.
+    public final RepositoryWiring wiring(String member) {
+        FeatureContext context = Objects.requireNonNull(contexts.get(member));
+        return new RepositoryWiring(
+                context,
+                repositoryNumber,
+                server(member),
+                this::pgBackRest,
+                new ModelBackupEvents(context.cluster()));
+    }
+
+    public final LocalRepository localRepository(String member) {
+        return wiring(member).localRepository();
+    }
+
+    public final RepositoryOwnership ownership(String member) {
+        return wiring(member).ownership();
+    }
+
+    /// Returns the fake of a member's server.
+    protected final MemberServer server(String member) {
+        return new ModelMemberServer(Objects.requireNonNull(contexts.get(member)));
     }
 
     /// A server applies the dynamic configuration at once.
@@ -273,13 +296,13 @@ public abstract class BackupClusterModel implements OperationModel {
         Map<String, OperationKind> agents = new LinkedHashMap<>();
         for (String name : contexts.keySet()) {
             if (view().member(name) != null) {
-                agents.put(name, kind(services(name)));
+                agents.put(name, kind(name, wiring(name)));
             }
         }
         return agents;
     }
 
-    protected abstract OperationKind kind(BackupServices services);
+    protected abstract OperationKind kind(String member, RepositoryWiring wiring);
 
     @Override
     public void afterMove(DurableOperation operation) {
@@ -304,31 +327,33 @@ public abstract class BackupClusterModel implements OperationModel {
         crashPoint.run();
     }
 
-    private final class ModelServices extends BackupServices {
+    private PgBackRestProgram pgBackRest() {
+        return new PgBackRestProgram(
+                Path.of("pgbackrest"),
+                55,
+                (runner, arguments, output, _) ->
+                        repositoryAt(runner.config().repository().location())
+                                .run(arguments, output));
+    }
 
-        ModelServices(FeatureContext context) {
-            super(context, repositoryNumber);
-        }
+    private final class ModelMemberServer extends MemberServer {
 
-        @Override
-        protected PgBackRestProgram findProgram() {
-            return new PgBackRestProgram(
-                    Path.of("pgbackrest"),
-                    55,
-                    (runner, arguments, output, _) ->
-                            repositoryAt(runner.config().repository().location())
-                                    .run(arguments, output));
+        private final ClusterAccess access;
+
+        ModelMemberServer(FeatureContext context) {
+            super(context.server(), context::snapshot);
+            access = context.cluster();
         }
 
         @Override
         public String segmentSize() {
-            assertThat(cluster().isPrimaryLeader()).as("%s is the primary", name()).isTrue();
+            assertThat(access.isPrimaryLeader()).as("%s is the primary", access.name()).isTrue();
             return Long.toString(WalSegment.DEFAULT_SIZE);
         }
 
         @Override
         protected OwnerRules.Applicant applicant(boolean hasWritten) {
-            assertThat(cluster().isPrimaryLeader()).as("%s is the primary", name()).isTrue();
+            assertThat(access.isPrimaryLeader()).as("%s is the primary", access.name()).isTrue();
             var position = new Lsn((lastSegment + 1) * WalSegment.DEFAULT_SIZE);
             return new OwnerRules.Applicant(
                     FakeRepository.SYSTEM_ID,
@@ -336,10 +361,20 @@ public abstract class BackupClusterModel implements OperationModel {
                     position,
                     hasWritten);
         }
+    }
+
+    private final class ModelBackupEvents extends BackupEvents {
+
+        private final ClusterAccess access;
+
+        ModelBackupEvents(ClusterAccess access) {
+            super(access, repositoryNumber);
+            this.access = access;
+        }
 
         @Override
-        public void event(EventKind kind, String text, String actor) {
-            cluster().record(kind, name(), text, actor);
+        public void record(EventKind kind, String text, String actor) {
+            access.record(kind, access.name(), text, actor);
             eventTexts.add(text);
             passCrashPoint();
         }

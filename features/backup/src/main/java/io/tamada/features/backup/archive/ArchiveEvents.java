@@ -1,9 +1,8 @@
 package io.tamada.features.backup.archive;
 
 import io.tamada.core.cluster.EventKind;
-import io.tamada.features.api.ClusterAccess;
 import io.tamada.features.api.EtcdRecord;
-import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.backup.member.BackupRecords;
 import io.tamada.rest.api.UnavailableException;
 import java.time.Instant;
 import java.util.Objects;
@@ -19,7 +18,7 @@ final class ArchiveEvents {
 
     private static final Logger LOG = LoggerFactory.getLogger(ArchiveEvents.class);
 
-    static final String RECORD = "archive";
+    private static final String RECORD = "archive";
 
     record ArchiveRecord(boolean failing, ReportedGaps gaps, @Nullable Instant discardedAt) {}
 
@@ -30,15 +29,15 @@ final class ArchiveEvents {
     private boolean isLoaded;
     private boolean hasUnstoredChange;
 
-    ArchiveEvents(String member, BiConsumer<EventKind, String> events, ClusterAccess cluster) {
-        this(member, events, BackupServices.record(cluster, RECORD, ArchiveRecord.class));
-    }
-
-    ArchiveEvents(
-            String member, BiConsumer<EventKind, String> events, EtcdRecord<ArchiveRecord> stored) {
+    ArchiveEvents(String member, BiConsumer<EventKind, String> events, BackupRecords records) {
         this.member = member;
         this.events = events;
-        this.stored = stored;
+        this.stored = records.of(RECORD, ArchiveRecord.class);
+    }
+
+    /// Returns the name of the member that archives.
+    String member() {
+        return member;
     }
 
     @Nullable Instant discardedAt() {

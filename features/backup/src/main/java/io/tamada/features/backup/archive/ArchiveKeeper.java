@@ -3,13 +3,16 @@ package io.tamada.features.backup.archive;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.features.api.FeatureThreads;
 import io.tamada.features.backup.archive.ArchiveSession.ArchiveObservation;
+import io.tamada.features.backup.catalog.Ancestry;
 import io.tamada.features.backup.member.ArchiveQueue;
-import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.backup.member.MemberServer;
+import io.tamada.features.backup.member.RepositoryConfig;
 import io.tamada.features.backup.report.ArchiverStatus;
 import io.tamada.features.backup.repository.Repository;
 import io.tamada.postgres.sql.SqlFailure;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,10 +25,14 @@ public final class ArchiveKeeper {
     private static final Duration OBSERVE_INTERVAL = Duration.ofSeconds(2);
     private static final Duration REPAIR_INTERVAL = Duration.ofSeconds(1);
 
-    private final BackupServices services;
+    private final RepositoryConfig config;
+    private final MemberServer localServer;
+    private final FeatureThreads threads;
     private final ArchiveSession session;
     private final OwnershipKeeper ownership;
+    private final StandbyRetention standby;
     private final SecondArchiveKeeper second;
+    private final BiFunction<Repository, Ancestry, PrimaryArchiver> archivers;
 
     /// Null unless the server was a primary when it was last observed.
     private volatile @Nullable PrimaryArchiver primary;
@@ -33,18 +40,29 @@ public final class ArchiveKeeper {
     /// Whether the slot has been dropped since the repository was removed from the configuration.
     private boolean isSlotDropped;
 
-    public ArchiveKeeper(BackupServices services, SecondArchiveKeeper second) {
+    /// @param archivers creates the archiver for a new primary, timeline or repository.
+    ArchiveKeeper(
+            RepositoryConfig config,
+            MemberServer localServer,
+            FeatureThreads threads,
+            ArchiveSession session,
+            OwnershipKeeper ownership,
+            StandbyRetention standby,
+            SecondArchiveKeeper second,
+            BiFunction<Repository, Ancestry, PrimaryArchiver> archivers) {
+        this.config = config;
+        this.localServer = localServer;
+        this.threads = threads;
+        this.session = session;
+        this.ownership = ownership;
+        this.standby = standby;
         this.second = second;
-        this.services = services;
-        this.session = new ArchiveSession(services);
-        this.ownership = new OwnershipKeeper(services);
+        this.archivers = archivers;
     }
 
     /// Called once, when the cluster first has a repository.
     public void start() {
-        var standby = new StandbyRetention(services, session);
-        FeatureThreads threads = services.context().threads();
-        threads.repeat("archive", OBSERVE_INTERVAL, () -> observe(standby));
+        threads.repeat("archive", OBSERVE_INTERVAL, this::observe);
         threads.repeat("repository-owner", OwnershipKeeper.TICK_INTERVAL, ownership::tick);
         threads.repeat("archive-repair", REPAIR_INTERVAL, this::repair);
     }
@@ -65,11 +83,11 @@ public final class ArchiveKeeper {
     /// Returns null if the role, the timeline or the repository has changed since the observation.
     private @Nullable PrimaryArchiver current() {
         PrimaryArchiver archiver = primary;
-        ServerStatus server = services.serverStatus();
+        ServerStatus server = localServer.status();
         return archiver != null
                         && server != null
                         && !server.inRecovery()
-                        && archiver.isFor(server.timeline().id(), services.settings().repository())
+                        && archiver.isFor(server.timeline().id(), config.settings().repository())
                 ? archiver
                 : null;
     }
@@ -81,17 +99,17 @@ public final class ArchiveKeeper {
         }
     }
 
-    private void observe(StandbyRetention standby) throws IOException, InterruptedException {
-        Repository repository = services.settings().repository();
+    private void observe() throws IOException, InterruptedException {
+        Repository repository = config.settings().repository();
         if (current() == null) {
             // A queue belongs to one primary, one timeline and one repository.
-            ArchiveQueue.stop(services.context().stateDirectory());
+            ArchiveQueue.stop(localServer.settings().stateDirectory());
         }
-        if (services.serverStatus() == null || (repository == null && isSlotDropped)) {
+        if (localServer.status() == null || (repository == null && isSlotDropped)) {
             session.close();
             return;
         }
-        ArchiveSettings settings = ArchiveSettings.of(services.clusterConfig());
+        ArchiveSettings settings = ArchiveSettings.of(config.clusterConfig());
         try {
             ArchiveObservation server = session.observe();
             second.update(server, settings, session);
@@ -122,7 +140,7 @@ public final class ArchiveKeeper {
             throws IOException {
         PrimaryArchiver archiver = primary;
         if (archiver == null || !archiver.isFor(server.timeline(), repository)) {
-            archiver = new PrimaryArchiver(services, session, repository, server.ancestry());
+            archiver = archivers.apply(repository, server.ancestry());
             primary = archiver;
         }
         return archiver;

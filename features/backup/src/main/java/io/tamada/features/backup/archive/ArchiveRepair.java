@@ -1,13 +1,17 @@
 package io.tamada.features.backup.archive;
 
+import io.tamada.core.port.TimeSource;
 import io.tamada.core.time.Monotonic;
 import io.tamada.core.wal.Lsn;
+import io.tamada.features.api.ClusterAccess;
 import io.tamada.features.backup.archive.ArchiveSession.ArchiveObservation;
 import io.tamada.features.backup.catalog.Ancestry;
 import io.tamada.features.backup.catalog.Catalog;
 import io.tamada.features.backup.catalog.RecoveryWindow;
 import io.tamada.features.backup.catalog.WalSegment;
-import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.backup.member.CatalogCache;
+import io.tamada.features.backup.member.LocalRepository;
+import io.tamada.features.backup.member.MemberServer;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.PgBackRest;
 import io.tamada.platform.files.DurableFiles;
@@ -37,7 +41,11 @@ final class ArchiveRepair {
     private static final Duration PUSH_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(10);
 
-    private final BackupServices services;
+    private final ClusterAccess cluster;
+    private final TimeSource clock;
+    private final MemberServer localServer;
+    private final LocalRepository localRepository;
+    private final CatalogCache catalogs;
     private final ArchiveEvents events;
     private final Ancestry ancestry;
 
@@ -59,11 +67,22 @@ final class ArchiveRepair {
 
     private Monotonic retryAt;
 
-    ArchiveRepair(BackupServices services, ArchiveEvents events, Ancestry ancestry) {
-        this.services = services;
+    ArchiveRepair(
+            ClusterAccess cluster,
+            TimeSource clock,
+            MemberServer localServer,
+            LocalRepository localRepository,
+            CatalogCache catalogs,
+            ArchiveEvents events,
+            Ancestry ancestry) {
+        this.cluster = cluster;
+        this.clock = clock;
+        this.localServer = localServer;
+        this.localRepository = localRepository;
+        this.catalogs = catalogs;
         this.events = events;
         this.ancestry = ancestry;
-        this.retryAt = services.now();
+        this.retryAt = clock.now();
     }
 
     void archiverWorks(ArchiveObservation observation) {
@@ -105,7 +124,7 @@ final class ArchiveRepair {
     }
 
     void tick() throws InterruptedException {
-        if (services.now().isBefore(retryAt)) {
+        if (clock.now().isBefore(retryAt)) {
             return;
         }
         try {
@@ -120,15 +139,15 @@ final class ArchiveRepair {
 
     private void fail(String reason) {
         failure = reason;
-        retryAt = services.now().plus(RETRY_INTERVAL);
+        retryAt = clock.now().plus(RETRY_INTERVAL);
     }
 
     private void advance() throws BackupException, IOException, SqlFailure, InterruptedException {
-        PgBackRest runner = services.pgBackRest();
+        PgBackRest runner = localRepository.pgBackRest();
         pgBackRest = runner;
         long request = requested.get();
         ArchiveObservation observed = server;
-        if (checked == request || observed == null || !services.cluster().isPrimaryLeader()) {
+        if (checked == request || observed == null || !cluster.isPrimaryLeader()) {
             return;
         }
         if (pushed != request) {
@@ -147,7 +166,7 @@ final class ArchiveRepair {
         WalDirectory wal = observed.wal();
         WalSegment current = observed.currentSegment();
         Set<String> leftToArchiver = Set.copyOf(wal.waiting());
-        Catalog catalog = services.catalogs().require(Duration.ZERO);
+        Catalog catalog = catalogs.require(Duration.ZERO);
         for (int timeline : ArchiveRules.missingHistories(ancestry, catalog)) {
             if (!leftToArchiver.contains(Ancestry.fileName(timeline))
                     && wal.history(timeline) != null) {
@@ -175,7 +194,7 @@ final class ArchiveRepair {
     }
 
     private void push(PgBackRest runner, Path file) throws BackupException, InterruptedException {
-        if (!services.cluster().isPrimaryLeader()) {
+        if (!cluster.isPrimaryLeader()) {
             throw new BackupException("This member is no longer the leader.");
         }
         var _ = runner.run(PUSH_TIMEOUT, "archive-push", file.toAbsolutePath().toString());
@@ -185,14 +204,14 @@ final class ArchiveRepair {
 
     /// Returns the number of the segment that is written after the switch.
     private long switchSegment(WalDirectory wal) throws SqlFailure {
-        try (SqlSession connection = services.connect(QUERY_TIMEOUT)) {
+        try (SqlSession connection = localServer.connect(QUERY_TIMEOUT)) {
             String end = connection.value("SELECT pg_catalog.pg_switch_wal()::text");
             return Math.ceilDiv(Lsn.parse(Objects.requireNonNull(end)).value(), wal.segmentSize());
         }
     }
 
     private void reportGaps() throws BackupException, InterruptedException {
-        Catalog catalog = services.catalogs().require(Duration.ZERO);
+        Catalog catalog = catalogs.require(Duration.ZERO);
         for (RecoveryWindow.WalGap gap : RecoveryWindow.of(catalog, ancestry.timeline()).gaps()) {
             WalSegment last = gap.last();
             // A listing can miss a segment that is archived while it runs.
@@ -202,7 +221,7 @@ final class ArchiveRepair {
                                 gap.first().toString(),
                                 ancestry.segment(last.number() + 1, last.size()).toString()),
                         "The WAL archive lacks the segments %s to %s, and %s no longer has them. No restore can pass this gap. A new backup is taken unless one has been taken after the gap."
-                                .formatted(gap.first(), last, services.name()));
+                                .formatted(gap.first(), last, cluster.name()));
             }
         }
     }

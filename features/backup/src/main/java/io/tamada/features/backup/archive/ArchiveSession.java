@@ -2,9 +2,11 @@ package io.tamada.features.backup.archive;
 
 import io.tamada.core.slot.ArchiveSlot;
 import io.tamada.core.wal.Lsn;
+import io.tamada.features.api.FeatureThreads;
 import io.tamada.features.backup.catalog.Ancestry;
 import io.tamada.features.backup.catalog.WalSegment;
-import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.backup.member.MemberServer;
+import io.tamada.features.backup.member.RepositoryConfig;
 import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlRow;
@@ -76,19 +78,23 @@ final class ArchiveSession {
         }
     }
 
-    private final BackupServices services;
+    private final RepositoryConfig config;
+    private final MemberServer localServer;
+    private final FeatureThreads threads;
     private @Nullable SqlSession connection;
     private @Nullable Thread checkpoint;
     private String loggedFailure = "";
     private @Nullable Lsn retainedForSecond;
     private boolean needsCheckpoint;
 
-    ArchiveSession(BackupServices services) {
-        this.services = services;
+    ArchiveSession(RepositoryConfig config, MemberServer localServer, FeatureThreads threads) {
+        this.config = config;
+        this.localServer = localServer;
+        this.threads = threads;
     }
 
     ArchiveObservation observe() throws SqlFailure {
-        InstanceSettings settings = services.serverSettings();
+        InstanceSettings settings = localServer.settings();
         try {
             SqlRow row = connection().row(STATE);
             String slot = row.textOrNull(9);
@@ -131,7 +137,7 @@ final class ArchiveSession {
                         : archived;
         Lsn slot = server.slot();
         if (slot == null) {
-            if (ArchiveSlot.isWanted(services.clusterConfig())) {
+            if (ArchiveSlot.isWanted(config.clusterConfig())) {
                 changeSlot(CREATE);
             }
         } else if (target != null && target.isAfter(slot)) {
@@ -152,12 +158,12 @@ final class ArchiveSession {
     /// Requests a checkpoint, which removes the WAL that has been released, and does not wait.
     void requestCheckpoint() {
         if (checkpoint == null || !checkpoint.isAlive()) {
-            checkpoint = services.context().threads().start("archive-checkpoint", this::checkpoint);
+            checkpoint = threads.start("archive-checkpoint", this::checkpoint);
         }
     }
 
     private void checkpoint() {
-        try (SqlSession own = services.connect(CHECKPOINT_TIMEOUT)) {
+        try (SqlSession own = localServer.connect(CHECKPOINT_TIMEOUT)) {
             own.execute("CHECKPOINT");
         } catch (SqlFailure failure) {
             LOG.warn("The checkpoint that removes WAL has failed: {}", failure.getMessage());
@@ -182,7 +188,7 @@ final class ArchiveSession {
 
     private SqlSession connection() throws SqlFailure {
         if (connection == null) {
-            connection = services.connect(QUERY_TIMEOUT);
+            connection = localServer.connect(QUERY_TIMEOUT);
         }
         return connection;
     }

@@ -3,13 +3,11 @@ package io.tamada.features.backup.archive;
 import io.tamada.features.backup.catalog.Ancestry;
 import io.tamada.features.backup.catalog.Catalog;
 import io.tamada.features.backup.catalog.WalSegment;
-import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.repository.ArchivedWal;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.PgBackRest;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -21,19 +19,19 @@ import org.slf4j.LoggerFactory;
 final class FirstRepositoryCopy {
 
     private static final Logger LOG = LoggerFactory.getLogger(FirstRepositoryCopy.class);
-    private static final Duration READ_TIMEOUT = Duration.ofMinutes(1);
 
     /// Limits the memory of one attempt. This is 1.5 TB of WAL with the default segment size.
     private static final int MAX_SEGMENTS = 100_000;
 
-    private final BackupServices first;
+    private final FirstRepositoryReader first;
     private final SegmentUploader uploader;
     private final BooleanSupplier continues;
 
     private @Nullable String problem;
 
     /// @param continues is called before each batch, and ends the attempt by returning false.
-    FirstRepositoryCopy(BackupServices first, SegmentUploader uploader, BooleanSupplier continues) {
+    FirstRepositoryCopy(
+            FirstRepositoryReader first, SegmentUploader uploader, BooleanSupplier continues) {
         this.first = first;
         this.uploader = uploader;
         this.continues = continues;
@@ -52,13 +50,8 @@ final class FirstRepositoryCopy {
         PgBackRest source;
         Catalog catalog;
         try {
-            source = first.pgBackRest();
-            // After a takeover, it can have another cluster's WAL under the same names.
-            first.ownership().require(source);
-            catalog =
-                    first.catalogs()
-                            .get(Duration.ZERO, READ_TIMEOUT)
-                            .require("It is not responding.");
+            source = first.open();
+            catalog = first.catalog();
         } catch (BackupException failure) {
             return failure.reason();
         }

@@ -1,8 +1,11 @@
 package io.tamada.features.backup.archive;
 
+import io.tamada.core.port.TimeSource;
 import io.tamada.core.time.Monotonic;
+import io.tamada.features.api.ClusterAccess;
 import io.tamada.features.api.link.RegionLink;
-import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.backup.member.LocalRepository;
+import io.tamada.features.backup.member.RepositoryConfig;
 import io.tamada.features.backup.member.RepositoryOwnership;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.PgBackRest;
@@ -34,7 +37,10 @@ final class OwnershipKeeper {
     private record LeadingState(
             Repository repository, String clusterId, @Nullable RegionLink link) {}
 
-    private final BackupServices services;
+    private final RepositoryConfig config;
+    private final ClusterAccess cluster;
+    private final TimeSource clock;
+    private final LocalRepository localRepository;
     private final RepositoryOwnership ownership;
     private final ProfileWriter profile;
 
@@ -47,11 +53,21 @@ final class OwnershipKeeper {
 
     private volatile @Nullable String refusal;
 
-    OwnershipKeeper(BackupServices services) {
-        this.services = services;
-        this.ownership = services.ownership();
-        this.profile = new ProfileWriter(services);
-        this.checkAt = services.now();
+    OwnershipKeeper(
+            RepositoryConfig config,
+            ClusterAccess cluster,
+            TimeSource clock,
+            LocalRepository localRepository,
+            RepositoryOwnership ownership,
+            ProfileWriter profile) {
+        this.config = config;
+        this.cluster = cluster;
+        this.clock = clock;
+        this.localRepository = localRepository;
+        this.ownership = ownership;
+        this.profile = profile;
+
+        this.checkAt = clock.now();
     }
 
     /// Returns why the latest check has found that this cluster may not write, or else null.
@@ -60,7 +76,7 @@ final class OwnershipKeeper {
     }
 
     void tick() throws InterruptedException {
-        Repository repository = services.settings().repository();
+        Repository repository = config.settings().repository();
         if (repository == null) {
             begin(null);
             return;
@@ -68,12 +84,12 @@ final class OwnershipKeeper {
         try {
             String clusterId = ownership.tokens().synchronize().clusterId();
             begin(
-                    services.cluster().isPrimaryLeader()
+                    cluster.isPrimaryLeader()
                             ? new LeadingState(
-                                    repository, clusterId, RegionLink.of(services.clusterConfig()))
+                                    repository, clusterId, RegionLink.of(config.clusterConfig()))
                             : null);
             if (term != null) {
-                lead(services.pgBackRest());
+                lead(localRepository.pgBackRest());
             }
         } catch (BackupException failure) {
             // The status of archiving reports a repository that cannot be used.
@@ -84,7 +100,7 @@ final class OwnershipKeeper {
     private void begin(@Nullable LeadingState next) {
         if (!Objects.equals(term, next)) {
             term = next;
-            checkAt = services.now();
+            checkAt = clock.now();
             isOwner = false;
             pending = null;
             refusal = null;
@@ -93,8 +109,8 @@ final class OwnershipKeeper {
     }
 
     private void lead(PgBackRest pgBackRest) throws BackupException, InterruptedException {
-        if (services.now().isAtOrAfter(checkAt)) {
-            checkAt = services.now().plus(RETRY_INTERVAL);
+        if (clock.now().isAtOrAfter(checkAt)) {
+            checkAt = clock.now().plus(RETRY_INTERVAL);
             isOwner = false;
             refusal = ownership.refusal(pgBackRest);
             if (refusal == null) {
@@ -102,8 +118,8 @@ final class OwnershipKeeper {
                 pending = null;
                 isOwner = true;
             }
-            checkAt = services.now().plus(RENEWAL_INTERVAL);
-        } else if (isOwner && services.now().plus(NOTICE).isAtOrAfter(checkAt)) {
+            checkAt = clock.now().plus(RENEWAL_INTERVAL);
+        } else if (isOwner && clock.now().plus(NOTICE).isAtOrAfter(checkAt)) {
             var _ = nextToken(pgBackRest);
         }
         if (isOwner) {

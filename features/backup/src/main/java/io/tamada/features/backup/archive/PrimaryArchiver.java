@@ -1,6 +1,7 @@
 package io.tamada.features.backup.archive;
 
 import io.tamada.command.ReadableUnits;
+import io.tamada.core.port.TimeSource;
 import io.tamada.core.time.Monotonic;
 import io.tamada.core.wal.Lsn;
 import io.tamada.features.backup.archive.ArchiveSession.ArchiveObservation;
@@ -8,11 +9,11 @@ import io.tamada.features.backup.catalog.Ancestry;
 import io.tamada.features.backup.catalog.WalSegment;
 import io.tamada.features.backup.member.ArchiveQueue;
 import io.tamada.features.backup.member.ArchiveScript;
-import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.report.ArchiverStatus;
 import io.tamada.features.backup.repository.PgBackRest;
 import io.tamada.features.backup.repository.Repository;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -29,7 +30,8 @@ final class PrimaryArchiver {
     /// The repository is regarded as too slow if a segment has been waiting for this long.
     private static final Duration MAX_LAG = Duration.ofMinutes(5);
 
-    private final BackupServices services;
+    private final TimeSource clock;
+    private final Path stateDirectory;
     private final ArchiveSession session;
     private final Repository repository;
     private final Ancestry ancestry;
@@ -47,21 +49,21 @@ final class PrimaryArchiver {
     private boolean wasRefused;
 
     PrimaryArchiver(
-            BackupServices services,
+            TimeSource clock,
+            Path stateDirectory,
             ArchiveSession session,
             Repository repository,
-            Ancestry ancestry) {
-        this.services = services;
+            Ancestry ancestry,
+            ArchiveEvents events,
+            ArchiveRepair repair) {
+        this.clock = clock;
+        this.stateDirectory = stateDirectory;
         this.session = session;
         this.repository = repository;
         this.ancestry = ancestry;
-        this.events =
-                new ArchiveEvents(
-                        services.name(),
-                        (kind, text) -> services.event(kind, text, ""),
-                        services.cluster());
-        this.repair = new ArchiveRepair(services, events, ancestry);
-        this.progressAt = services.now();
+        this.events = events;
+        this.repair = repair;
+        this.progressAt = clock.now();
     }
 
     boolean isFor(int timeline, @Nullable Repository other) {
@@ -128,7 +130,7 @@ final class PrimaryArchiver {
             ArchiveObservation server, List<String> waiting, Duration lag, ArchiveSettings settings)
             throws IOException {
         if (waiting.isEmpty() || !Objects.equals(lastArchivedAt, server.lastArchivedAt())) {
-            progressAt = services.now();
+            progressAt = clock.now();
         }
         lastArchivedAt = server.lastArchivedAt();
         String failure = server.misconfiguration();
@@ -155,7 +157,7 @@ final class PrimaryArchiver {
         if (error != null) {
             return "archive_command has failed: " + error;
         }
-        Duration idle = progressAt.until(services.now());
+        Duration idle = progressAt.until(clock.now());
         return idle.compareTo(PROGRESS_TIMEOUT) > 0 || idle.compareTo(settings.alertDelay()) > 0
                 ? "archive_command has not archived a file for %s. The repository %s may be unreachable."
                         .formatted(ReadableUnits.duration(idle), repository.location())
@@ -197,7 +199,7 @@ final class PrimaryArchiver {
         repair.giveUpBefore(next);
         wal.discard(discardable);
         // The slot still retains the segments that the queue may be reading.
-        ArchiveQueue.stop(services.context().stateDirectory());
+        ArchiveQueue.stop(stateDirectory);
         WalSegment kept = ancestry.segment(next, size);
         archivedLsn = kept.start();
         session.maintainSlot(server, archivedLsn);
@@ -205,14 +207,14 @@ final class PrimaryArchiver {
         events.discarded(
                 new ReportedGaps.GapSpan(ancestry.segment(first, size).toString(), kept.toString()),
                 "%s has discarded the unarchived WAL before the segment %s (%s), because %s. No restore can pass this gap. A new backup is taken when archiving works again."
-                        .formatted(services.name(), kept, ReadableUnits.bytes(unarchived), reason));
+                        .formatted(events.member(), kept, ReadableUnits.bytes(unarchived), reason));
         return true;
     }
 
     private void publish(long segments, long bytes, long lagSeconds, @Nullable String problem) {
         status =
                 new ArchiverStatus(
-                        services.name(),
+                        events.member(),
                         segments,
                         bytes,
                         lagSeconds,
@@ -223,7 +225,7 @@ final class PrimaryArchiver {
     }
 
     private void report(@Nullable String problem, ArchiveSettings settings) {
-        Monotonic now = services.now();
+        Monotonic now = clock.now();
         if (problem == null) {
             failingSince = null;
             if (repair.isOver()) {

@@ -3,8 +3,11 @@ package io.tamada.features.backup.archive;
 import io.tamada.config.NodeDirectory;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.member.Member;
+import io.tamada.core.port.TimeSource;
 import io.tamada.core.time.Monotonic;
-import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.api.ClusterAccess;
+import io.tamada.features.backup.catalog.RepositoryNumber;
+import io.tamada.features.backup.member.MemberServer;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.PgBackRest;
 import io.tamada.features.backup.repository.StanzaFiles;
@@ -31,14 +34,24 @@ final class ProfileWriter {
     private static final String VERIFIERS =
             "SELECT rolname, rolpassword FROM pg_catalog.pg_authid WHERE rolname IN (?, ?) AND rolpassword LIKE 'SCRAM%'";
 
-    private final BackupServices services;
+    private final RepositoryNumber number;
+    private final ClusterAccess cluster;
+    private final TimeSource clock;
+    private final MemberServer localServer;
     private @Nullable ClusterProfile written;
     private String examinedConfig = "";
     private Monotonic examineAt;
 
-    ProfileWriter(BackupServices services) {
-        this.services = services;
-        this.examineAt = services.now();
+    ProfileWriter(
+            RepositoryNumber number,
+            ClusterAccess cluster,
+            TimeSource clock,
+            MemberServer localServer) {
+        this.number = number;
+        this.cluster = cluster;
+        this.clock = clock;
+        this.localServer = localServer;
+        this.examineAt = clock.now();
     }
 
     /// Another leader may have replaced the file.
@@ -48,8 +61,8 @@ final class ProfileWriter {
     }
 
     void update(PgBackRest pgBackRest) throws BackupException, InterruptedException {
-        ClusterConfig config = services.cluster().lastView().config();
-        Monotonic now = services.now();
+        ClusterConfig config = cluster.lastView().config();
+        Monotonic now = clock.now();
         if (config == null || (config.json().equals(examinedConfig) && now.isBefore(examineAt))) {
             return;
         }
@@ -63,8 +76,8 @@ final class ProfileWriter {
     }
 
     private ClusterProfile profile(ClusterConfig config) throws BackupException {
-        InstanceSettings server = services.serverSettings();
-        try (SqlSession connection = services.connect(Duration.ofSeconds(5))) {
+        InstanceSettings server = localServer.settings();
+        try (SqlSession connection = localServer.connect(Duration.ofSeconds(5))) {
             Map<String, String> verifiers = new HashMap<>();
             for (SqlRow row :
                     connection.rows(
@@ -77,12 +90,12 @@ final class ProfileWriter {
                     DurableFiles.readOrNull(
                             NodeDirectory.of(server.dataDirectory()).caCertificate());
             return new ClusterProfile(
-                    services.localRepository().postgresMajor(),
+                    localServer.postgresMajor(),
                     // A cluster that is rebuilt from this repository keeps its retention period.
-                    RepositorySettings.project(services.repositoryNumber(), config).json(),
+                    RepositorySettings.project(number, config).json(),
                     ClusterProfile.keysOf(Objects.requireNonNullElse(ca, "")),
                     verifiers,
-                    services.cluster().lastView().members().stream()
+                    cluster.lastView().members().stream()
                             .map(Member::connUrl)
                             .map(url -> url.replaceFirst("^\\w+://([^/]*@)?([^/?]*).*", "$2"))
                             .filter(address -> !address.isEmpty())

@@ -2,14 +2,19 @@ package io.tamada.features.backup.archive;
 
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.wal.Lsn;
+import io.tamada.features.api.ClusterAccess;
 import io.tamada.features.api.FeatureThreads;
 import io.tamada.features.backup.archive.ArchiveSession.ArchiveObservation;
-import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.backup.catalog.Ancestry;
+import io.tamada.features.backup.member.ArchiverClient;
+import io.tamada.features.backup.member.MemberServer;
+import io.tamada.features.backup.member.RepositoryConfig;
 import io.tamada.features.backup.report.ArchiverStatus;
 import io.tamada.features.backup.repository.Repository;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Decides how much WAL this member retains for the second repository, and runs the
@@ -26,26 +31,41 @@ public final class SecondArchiveKeeper {
 
     private record RunningArchiver(PrimaryRun run, SecondArchiver archiver) {}
 
-    private final BackupServices services;
-    private final BackupServices firstServices;
+    private final RepositoryConfig config;
+    private final ClusterAccess cluster;
+    private final MemberServer localServer;
+    private final FeatureThreads threads;
+    private final ArchiverClient archivers;
+    private final OwnershipKeeper ownership;
+    private final Function<Ancestry, SecondArchiver> newArchiver;
 
     private volatile @Nullable RunningArchiver running;
 
     /// The position before which the second repository needs no WAL, as the leader last reported.
     private volatile Lsn archivedByLeader = Lsn.ZERO;
 
-    /// @param services the services of the second repository.
-    /// @param firstServices the services of the first repository, from which gaps are filled.
-    public SecondArchiveKeeper(BackupServices services, BackupServices firstServices) {
-        this.firstServices = firstServices;
-        this.services = services;
+    /// @param newArchiver creates the archiver for a new run of the primary.
+    SecondArchiveKeeper(
+            RepositoryConfig config,
+            ClusterAccess cluster,
+            MemberServer localServer,
+            FeatureThreads threads,
+            ArchiverClient archivers,
+            OwnershipKeeper ownership,
+            Function<Ancestry, SecondArchiver> newArchiver) {
+        this.config = config;
+        this.cluster = cluster;
+        this.localServer = localServer;
+        this.threads = threads;
+        this.archivers = archivers;
+        this.ownership = ownership;
+        this.newArchiver = newArchiver;
     }
 
     /// Starts the threads. The feature calls this once, when the cluster gets a second repository.
     public void start() {
-        FeatureThreads threads = services.context().threads();
-        threads.repeat(
-                "second-owner", OwnershipKeeper.TICK_INTERVAL, new OwnershipKeeper(services)::tick);
+
+        threads.repeat("second-owner", OwnershipKeeper.TICK_INTERVAL, ownership::tick);
         threads.repeat("second-leader", POLL_INTERVAL, this::askLeader);
         threads.repeat(
                 "second-archive",
@@ -80,9 +100,9 @@ public final class SecondArchiveKeeper {
     }
 
     private @Nullable PrimaryRun run() {
-        ServerStatus server = services.serverStatus();
-        Repository repository = services.settings().repository();
-        return server == null || repository == null || !services.cluster().isPrimaryLeader()
+        ServerStatus server = localServer.status();
+        Repository repository = config.settings().repository();
+        return server == null || repository == null || !cluster.isPrimaryLeader()
                 ? null
                 : new PrimaryRun(repository, server.postmasterStart(), server.timeline().id());
     }
@@ -93,10 +113,8 @@ public final class SecondArchiveKeeper {
     }
 
     private void askLeader() {
-        boolean asks =
-                services.settings().repository() != null && !services.cluster().isPrimaryLeader();
-        ArchiverStatus leader =
-                asks ? services.archiverOf(services.cluster().lastView().leaderMember()) : null;
+        boolean asks = config.settings().repository() != null && !cluster.isPrimaryLeader();
+        ArchiverStatus leader = asks ? archivers.statusOfLeader() : null;
         String archived = leader == null ? null : leader.archivedLsn();
         archivedByLeader = archived == null ? Lsn.ZERO : Lsn.parse(archived);
     }
@@ -108,11 +126,11 @@ public final class SecondArchiveKeeper {
         if (run != null && !server.isStandby() && run.timeline() == server.timeline()) {
             SecondArchiver archiver = current();
             if (archiver == null) {
-                archiver = new SecondArchiver(services, firstServices, server.ancestry());
+                archiver = newArchiver.apply(server.ancestry());
                 running = new RunningArchiver(run, archiver);
             }
             archiver.update(server, settings, session);
-        } else if (services.settings().repository() == null) {
+        } else if (config.settings().repository() == null) {
             // The same repository may be set up again, and its archiver must then start afresh.
             running = null;
             session.retainForSecond(null);

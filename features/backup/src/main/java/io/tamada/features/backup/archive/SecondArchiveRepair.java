@@ -1,10 +1,11 @@
 package io.tamada.features.backup.archive;
 
+import io.tamada.core.port.TimeSource;
 import io.tamada.core.time.Monotonic;
 import io.tamada.features.backup.catalog.Ancestry;
 import io.tamada.features.backup.catalog.Catalog;
 import io.tamada.features.backup.catalog.WalSegment;
-import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.backup.member.CatalogCache;
 import io.tamada.features.backup.repository.BackupException;
 import java.io.IOException;
 import java.time.Duration;
@@ -33,8 +34,9 @@ final class SecondArchiveRepair {
     /// After this time, a backup is taken although the repair may still close the gap.
     private static final Duration BACKUP_DELAY = Duration.ofMinutes(2);
 
-    private final BackupServices services;
-    private final BackupServices first;
+    private final TimeSource clock;
+    private final CatalogCache catalogs;
+    private final FirstRepositoryReader first;
     private final ArchiveEvents events;
     private final Ancestry ancestry;
     private final SegmentUploader uploader;
@@ -50,15 +52,18 @@ final class SecondArchiveRepair {
     private Duration retryInterval = MIN_RETRY_INTERVAL;
 
     SecondArchiveRepair(
-            BackupServices services,
-            BackupServices first,
+            TimeSource clock,
+            CatalogCache catalogs,
+            FirstRepositoryReader first,
+            SegmentUploader uploader,
             ArchiveEvents events,
             Ancestry ancestry) {
-        this.services = services;
+        this.clock = clock;
+        this.catalogs = catalogs;
         this.first = first;
         this.events = events;
         this.ancestry = ancestry;
-        this.uploader = new SegmentUploader(services, "repair", List.of());
+        this.uploader = uploader;
     }
 
     /// The archiver calls this method after it has skipped a segment.
@@ -70,7 +75,7 @@ final class SecondArchiveRepair {
     boolean isSettled() {
         Monotonic since = startedAt;
         return checked == requested.get()
-                || (since != null && services.now().isAtOrAfter(since.plus(BACKUP_DELAY)));
+                || (since != null && clock.now().isAtOrAfter(since.plus(BACKUP_DELAY)));
     }
 
     /// @param end returns the number of the first segment that is left to the archiver.
@@ -80,11 +85,11 @@ final class SecondArchiveRepair {
         if (request != attempted) {
             attempted = request;
             retryInterval = MIN_RETRY_INTERVAL;
-        } else if (retryAt == null || services.now().isBefore(retryAt)) {
+        } else if (retryAt == null || clock.now().isBefore(retryAt)) {
             return;
         }
         if (startedAt == null) {
-            startedAt = services.now();
+            startedAt = clock.now();
         }
         boolean isComplete = false;
         try {
@@ -100,7 +105,7 @@ final class SecondArchiveRepair {
                     "The second repository cannot be checked for missing WAL. {}",
                     failure.getMessage());
         }
-        retryAt = isComplete ? null : services.now().plus(retryInterval);
+        retryAt = isComplete ? null : clock.now().plus(retryInterval);
         Duration doubled = retryInterval.multipliedBy(2);
         retryInterval = doubled.compareTo(MAX_RETRY_INTERVAL) < 0 ? doubled : MAX_RETRY_INTERVAL;
     }
@@ -108,7 +113,7 @@ final class SecondArchiveRepair {
     /// Returns whether nothing is left to copy.
     private boolean repair(WalDirectory wal, long end, BooleanSupplier isCurrent)
             throws BackupException, IOException, InterruptedException {
-        Catalog catalog = services.catalogs().require(Duration.ZERO);
+        Catalog catalog = catalogs.require(Duration.ZERO);
         List<WalSegment> local =
                 ArchiveRules.missing(
                         wal.segments(),
@@ -119,7 +124,7 @@ final class SecondArchiveRepair {
             boolean _ = isCurrent.getAsBoolean() && uploader.upload(batch, wal::copy);
         }
         if (!local.isEmpty()) {
-            catalog = services.catalogs().require(Duration.ZERO);
+            catalog = catalogs.require(Duration.ZERO);
         }
         String problem =
                 new FirstRepositoryCopy(first, uploader, isCurrent)
@@ -131,9 +136,7 @@ final class SecondArchiveRepair {
                                                         ancestry.segment(it.number(), it.size())));
         List<ReportedGaps.GapSpan> gaps = ArchiveRules.gapsBefore(end, ancestry, catalog);
         if (!gaps.isEmpty()) {
-            gaps =
-                    ArchiveRules.gapsBefore(
-                            end, ancestry, services.catalogs().require(Duration.ZERO));
+            gaps = ArchiveRules.gapsBefore(end, ancestry, catalogs.require(Duration.ZERO));
         }
         if (!isCurrent.getAsBoolean()) {
             return false;
@@ -147,7 +150,7 @@ final class SecondArchiveRepair {
                             .formatted(
                                     gap.first(),
                                     gap.next(),
-                                    services.name(),
+                                    events.member(),
                                     problem == null
                                             ? "The first repository lacks them too."
                                             : "They are copied when the first repository can be read. "

@@ -1,7 +1,7 @@
 package io.tamada.features.backup.archive;
 
 import io.tamada.command.ReadableUnits;
-import io.tamada.core.cluster.EventKind;
+import io.tamada.core.port.TimeSource;
 import io.tamada.core.time.Monotonic;
 import io.tamada.core.wal.Lsn;
 import io.tamada.features.backup.archive.ArchiveSession.ArchiveObservation;
@@ -9,7 +9,7 @@ import io.tamada.features.backup.catalog.Ancestry;
 import io.tamada.features.backup.catalog.ArchiveIndex;
 import io.tamada.features.backup.catalog.Catalog;
 import io.tamada.features.backup.catalog.WalSegment;
-import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.backup.member.CatalogCache;
 import io.tamada.features.backup.report.ArchiverStatus;
 import io.tamada.features.backup.repository.BackupException;
 import java.io.IOException;
@@ -35,17 +35,16 @@ final class SecondArchiver {
     /// The repository is regarded as hanging if it has not accepted a segment for this long.
     private static final Duration PROGRESS_TIMEOUT = Duration.ofSeconds(30);
 
-    /// After an upgrade, the new version's WAL waits this long for an unreadable first repository.
-    private static final Duration FORMER_VERSION_TIMEOUT = Duration.ofMinutes(2);
-
     private static final long UNKNOWN = -1;
 
-    private final BackupServices services;
-    private final BackupServices firstServices;
+    private final TimeSource clock;
+    private final CatalogCache catalogs;
+
     private final Ancestry ancestry;
     private final ArchiveEvents events;
     private final SegmentUploader uploader;
     private final SecondArchiveRepair repair;
+    private final SecondRepositoryUpgrade upgrade;
 
     /// The number of the first segment that the repository may lack.
     private volatile long next = UNKNOWN;
@@ -60,23 +59,26 @@ final class SecondArchiver {
     /// The segments that the repository had when this run began.
     private ArchiveIndex present = new ArchiveIndex();
 
-    private @Nullable Monotonic adoptAt;
     private Monotonic retryAt;
     private Monotonic completeAt;
     private Monotonic workedAt;
 
-    SecondArchiver(BackupServices services, BackupServices firstServices, Ancestry ancestry) {
-        this.firstServices = firstServices;
-        this.services = services;
+    SecondArchiver(
+            TimeSource clock,
+            CatalogCache catalogs,
+            Ancestry ancestry,
+            ArchiveEvents events,
+            SegmentUploader uploader,
+            SecondArchiveRepair repair,
+            SecondRepositoryUpgrade upgrade) {
+        this.clock = clock;
+        this.catalogs = catalogs;
         this.ancestry = ancestry;
-        this.events =
-                new ArchiveEvents(
-                        services.name(),
-                        (kind, text) -> services.event(kind, text, ""),
-                        services.record(ArchiveEvents.RECORD, ArchiveEvents.ArchiveRecord.class));
-        this.uploader = new SegmentUploader(services, "copies", List.of());
-        this.repair = new SecondArchiveRepair(services, firstServices, events, ancestry);
-        this.progressAt = services.now();
+        this.events = events;
+        this.uploader = uploader;
+        this.repair = repair;
+        this.upgrade = upgrade;
+        this.progressAt = clock.now();
         this.retryAt = progressAt;
         this.completeAt = progressAt;
         this.workedAt = progressAt;
@@ -123,7 +125,7 @@ final class SecondArchiver {
                             ancestry.segment(first, size).toString(), current.toString()),
                     "%s has discarded the unarchived WAL before the segment %s (%s), because %s. No restore from the second repository can pass the gap. When archiving works again, the WAL is copied from the first repository, or a new backup is taken."
                             .formatted(
-                                    services.name(),
+                                    events.member(),
                                     current,
                                     ReadableUnits.bytes(pending * size),
                                     reason));
@@ -137,7 +139,7 @@ final class SecondArchiver {
 
     private void publish(
             @Nullable Lsn archived, long pending, long size, ArchiveSettings settings) {
-        Monotonic now = services.now();
+        Monotonic now = clock.now();
         if (pending == 0 && archived != null) {
             completeAt = now;
             progressAt = now;
@@ -150,7 +152,7 @@ final class SecondArchiver {
                         : failure;
         status =
                 new ArchiverStatus(
-                        services.name(),
+                        events.member(),
                         pending,
                         pending * size,
                         pending == 0 ? 0 : completeAt.until(now).toSeconds(),
@@ -173,7 +175,7 @@ final class SecondArchiver {
     /// @param isCurrent whether this run of the primary continues.
     void push(BooleanSupplier isCurrent) throws InterruptedException {
         ArchiveObservation observed = server;
-        if (observed == null || services.now().isBefore(retryAt)) {
+        if (observed == null || clock.now().isBefore(retryAt)) {
             return;
         }
         try {
@@ -184,7 +186,7 @@ final class SecondArchiver {
             long end = observed.currentSegment().number();
             if (failure != null && Math.max(next, givenUpBefore) >= end) {
                 // Nothing is left with which to find out whether the repository works again.
-                services.ownership().require(services.pgBackRest());
+                uploader.requireOwnership();
                 failure = null;
             }
             for (next = Math.max(next, givenUpBefore);
@@ -202,7 +204,7 @@ final class SecondArchiver {
                     repair.request();
                 }
                 failure = null;
-                progressAt = services.now();
+                progressAt = clock.now();
                 lastArchivedAt = Instant.now();
             }
         } catch (BackupException | IOException problem) {
@@ -210,7 +212,7 @@ final class SecondArchiver {
                     problem instanceof BackupException own
                             ? own.reason()
                             : "The WAL cannot be archived: " + problem.getMessage();
-            retryAt = services.now().plus(RETRY_INTERVAL);
+            retryAt = clock.now().plus(RETRY_INTERVAL);
         }
     }
 
@@ -233,11 +235,16 @@ final class SecondArchiver {
     /// this server has. That can be one which the former primary has left.
     private long begin(ArchiveObservation observed, BooleanSupplier isCurrent)
             throws BackupException, IOException, InterruptedException {
-        Catalog catalog = services.catalogs().require(Duration.ZERO);
-        if (!catalog.systemId().equals(services.ownership().systemId())) {
-            completeFormerVersion(catalog, isCurrent);
-            services.ownership().adoptVersion();
-            catalog = services.catalogs().require(Duration.ZERO);
+        Catalog catalog = catalogs.require(Duration.ZERO);
+        if (upgrade.isDue(catalog)) {
+            upgrade.run(
+                    catalog,
+                    isCurrent,
+                    () -> {
+                        failure = null;
+                        progressAt = clock.now();
+                    });
+            catalog = catalogs.require(Duration.ZERO);
         }
         WalDirectory wal = observed.wal();
         for (int timeline : ArchiveRules.missingHistories(ancestry, catalog)) {
@@ -251,36 +258,5 @@ final class SecondArchiver {
                 .mapToLong(WalSegment::number)
                 .min()
                 .orElse(observed.currentSegment().number());
-    }
-
-    /// Copies the last WAL before a change of the major version, which only the first repository
-    /// has. pgBackRest accepts it only until the stanza is upgraded.
-    private void completeFormerVersion(Catalog catalog, BooleanSupplier isCurrent)
-            throws BackupException, IOException, InterruptedException {
-        // With the data directory, pgBackRest would expect the version that runs now.
-        var former = new SegmentUploader(services, "copies", List.of("--reset-pg1-path"));
-        BooleanSupplier continues =
-                () -> {
-                    failure = null;
-                    progressAt = services.now();
-                    return isCurrent.getAsBoolean();
-                };
-        String problem =
-                new FirstRepositoryCopy(firstServices, former, continues).run(catalog, _ -> true);
-        if (!isCurrent.getAsBoolean()) {
-            throw new BackupException("This member no longer runs the primary.");
-        } else if (problem == null) {
-            return;
-        }
-        String message =
-                "The last WAL of PostgreSQL %d cannot be copied from the first repository. %s"
-                        .formatted(catalog.postgresMajor(), problem);
-        if (adoptAt == null) {
-            adoptAt = services.now().plus(FORMER_VERSION_TIMEOUT);
-        }
-        if (services.now().isBefore(adoptAt)) {
-            throw new BackupException(message);
-        }
-        services.event(EventKind.ARCHIVE_GAP, message, "");
     }
 }

@@ -4,7 +4,9 @@ import io.tamada.dcs.codec.ClusterConfigCodec;
 import io.tamada.features.backup.catalog.Ancestry;
 import io.tamada.features.backup.catalog.WalSegment;
 import io.tamada.features.backup.member.ArchiveQueue;
-import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.backup.member.LocalRepository;
+import io.tamada.features.backup.member.RepositoryConfig;
+import io.tamada.features.backup.member.RepositoryOwnership;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.PgBackRest;
 import io.tamada.platform.files.DurableFiles;
@@ -25,7 +27,12 @@ import java.util.stream.Gatherers;
 ///
 /// @param directory the name of a directory for the copies, which no other thread uses.
 /// @param options further options of `archive-push`.
-record SegmentUploader(BackupServices services, String directory, List<String> options) {
+record SegmentUploader(
+        RepositoryConfig config,
+        LocalRepository localRepository,
+        RepositoryOwnership ownership,
+        String directory,
+        List<String> options) {
 
     private static final Duration PUSH_TIMEOUT = Duration.ofMinutes(2);
 
@@ -35,9 +42,18 @@ record SegmentUploader(BackupServices services, String directory, List<String> o
         boolean copy(WalSegment segment, Path target) throws IOException, InterruptedException;
     }
 
+    SegmentUploader withOptions(List<String> others) {
+        return new SegmentUploader(config, localRepository, ownership, directory, others);
+    }
+
+    /// Fails if the repository cannot be read, or belongs to another cluster.
+    void requireOwnership() throws BackupException, InterruptedException {
+        ownership.require(localRepository.pgBackRest());
+    }
+
     /// Returns the number of segments that are uploaded at the same time.
     int batchSize() {
-        return ClusterConfigCodec.values(services.clusterConfig()).get(ArchiveQueue.PROCESSES);
+        return ClusterConfigCodec.values(config.clusterConfig()).get(ArchiveQueue.PROCESSES);
     }
 
     List<List<WalSegment>> batches(List<WalSegment> segments) {
@@ -50,7 +66,7 @@ record SegmentUploader(BackupServices services, String directory, List<String> o
         try {
             var _ =
                     push(
-                            services.pgBackRest(),
+                            localRepository.pgBackRest(),
                             Files.writeString(copies.resolve(Ancestry.fileName(timeline)), text));
         } finally {
             DurableFiles.deleteTree(copies);
@@ -63,8 +79,8 @@ record SegmentUploader(BackupServices services, String directory, List<String> o
         if (segments.isEmpty()) {
             return true;
         }
-        PgBackRest guarded = services.pgBackRest();
-        services.ownership().require(guarded);
+        PgBackRest guarded = localRepository.pgBackRest();
+        ownership.require(guarded);
         Path copies = createDirectory();
         List<Callable<String>> pushes = new ArrayList<>();
         try (ExecutorService threads = Executors.newCachedThreadPool()) {
@@ -88,7 +104,8 @@ record SegmentUploader(BackupServices services, String directory, List<String> o
     }
 
     private Path createDirectory() throws BackupException, IOException {
-        return Files.createDirectories(services.pgBackRest().workDirectory().resolve(directory));
+        return Files.createDirectories(
+                localRepository.pgBackRest().workDirectory().resolve(directory));
     }
 
     private String push(PgBackRest pgBackRest, Path file)

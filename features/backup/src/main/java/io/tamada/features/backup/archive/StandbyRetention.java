@@ -1,10 +1,11 @@
 package io.tamada.features.backup.archive;
 
+import io.tamada.core.port.TimeSource;
 import io.tamada.core.time.Monotonic;
 import io.tamada.core.wal.Lsn;
 import io.tamada.features.backup.archive.ArchiveSession.ArchiveObservation;
 import io.tamada.features.backup.catalog.WalSegment;
-import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.backup.member.ArchiverClient;
 import io.tamada.features.backup.owner.OwnerRecord;
 import io.tamada.features.backup.report.ArchiverStatus;
 import java.io.IOException;
@@ -23,14 +24,16 @@ final class StandbyRetention {
     private static final Logger LOG = LoggerFactory.getLogger(StandbyRetention.class);
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(10);
 
-    private final BackupServices services;
+    private final ArchiverClient archivers;
+    private final TimeSource clock;
     private final ArchiveSession session;
     private Monotonic pollAt;
 
-    StandbyRetention(BackupServices services, ArchiveSession session) {
-        this.services = services;
+    StandbyRetention(ArchiverClient archivers, TimeSource clock, ArchiveSession session) {
+        this.archivers = archivers;
+        this.clock = clock;
         this.session = session;
-        this.pollAt = services.now();
+        this.pollAt = clock.now();
     }
 
     void update(ArchiveObservation server, ArchiveSettings settings) throws IOException {
@@ -39,13 +42,13 @@ final class StandbyRetention {
             session.maintainSlot(server, null);
             return;
         }
-        Monotonic now = services.now();
+        Monotonic now = clock.now();
         // No WAL is given up before the leader has been queried again.
         if (now.isBefore(pollAt) && whyGiveUp(server, slot, settings, true) == null) {
             return;
         }
         pollAt = now.plus(POLL_INTERVAL);
-        ArchiverStatus leader = services.archiverOf(services.cluster().lastView().leaderMember());
+        ArchiverStatus leader = archivers.statusOfLeader();
         String archived = leader == null ? null : leader.archivedLsn();
         Lsn target = archived == null ? slot : Lsn.max(slot, Lsn.parse(archived));
         boolean isFailing = leader == null || leader.problem() != null;

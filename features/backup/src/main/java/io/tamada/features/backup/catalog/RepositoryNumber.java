@@ -52,6 +52,11 @@ public enum RepositoryNumber {
         return this == FIRST ? subject : subject + " (second)";
     }
 
+    /// Begins a message about the second repository with its name.
+    public String labeled(String message) {
+        return this == FIRST ? message : "Second repository: " + message;
+    }
+
     /// Returns the message for a cluster that does not have this repository.
     public String notConfigured() {
         return "The cluster has no %s. Run %s.".formatted(noun(), command("backup setup"));

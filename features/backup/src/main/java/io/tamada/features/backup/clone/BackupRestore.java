@@ -5,7 +5,7 @@ import io.tamada.features.backup.catalog.Ancestry;
 import io.tamada.features.backup.catalog.WalSegment;
 import io.tamada.features.backup.clone.CloneRules.UseBackup;
 import io.tamada.features.backup.clone.CloneRules.UseBaseBackup;
-import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.backup.member.RepositoryConfig;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.PgBackRest;
 import io.tamada.platform.process.Tool;
@@ -35,7 +35,8 @@ import java.util.stream.Stream;
 
 /// Restores one backup and the WAL after it into this member's data directory with pgBackRest.
 record BackupRestore(
-        BackupServices services,
+        RepositoryConfig config,
+        OwnedRepository source,
         PgBackRest pgBackRest,
         UseBackup chosen,
         Set<String> tablespaces,
@@ -51,14 +52,19 @@ record BackupRestore(
     /// overwriting the original location.
     private static final String NOWHERE = "/dev/null";
 
-    static BackupRestore of(BackupServices services, UseBackup chosen)
+    static BackupRestore of(
+            RepositoryConfig config,
+            OwnedRepository source,
+            PgBackRest pgBackRest,
+            UseBackup chosen)
             throws BackupException, InterruptedException {
-        PgBackRest pgBackRest = services.pgBackRest();
+
         String info =
                 pgBackRest.run(
                         PgBackRest.SHORT_TIMEOUT, "info", "--set=" + chosen.backup().label());
         return new BackupRestore(
-                services,
+                config,
+                source,
                 pgBackRest,
                 chosen,
                 TABLESPACE
@@ -106,7 +112,7 @@ record BackupRestore(
     /// The HA loop cancels a clone after the whole timeout, and would then try the same again.
     @Override
     public Duration stallTimeout() {
-        return services.clusterConfig().rejoin().progressTimeout().dividedBy(2);
+        return config.clusterConfig().rejoin().progressTimeout().dividedBy(2);
     }
 
     @Override
@@ -119,7 +125,7 @@ record BackupRestore(
                                 "--set=" + label(),
                                 "--type=standby",
                                 "--target-timeline=current",
-                                "--process-max=" + services.settings().processes(),
+                                "--process-max=" + config.settings().processes(),
                                 "--tablespace-map-all=" + NOWHERE));
         links.tablespaces()
                 .forEach((oid, path) -> arguments.add("--tablespace-map=" + oid + "=" + path));
@@ -142,12 +148,12 @@ record BackupRestore(
     public ArchiveEnd fetchWal(CloneFacts facts, Path directory)
             throws IOException, InterruptedException {
         try {
-            switch (CloneRules.verify(chosen.backup(), facts, StandbyCloner.ownCatalog(services))) {
+            switch (CloneRules.verify(chosen.backup(), facts, source.catalog())) {
                 case UseBaseBackup(String reason) -> throw new IOException(reason);
                 case UseBackup(_, WalSegment end, _) -> {
                     fetch(CloneRules.ancestry(facts.upstream()), end, directory);
                     // A new owner would have stored its own WAL under the same names.
-                    StandbyCloner.requireOwner(services);
+                    source.requireOwner();
                     return archiveEnd(end);
                 }
             }
@@ -174,7 +180,7 @@ record BackupRestore(
                     }
                 };
         // A request mostly waits for the repository.
-        int workers = 2 * services.settings().processes();
+        int workers = 2 * config.settings().processes();
         try (ExecutorService threads = Executors.newFixedThreadPool(workers)) {
             for (Future<Boolean> result : threads.invokeAll(Collections.nCopies(workers, worker))) {
                 var _ = result.get();

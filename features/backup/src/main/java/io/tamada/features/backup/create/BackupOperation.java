@@ -3,7 +3,6 @@ package io.tamada.features.backup.create;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.features.backup.catalog.RepositoryNumber;
-import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.settings.BackupSettings;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationKind;
@@ -17,7 +16,8 @@ import java.util.List;
 import java.util.Map;
 
 /// The operation `backup`, which takes a backup and then applies the retention period.
-public record BackupOperation(BackupServices services) implements OperationKind {
+public record BackupOperation(RepositoryNumber number, TakeBackupStep takeBackup, ExpireStep expire)
+        implements OperationKind {
 
     public static final String KIND = "backup";
 
@@ -38,12 +38,15 @@ public record BackupOperation(BackupServices services) implements OperationKind 
                 List.of());
     }
 
+    /// Returns the backup that the operation takes.
+    public static BackupRequest backupRequest(DurableOperation operation) {
+        return OperationParameters.of(operation, BackupRequest.class);
+    }
+
     @Override
     public PlanResult plan(JsonNode parameters, ClusterView cluster) {
         return OperationParameters.plan(
-                parameters,
-                BackupRequest.class,
-                request -> plan(request, services.repositoryNumber(), cluster));
+                parameters, BackupRequest.class, request -> plan(request, number, cluster));
     }
 
     @Override
@@ -58,11 +61,7 @@ public record BackupOperation(BackupServices services) implements OperationKind 
 
     @Override
     public Map<String, StepAction> actions() {
-        return Map.of(
-                TakeBackupStep.ACTION,
-                new TakeBackupStep(services, it -> OperationParameters.of(it, BackupRequest.class)),
-                ExpireStep.ACTION,
-                new ExpireStep(services));
+        return Map.of(TakeBackupStep.ACTION, takeBackup, ExpireStep.ACTION, expire);
     }
 
     @Override

@@ -1,8 +1,13 @@
 package io.tamada.features.backup.create;
 
+import io.tamada.core.port.TimeSource;
 import io.tamada.core.time.Monotonic;
+import io.tamada.features.api.ClusterAccess;
 import io.tamada.features.backup.catalog.Catalog;
-import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.backup.member.CatalogCache;
+import io.tamada.features.backup.member.CurrentTimeline;
+import io.tamada.features.backup.member.OperationStarter;
+import io.tamada.features.backup.member.RepositoryConfig;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.settings.BackupSettings;
 import java.time.Duration;
@@ -26,7 +31,12 @@ public final class BackupScheduler {
     private static final Duration MAX_RETRY_INTERVAL = Duration.ofHours(1);
     private static final Logger LOG = LoggerFactory.getLogger(BackupScheduler.class);
 
-    private final BackupServices services;
+    private final RepositoryConfig config;
+    private final ClusterAccess cluster;
+    private final TimeSource clock;
+    private final CatalogCache catalogs;
+    private final CurrentTimeline currentTimeline;
+    private final OperationStarter operations;
     private final BooleanSupplier isArchiveComplete;
 
     private Monotonic notBefore;
@@ -34,20 +44,32 @@ public final class BackupScheduler {
 
     /// @param isArchiveComplete whether archiving works and the primary has archived the WAL that
     ///     its predecessor left. Until then, a gap may be temporary and a backup could not finish.
-    public BackupScheduler(BackupServices services, BooleanSupplier isArchiveComplete) {
-        this.services = services;
+    public BackupScheduler(
+            RepositoryConfig config,
+            ClusterAccess cluster,
+            TimeSource clock,
+            CatalogCache catalogs,
+            CurrentTimeline currentTimeline,
+            OperationStarter operations,
+            BooleanSupplier isArchiveComplete) {
+        this.config = config;
+        this.cluster = cluster;
+        this.clock = clock;
+        this.catalogs = catalogs;
+        this.currentTimeline = currentTimeline;
+        this.operations = operations;
         this.isArchiveComplete = isArchiveComplete;
-        this.notBefore = services.now();
+        this.notBefore = clock.now();
     }
 
     public void tick() throws InterruptedException {
-        BackupSettings settings = services.settings();
-        if (settings.repository() == null || !services.cluster().isPrimaryLeader()) {
+        BackupSettings settings = config.settings();
+        if (settings.repository() == null || !cluster.isPrimaryLeader()) {
             return;
         }
-        Monotonic now = services.now();
+        Monotonic now = clock.now();
         try {
-            boolean hasFailed = services.catalogs().latest().problem() != null;
+            boolean hasFailed = catalogs.latest().problem() != null;
             if (due(settings, hasFailed ? UNREADABLE_RETRY_INTERVAL : CATALOG_MAX_AGE) == null) {
                 retryInterval = MIN_RETRY_INTERVAL;
                 notBefore = now;
@@ -68,7 +90,7 @@ public final class BackupScheduler {
             return;
         }
         String id =
-                services.startOperation(
+                operations.start(
                         BackupOperation.KIND,
                         new BackupRequest(due.full(), false, null),
                         "schedule");
@@ -80,8 +102,7 @@ public final class BackupScheduler {
 
     private ScheduleRules.@Nullable DueBackup due(BackupSettings settings, Duration maxAge)
             throws BackupException, InterruptedException {
-        Catalog catalog = services.catalogs().require(maxAge);
-        return ScheduleRules.due(
-                settings, catalog, services.currentTimeline(catalog), Instant.now());
+        Catalog catalog = catalogs.require(maxAge);
+        return ScheduleRules.due(settings, catalog, currentTimeline.of(catalog), Instant.now());
     }
 }

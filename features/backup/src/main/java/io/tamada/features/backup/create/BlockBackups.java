@@ -1,7 +1,9 @@
 package io.tamada.features.backup.create;
 
 import io.tamada.dcs.codec.ClusterConfigCodec;
-import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.api.ClusterAccess;
+import io.tamada.features.backup.member.LocalRepository;
+import io.tamada.features.backup.member.RepositoryConfig;
 import io.tamada.features.backup.report.MemberReadiness;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.PgBackRestProgram;
@@ -11,7 +13,8 @@ import java.util.Collection;
 
 /// Decides whether a backup is block-level: whether a differential backup stores only the changed
 /// parts of a file. The full backup must already have been taken in that way.
-public final class BlockBackups {
+public record BlockBackups(
+        RepositoryConfig config, ClusterAccess cluster, LocalRepository localRepository) {
 
     public static final SettingDefinition<Boolean> ENABLED =
             SettingDefinition.cluster("tamada.backup.block_incremental", SettingType.BOOLEAN)
@@ -19,16 +22,13 @@ public final class BlockBackups {
                     .describedAs(
                             "Makes a differential backup store only the changed blocks of a file, if every member has pgBackRest 2.53 or later. Turn it off if a machine with an older pgBackRest must be able to restore the backups.");
 
-    private BlockBackups() {}
-
-    static boolean areUsed(BackupServices services) throws BackupException {
-        return ClusterConfigCodec.values(services.clusterConfig()).get(ENABLED)
-                && services.localRepository().program().minor() >= PgBackRestProgram.BLOCKS_MINOR
+    boolean areUsed() throws BackupException {
+        return ClusterConfigCodec.values(config.clusterConfig()).get(ENABLED)
+                && localRepository.program().minor() >= PgBackRestProgram.BLOCKS_MINOR
                 && canAllRestore(
-                        services.cluster()
-                                .members()
+                        cluster.members()
                                 .collect(
-                                        services.cluster().lastView().members(),
+                                        cluster.lastView().members(),
                                         MemberReadiness.PATH,
                                         MemberReadiness.class)
                                 .values());

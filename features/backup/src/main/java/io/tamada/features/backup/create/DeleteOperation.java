@@ -3,12 +3,16 @@ package io.tamada.features.backup.create;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.EventKind;
+import io.tamada.features.api.ClusterAccess;
 import io.tamada.features.backup.catalog.Catalog;
 import io.tamada.features.backup.catalog.RecoveryWindow;
 import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.catalog.RestoreTargets;
 import io.tamada.features.backup.catalog.Retention;
-import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.backup.member.BackupEvents;
+import io.tamada.features.backup.member.CatalogCache;
+import io.tamada.features.backup.member.CurrentTimeline;
+import io.tamada.features.backup.member.LocalRepository;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.settings.BackupSettings;
 import io.tamada.features.operations.model.DurableOperation;
@@ -27,7 +31,14 @@ import org.jspecify.annotations.Nullable;
 
 /// The operation `backup-delete`, which removes a backup with the backups that depend on it
 /// and the WAL that no other backup needs.
-public record DeleteOperation(BackupServices services) implements StepAction, OperationKind {
+public record DeleteOperation(
+        RepositoryNumber number,
+        ClusterAccess cluster,
+        LocalRepository localRepository,
+        CatalogCache catalogs,
+        CurrentTimeline currentTimeline,
+        BackupEvents events)
+        implements StepAction, OperationKind {
 
     public static final String KIND = "backup-delete";
 
@@ -78,9 +89,7 @@ public record DeleteOperation(BackupServices services) implements StepAction, Op
     @Override
     public PlanResult plan(JsonNode parameters, ClusterView cluster) {
         return OperationParameters.plan(
-                parameters,
-                DeleteRequest.class,
-                request -> plan(request, services.repositoryNumber(), cluster));
+                parameters, DeleteRequest.class, request -> plan(request, number, cluster));
     }
 
     @Override
@@ -109,26 +118,21 @@ public record DeleteOperation(BackupServices services) implements StepAction, Op
     }
 
     private StepCheck inspect(OperationStep step) throws BackupException, InterruptedException {
-        Catalog catalog = services.catalogs().require(Duration.ZERO);
+        Catalog catalog = catalogs.require(Duration.ZERO);
         String label = step.target();
         Retention retention = Retention.deleting(catalog, label);
         if (retention.expired().isEmpty() && !step.executed()) {
             return StepCheck.fail("The repository has no backup %s.".formatted(label));
         } else if (retention.expired().isEmpty()) {
             // pgBackRest drops a backup from its list before it removes the files.
-            return Removal.find(services.pgBackRest(), retention).isEmpty()
+            return Removal.find(localRepository.pgBackRest(), retention).isEmpty()
                     ? StepCheck.done("The backup %s was deleted.".formatted(label))
                     : StepCheck.execute("Deleting the remaining files.");
         }
-        String conflict =
-                NeededBackups.of(catalog, services.cluster().lastView()).conflict(retention);
+        String conflict = NeededBackups.of(catalog, cluster.lastView()).conflict(retention);
         String refusal =
                 conflict == null
-                        ? refusal(
-                                services.repositoryNumber(),
-                                catalog,
-                                services.currentTimeline(catalog),
-                                label)
+                        ? refusal(number, catalog, currentTimeline.of(catalog), label)
                         : conflict;
         return refusal == null ? StepCheck.execute("Deleting the files.") : StepCheck.fail(refusal);
     }
@@ -136,9 +140,10 @@ public record DeleteOperation(BackupServices services) implements StepAction, Op
     @Override
     public void execute(DurableOperation operation, OperationStep step)
             throws BackupException, InterruptedException {
-        Catalog catalog = services.catalogs().require(Duration.ofSeconds(5));
-        Removal.find(services.pgBackRest(), Retention.deleting(catalog, step.target())).run();
-        services.event(
+        Catalog catalog = catalogs.require(Duration.ofSeconds(5));
+        Removal.find(localRepository.pgBackRest(), Retention.deleting(catalog, step.target()))
+                .run();
+        events.record(
                 EventKind.BACKUP_DELETED,
                 "The backup %s was deleted.".formatted(step.target()),
                 operation.actor());

@@ -4,10 +4,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.EventKind;
 import io.tamada.core.time.Durations;
+import io.tamada.features.api.ClusterAccess;
 import io.tamada.features.backup.catalog.Catalog;
 import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.catalog.Retention;
-import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.backup.member.BackupEvents;
+import io.tamada.features.backup.member.CatalogCache;
+import io.tamada.features.backup.member.CurrentTimeline;
+import io.tamada.features.backup.member.LocalRepository;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.settings.BackupSettings;
 import io.tamada.features.backup.settings.RepositorySettings;
@@ -30,7 +34,14 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The operation `backup-expire`, which applies a retention period without taking a backup first.
-public record ExpireOperation(BackupServices services) implements StepAction, OperationKind {
+public record ExpireOperation(
+        RepositoryNumber number,
+        ClusterAccess cluster,
+        LocalRepository localRepository,
+        CatalogCache catalogs,
+        CurrentTimeline currentTimeline,
+        BackupEvents events)
+        implements StepAction, OperationKind {
 
     public static final String KIND = "backup-expire";
 
@@ -94,9 +105,7 @@ public record ExpireOperation(BackupServices services) implements StepAction, Op
     @Override
     public PlanResult plan(JsonNode parameters, ClusterView cluster) {
         return OperationParameters.plan(
-                parameters,
-                ExpireRequest.class,
-                request -> plan(request, services.repositoryNumber(), cluster));
+                parameters, ExpireRequest.class, request -> plan(request, number, cluster));
     }
 
     @Override
@@ -125,7 +134,7 @@ public record ExpireOperation(BackupServices services) implements StepAction, Op
         Removal removal;
         try {
             expiry = expiry(step, asOf);
-            removal = Removal.find(services.pgBackRest(), expiry.retention());
+            removal = Removal.find(localRepository.pgBackRest(), expiry.retention());
         } catch (BackupException failure) {
             return Removal.endOnFailure(step, StepCheck.fail(failure.reason()));
         }
@@ -167,8 +176,8 @@ public record ExpireOperation(BackupServices services) implements StepAction, Op
     @Override
     public void execute(DurableOperation operation, OperationStep step)
             throws BackupException, InterruptedException {
-        Removal.find(services.pgBackRest(), expiry(step, asOf(operation)).retention()).run();
-        services.event(
+        Removal.find(localRepository.pgBackRest(), expiry(step, asOf(operation)).retention()).run();
+        events.record(
                 EventKind.BACKUP_DELETED,
                 "An expiry has removed %s.".formatted(operation.notes().get(REMOVAL)),
                 operation.actor());
@@ -176,13 +185,13 @@ public record ExpireOperation(BackupServices services) implements StepAction, Op
 
     private Expiry expiry(OperationStep step, Instant asOf)
             throws BackupException, InterruptedException {
-        Catalog catalog = services.catalogs().require(Duration.ZERO);
+        Catalog catalog = catalogs.require(Duration.ZERO);
         Retention due =
                 Retention.of(
                         catalog,
-                        services.currentTimeline(catalog),
+                        currentTimeline.of(catalog),
                         asOf.minus(Duration.parse(step.target())));
-        NeededBackups needed = NeededBackups.of(catalog, services.cluster().lastView());
+        NeededBackups needed = NeededBackups.of(catalog, cluster.lastView());
         return new Expiry(needed.exemptFrom(due), needed.conflict(due));
     }
 

@@ -1,9 +1,13 @@
 package io.tamada.features.backup.create;
 
 import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.features.api.ClusterAccess;
 import io.tamada.features.backup.catalog.Catalog;
 import io.tamada.features.backup.catalog.Retention;
-import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.backup.member.CatalogCache;
+import io.tamada.features.backup.member.CurrentTimeline;
+import io.tamada.features.backup.member.LocalRepository;
+import io.tamada.features.backup.member.RepositoryConfig;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.settings.BackupSettings;
 import io.tamada.features.backup.settings.RepositorySettings;
@@ -16,7 +20,13 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /// Removes the backups and the WAL that the retention period no longer needs.
-record ExpireStep(BackupServices services) implements StepAction {
+public record ExpireStep(
+        RepositoryConfig config,
+        ClusterAccess cluster,
+        LocalRepository localRepository,
+        CatalogCache catalogs,
+        CurrentTimeline currentTimeline)
+        implements StepAction {
 
     static final String ACTION = "expire";
 
@@ -29,15 +39,14 @@ record ExpireStep(BackupServices services) implements StepAction {
     /// Only the primary knows for certain which timeline is current.
     @Override
     public boolean canRunHere(DurableOperation operation, OperationStep step) {
-        return services.cluster().isPrimaryLeader();
+        return cluster.isPrimaryLeader();
     }
 
     @Override
     public StepCheck check(DurableOperation operation, OperationStep step)
             throws InterruptedException {
         String problem =
-                RepositorySettings.retentionProblem(
-                        services.repositoryNumber(), services.clusterConfig());
+                RepositorySettings.retentionProblem(config.number(), config.clusterConfig());
         if (problem != null) {
             return StepCheck.skip(problem);
         }
@@ -68,18 +77,17 @@ record ExpireStep(BackupServices services) implements StepAction {
     /// Returns null if the period is not in effect or needs every backup with all its WAL.
     private @Nullable Removal removal(Duration maxAge)
             throws BackupException, InterruptedException {
-        Catalog catalog = services.catalogs().require(maxAge);
-        ClusterConfig config = services.clusterConfig();
+        Catalog catalog = catalogs.require(maxAge);
+        ClusterConfig dynamic = config.clusterConfig();
         Retention due =
                 Retention.of(
                         catalog,
-                        services.currentTimeline(catalog),
-                        Instant.now().minus(BackupSettings.of(config).retention()));
-        Retention retention =
-                NeededBackups.of(catalog, services.cluster().lastView()).exemptFrom(due);
-        return RepositorySettings.retentionProblem(services.repositoryNumber(), config) != null
+                        currentTimeline.of(catalog),
+                        Instant.now().minus(BackupSettings.of(dynamic).retention()));
+        Retention retention = NeededBackups.of(catalog, cluster.lastView()).exemptFrom(due);
+        return RepositorySettings.retentionProblem(config.number(), dynamic) != null
                         || (retention.expired().isEmpty() && retention.walEnds().isEmpty())
                 ? null
-                : Removal.find(services.pgBackRest(), retention);
+                : Removal.find(localRepository.pgBackRest(), retention);
     }
 }

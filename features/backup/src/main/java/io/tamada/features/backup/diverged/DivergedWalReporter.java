@@ -7,8 +7,9 @@ import io.tamada.features.api.DivergedWalReport.AbandonedDetails;
 import io.tamada.features.api.DivergedWalReport.AbandonedTimeline;
 import io.tamada.features.backup.catalog.Catalog;
 import io.tamada.features.backup.changes.CommitSummary;
-import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.backup.member.CatalogCache;
 import io.tamada.features.backup.member.CatalogCache.CachedCatalog;
+import io.tamada.features.backup.member.RepositoryConfig;
 import io.tamada.postgres.diverged.KeptWal;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,7 +19,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Composes this member's [DivergedWalReport].
-public record DivergedWalReporter(DivergedWalWatch watch, BackupServices services) {
+public record DivergedWalReporter(
+        DivergedWalWatch watch,
+        RepositoryConfig config,
+        CatalogCache catalogs,
+        String member,
+        @Nullable Path agentConfigFile) {
 
     private static final Duration MAX_CATALOG_AGE = Duration.ofMinutes(1);
     private static final Duration CATALOG_TIMEOUT = Duration.ofSeconds(2);
@@ -37,11 +43,11 @@ public record DivergedWalReporter(DivergedWalWatch watch, BackupServices service
                             kept.timeline().id(),
                             kept.fork().toString(),
                             kept.bytes(),
-                            kept.keptAt().plus(services.clusterConfig().divergedWal().maxAge()),
+                            kept.keptAt().plus(config.clusterConfig().divergedWal().maxAge()),
                             commits == null ? null : Long.valueOf(commits.transactions()),
                             commits == null ? null : commits.firstCommit(),
                             commits == null ? null : commits.lastCommit(),
-                            LossText.of(services.name(), kept, contents),
+                            LossText.of(member, kept, contents),
                             hasDetails && commits != null
                                     ? details(kept, commits, catalog)
                                     : null));
@@ -51,17 +57,17 @@ public record DivergedWalReporter(DivergedWalWatch watch, BackupServices service
 
     /// Returns null unless the repository responds quickly.
     private @Nullable Catalog catalog() throws InterruptedException {
-        if (services.settings().repository() == null) {
+        if (config.settings().repository() == null) {
             return null;
         }
-        CachedCatalog cached = services.catalogs().get(MAX_CATALOG_AGE, CATALOG_TIMEOUT);
+        CachedCatalog cached = catalogs.get(MAX_CATALOG_AGE, CATALOG_TIMEOUT);
         return cached.isCurrent() && cached.problem() == null ? cached.catalog() : null;
     }
 
     private AbandonedDetails details(KeptWal kept, CommitSummary commits, @Nullable Catalog catalog)
             throws IOException {
         String obstacle = DivergedRestore.whyNothingToRestore(kept, commits);
-        if (obstacle == null && services.settings().repository() == null) {
+        if (obstacle == null && config.settings().repository() == null) {
             obstacle =
                     "The cluster has no backup repository, so Tamada cannot restore these transactions. A base backup from before the divergence can replay the WAL, and pg_waldump can read it.";
         } else if (obstacle == null && catalog != null) {
@@ -76,7 +82,7 @@ public record DivergedWalReporter(DivergedWalWatch watch, BackupServices service
     }
 
     private String command(KeptWal kept) {
-        Path file = services.context().agentConfigFile();
+        Path file = agentConfigFile;
         return "tamada%s restore --to-dir %s --diverged-wal %s"
                 .formatted(
                         file == null || file.equals(DcsOptions.MACHINES_FILE)

@@ -13,9 +13,12 @@ import io.tamada.features.api.FeatureContext;
 import io.tamada.features.api.StoppedServer;
 import io.tamada.features.backup.catalog.BackupEntry;
 import io.tamada.features.backup.catalog.Catalog;
+import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.catalog.RestorePlan;
 import io.tamada.features.backup.catalog.WalMarker;
-import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.backup.member.BackupEvents;
+import io.tamada.features.backup.member.CatalogCache;
+import io.tamada.features.backup.member.CurrentTimeline;
 import io.tamada.features.backup.report.MemberReadiness;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.postgres.files.StateDirectory;
@@ -28,19 +31,34 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /// Connects the steps of an in-place restore to this agent's server and files.
-final class AgentRestoreSite implements RestoreSite {
+public final class AgentRestoreSite implements RestoreSite {
 
     /// After an operation was abandoned, [InPlaceRestoreCleaner] can overlap with its last step.
     private static final Object FILES = new Object();
 
-    private final BackupServices services;
     private final FeatureContext context;
+    private final RepositoryNumber number;
+    private final CatalogCache catalogs;
+    private final CurrentTimeline currentTimeline;
     private final PresentWal wal;
+    private final CopyPreparation preparation;
+    private final BackupEvents events;
 
-    AgentRestoreSite(BackupServices services) {
-        this.services = services;
-        this.context = services.context();
-        this.wal = new PresentWal(services);
+    public AgentRestoreSite(
+            FeatureContext context,
+            RepositoryNumber number,
+            CatalogCache catalogs,
+            CurrentTimeline currentTimeline,
+            PresentWal wal,
+            CopyPreparation preparation,
+            BackupEvents events) {
+        this.context = context;
+        this.number = number;
+        this.catalogs = catalogs;
+        this.currentTimeline = currentTimeline;
+        this.wal = wal;
+        this.preparation = preparation;
+        this.events = events;
     }
 
     @Override
@@ -50,14 +68,14 @@ final class AgentRestoreSite implements RestoreSite {
         if (view.leader() == null
                 && (control == null || !view.restore().excludes(control.newestTimeline()))) {
             return "The cluster has no primary, but %s may be able to become one. Run tamada why."
-                    .formatted(services.name());
+                    .formatted(context.cluster().name());
         }
         try {
             for (Member member : view.members()) {
                 // Every release that has this endpoint also obeys the key tamada/restore.
-                if (!member.name().value().equals(services.name())) {
+                if (!member.name().value().equals(context.cluster().name())) {
                     var _ =
-                            services.cluster()
+                            context.cluster()
                                     .members()
                                     .get(member, MemberReadiness.PATH, MemberReadiness.class);
                 }
@@ -83,7 +101,7 @@ final class AgentRestoreSite implements RestoreSite {
                     : "The restored copy needs %s next to the present data, but the data directory of %s has only %s free."
                             .formatted(
                                     ReadableUnits.bytes(needed),
-                                    services.name(),
+                                    context.cluster().name(),
                                     ReadableUnits.bytes(free));
         } catch (IOException failure) {
             throw unusable(failure);
@@ -95,27 +113,22 @@ final class AgentRestoreSite implements RestoreSite {
             throws BackupException, UnavailableException, InterruptedException {
         removeFiles(operation);
         WalMarker marker = hasPrimary ? wal.archiveUpToNow() : null;
-        Catalog catalog = services.catalogs().require(Duration.ofSeconds(5));
+        Catalog catalog = catalogs.require(Duration.ofSeconds(5));
         RestorePlan plan =
-                request.plan(
-                                services.repositoryNumber(),
-                                catalog,
-                                services.currentTimeline(catalog),
-                                marker)
+                request.plan(number, catalog, currentTimeline.of(catalog), marker)
                         .orElseThrow(BackupException::new);
         String full = whyNoSpace(plan.backup());
         if (full != null) {
             throw new BackupException(full);
         }
-        ClusterView view = services.cluster().view();
+        ClusterView view = context.cluster().view();
         Timeline timeline = InPlaceRules.unusedTimeline(view, catalog);
-        ClusterAccess.require(services.cluster().barrier().claimTimeline(view, timeline));
+        ClusterAccess.require(context.cluster().barrier().claimTimeline(view, timeline));
         RestoreDirectory directory = directory(operation);
         try {
             directory.create();
             directory.recordReady(
-                    new CopyPreparation(services, directory)
-                            .run(plan, timeline, request.choices().settings()));
+                    preparation.run(directory, plan, timeline, request.choices().settings()));
         } catch (IOException failure) {
             throw unusable(failure);
         }
@@ -206,7 +219,7 @@ final class AgentRestoreSite implements RestoreSite {
 
     @Override
     public void event(EventKind kind, String text, String actor) {
-        services.event(kind, text, actor);
+        events.record(kind, text, actor);
     }
 
     Path data() {
@@ -219,6 +232,7 @@ final class AgentRestoreSite implements RestoreSite {
 
     private BackupException unusable(IOException failure) {
         return new BackupException(
-                "A file operation on %s has failed: %s".formatted(services.name(), failure));
+                "A file operation on %s has failed: %s"
+                        .formatted(context.cluster().name(), failure));
     }
 }

@@ -4,7 +4,9 @@ import io.tamada.core.postgres.ControlData;
 import io.tamada.core.postgres.ControlState;
 import io.tamada.core.wal.Timeline;
 import io.tamada.features.backup.catalog.RestorePlan;
-import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.backup.member.LocalRepository;
+import io.tamada.features.backup.member.MemberServer;
+import io.tamada.features.backup.member.RepositoryConfig;
 import io.tamada.features.backup.recovery.RecoveryEngine;
 import io.tamada.features.backup.recovery.RecoveryPurpose;
 import io.tamada.features.backup.recovery.RecoveryResult;
@@ -29,7 +31,8 @@ import org.slf4j.LoggerFactory;
 
 /// Recovers a copy in a [RestoreDirectory] onto the claimed timeline, and shuts it down. Its WAL is
 /// archived after the copy has become the cluster's primary.
-record CopyPreparation(BackupServices services, RestoreDirectory directory) {
+public record CopyPreparation(
+        RepositoryConfig config, MemberServer localServer, LocalRepository localRepository) {
 
     /// The cluster's primary is using the same disk, so the recovery leaves this much of it free.
     static final long RESERVED_BYTES = 256L << 20;
@@ -37,11 +40,14 @@ record CopyPreparation(BackupServices services, RestoreDirectory directory) {
     private static final Logger LOG = LoggerFactory.getLogger(CopyPreparation.class);
 
     RestoreSite.RecoveredCopy run(
-            RestorePlan plan, Timeline timeline, Map<String, String> overrides)
+            RestoreDirectory directory,
+            RestorePlan plan,
+            Timeline timeline,
+            Map<String, String> overrides)
             throws BackupException, IOException, InterruptedException {
         Path copy = directory.copy();
-        Path work = services.localRepository().directory().resolve("in-place");
-        PgBackRest own = services.pgBackRest();
+        Path work = localRepository.directory().resolve("in-place");
+        PgBackRest own = localRepository.pgBackRest();
         var site =
                 RecoverySite.nextTo(
                         member(),
@@ -51,7 +57,7 @@ record CopyPreparation(BackupServices services, RestoreDirectory directory) {
                         plan.catalog().postgresMajor(),
                         directory.root().resolve("pgsql_tmp.tablespaces"),
                         work.resolve("postgres.log"),
-                        services.settings().processes());
+                        config.settings().processes());
         Files.deleteIfExists(site.log());
         RecoveryResult result;
         try (var recovery =
@@ -88,7 +94,7 @@ record CopyPreparation(BackupServices services, RestoreDirectory directory) {
     private Map<String, String> parameters() {
         // The copy records these values in its WAL, and the standbys have to match them.
         ServerParameters cluster =
-                ServerParameters.of(member(), services.clusterConfig().postgres(), Map.of());
+                ServerParameters.of(member(), config.clusterConfig().postgres(), Map.of());
         Map<String, String> values = new TreeMap<>(cluster.controlled());
         values.put("cluster_name", member().scope() + " restore");
         // A rewound standby replays the WAL from the last checkpoint before the target.
@@ -118,6 +124,6 @@ record CopyPreparation(BackupServices services, RestoreDirectory directory) {
     }
 
     private InstanceSettings member() {
-        return services.serverSettings();
+        return localServer.settings();
     }
 }

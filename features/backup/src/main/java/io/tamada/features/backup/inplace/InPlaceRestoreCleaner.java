@@ -2,7 +2,8 @@ package io.tamada.features.backup.inplace;
 
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.RestoreBarrier;
-import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.api.ClusterAccess;
+import io.tamada.features.api.RunningFeatures;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.operations.OperationsFeature;
 import io.tamada.features.operations.model.StopAllServers;
@@ -10,6 +11,7 @@ import io.tamada.platform.dependency.ClusterResource;
 import io.tamada.postgres.files.StateDirectory;
 import io.tamada.rest.api.ProblemException;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -23,21 +25,30 @@ public final class InPlaceRestoreCleaner {
 
     private static final Logger LOG = LoggerFactory.getLogger(InPlaceRestoreCleaner.class);
 
-    private final BackupServices services;
+    private final ClusterAccess cluster;
+    private final RunningFeatures features;
+    private final Path stateDirectory;
     private final AgentRestoreSite site;
+
     private @Nullable String problem;
 
-    public InPlaceRestoreCleaner(BackupServices services) {
-        this.services = services;
-        this.site = new AgentRestoreSite(services);
+    public InPlaceRestoreCleaner(
+            ClusterAccess cluster,
+            RunningFeatures features,
+            Path stateDirectory,
+            AgentRestoreSite site) {
+        this.cluster = cluster;
+        this.features = features;
+        this.stateDirectory = stateDirectory;
+        this.site = site;
     }
 
     public void tick() throws InterruptedException {
         try {
-            String stoppedBy = services.cluster().lastView().restore().stoppedBy();
+            String stoppedBy = cluster.lastView().restore().stoppedBy();
             if (stoppedBy != null
                     && !isActive(stoppedBy)
-                    && StopAllServers.release(services.cluster(), stoppedBy)) {
+                    && StopAllServers.release(cluster, stoppedBy)) {
                 LOG.info("The servers may start again, because operation {} has ended", stoppedBy);
             }
             for (RestoreDirectory directory : RestoreDirectory.existing(site.data())) {
@@ -56,14 +67,14 @@ public final class InPlaceRestoreCleaner {
     }
 
     private boolean isActive(String operation) {
-        OperationsFeature operations = services.context().features().get(OperationsFeature.class);
+        OperationsFeature operations = features.get(OperationsFeature.class);
         return operation.equals(operations.replacerOf(ClusterResource.REPOSITORY));
     }
 
     /// The barrier in etcd decides whether the copy has become the cluster's data.
     private void settle(RestoreDirectory directory)
             throws BackupException, IOException, InterruptedException {
-        ClusterView view = services.cluster().view();
+        ClusterView view = cluster.view();
         RestoreBarrier barrier = view.restore();
         RestoreSite.RecoveredCopy copy = directory.ready();
         if (directory.operation().equals(barrier.stoppedBy())) {
@@ -73,14 +84,13 @@ public final class InPlaceRestoreCleaner {
                 || (copy != null && copy.timeline().equals(barrier.minimumTimeline()))) {
             LOG.info("Installing the copy that operation {} has restored", directory.operation());
             site.install(directory.operation());
-        } else if (!InPlaceRules.mayBeRewound(view, services.name())) {
+        } else if (!InPlaceRules.mayBeRewound(view, cluster.name())) {
             LOG.info("Removing the copy that operation {} has left", directory.operation());
             site.removeFiles(directory.operation());
         }
     }
 
     private boolean isMarked() {
-        return new StateDirectory(services.context().stateDirectory()).marked()
-                == StateDirectory.Mark.RESTORE;
+        return new StateDirectory(stateDirectory).marked() == StateDirectory.Mark.RESTORE;
     }
 }

@@ -7,7 +7,6 @@ import io.tamada.features.api.ClusterAccess;
 import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.create.BackupRequest;
 import io.tamada.features.backup.create.TakeBackupStep;
-import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.repository.PgBackRest;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationKind;
@@ -39,24 +38,24 @@ public final class InPlaceRestoreOperation implements OperationKind {
     private final RepositoryNumber number;
     private final Map<String, StepAction> actions;
 
-    public InPlaceRestoreOperation(BackupServices services) {
-        this(services, new AgentRestoreSite(services));
+    public InPlaceRestoreOperation(
+            RepositoryNumber number,
+            ClusterAccess cluster,
+            RestoreSite site,
+            TakeBackupStep takeBackup) {
+        this.number = number;
+        actions = new HashMap<>(new InPlaceSteps(cluster, number, site).actions());
+        actions.put(TakeBackupStep.ACTION, optionalBackup(cluster, takeBackup));
     }
 
-    InPlaceRestoreOperation(BackupServices services, RestoreSite site) {
-        number = services.repositoryNumber();
-        actions = new HashMap<>(new InPlaceSteps(services.cluster(), number, site).actions());
-        actions.put(TakeBackupStep.ACTION, optionalBackup(services));
+    /// Returns the backup that the last step takes.
+    public static BackupRequest backupRequest() {
+        return new BackupRequest(false, false, "after an in-place restore");
     }
 
     /// Takes a backup if that is possible. An operation that is past its point of no return repeats
     /// a failed step forever, so this step is skipped instead.
-    private static StepAction optionalBackup(BackupServices services) {
-        ClusterAccess cluster = services.cluster();
-        var backup =
-                new TakeBackupStep(
-                        services,
-                        _ -> new BackupRequest(false, false, "after an in-place restore"));
+    private StepAction optionalBackup(ClusterAccess cluster, TakeBackupStep backup) {
         return StepDefinition.of(backup)
                 .runsIf((_, _) -> cluster.isPrimaryLeader() || cluster.lastView().leader() == null)
                 .checkedBy(
@@ -65,8 +64,7 @@ public final class InPlaceRestoreOperation implements OperationKind {
                                         ? StepCheck.skip(
                                                 "No backup was taken. Run %s. %s"
                                                         .formatted(
-                                                                services.repositoryNumber()
-                                                                        .command("backup create"),
+                                                                number.command("backup create"),
                                                                 step.error()))
                                         : backup.check(operation, step));
     }

@@ -1,16 +1,20 @@
 package io.tamada.features.backup.inplace;
 
+import io.tamada.core.port.TimeSource;
 import io.tamada.core.postgres.ControlData;
 import io.tamada.core.postgres.ControlState;
 import io.tamada.core.time.Monotonic;
 import io.tamada.core.wal.Lsn;
 import io.tamada.features.backup.catalog.Catalog;
+import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.catalog.RestorePlanner;
 import io.tamada.features.backup.catalog.RestoreTarget;
 import io.tamada.features.backup.catalog.WalMarker;
 import io.tamada.features.backup.catalog.WalSegment;
 import io.tamada.features.backup.member.ArchiveQueue;
-import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.backup.member.CatalogCache;
+import io.tamada.features.backup.member.LocalRepository;
+import io.tamada.features.backup.member.MemberServer;
 import io.tamada.features.backup.member.WalMarkers;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.postgres.files.ControlFile;
@@ -30,7 +34,12 @@ import org.jspecify.annotations.Nullable;
 /// A primary that archives closes its current segment at a clean shutdown, and writes only the
 /// shutdown checkpoint to the next one. That next segment is not archived: it contains no commit,
 /// and the primary continues it if the restore is undone.
-record PresentWal(BackupServices services) {
+public record PresentWal(
+        RepositoryNumber number,
+        TimeSource clock,
+        MemberServer localServer,
+        LocalRepository localRepository,
+        CatalogCache catalogs) {
 
     private static final Duration SQL_TIMEOUT = Duration.ofMinutes(5);
     private static final Duration ARCHIVE_TIMEOUT = Duration.ofMinutes(2);
@@ -48,25 +57,25 @@ record PresentWal(BackupServices services) {
     /// Writes a marker, and waits until the state at that marker can be restored.
     WalMarker archiveUpToNow() throws BackupException, InterruptedException {
         WalMarker marker = mark();
-        Monotonic deadline = services.now().plus(ARCHIVE_TIMEOUT);
-        Catalog catalog = services.catalogs().require(Duration.ZERO);
+        Monotonic deadline = clock.now().plus(ARCHIVE_TIMEOUT);
+        Catalog catalog = catalogs.require(Duration.ZERO);
         while (!catalog.archive().contains(marker.segment())) {
-            if (services.now().isAtOrAfter(deadline)) {
+            if (clock.now().isAtOrAfter(deadline)) {
                 throw new BackupException(
                         "The primary has not archived the WAL segment %s within %d s. Run %s."
                                 .formatted(
                                         marker.segment(),
                                         ARCHIVE_TIMEOUT.toSeconds(),
-                                        services.repositoryNumber().command("backup status")));
+                                        number.command("backup status")));
             }
             Thread.sleep(POLL_INTERVAL);
-            catalog = services.catalogs().require(Duration.ZERO);
+            catalog = catalogs.require(Duration.ZERO);
         }
         if (!reaches(
                 catalog, marker.segment().timeline(), new Lsn(marker.position().value() - 1))) {
             throw new BackupException(
                     "The present state could not be restored again, because the archive has a gap after the latest backup. Run %s first."
-                            .formatted(services.repositoryNumber().command("backup create")));
+                            .formatted(number.command("backup create")));
         }
         return marker;
     }
@@ -74,7 +83,7 @@ record PresentWal(BackupServices services) {
     /// A recovery to a time ends only at a later commit. The last marker makes the time just before
     /// the shutdown a valid target.
     void prepareShutdown() throws BackupException, InterruptedException {
-        try (SqlSession connection = services.connect(SQL_TIMEOUT)) {
+        try (SqlSession connection = localServer.connect(SQL_TIMEOUT)) {
             connection.execute("CHECKPOINT");
         } catch (SqlFailure failure) {
             throw new BackupException(
@@ -85,7 +94,7 @@ record PresentWal(BackupServices services) {
     }
 
     private WalMarker mark() throws BackupException {
-        try (SqlSession connection = services.connect(SQL_TIMEOUT)) {
+        try (SqlSession connection = localServer.connect(SQL_TIMEOUT)) {
             return WalMarkers.write(connection, MARKER);
         } catch (SqlFailure failure) {
             throw new BackupException("The primary cannot be queried: " + failure.getMessage());
@@ -94,7 +103,7 @@ record PresentWal(BackupServices services) {
 
     /// Returns null unless the primary has closed its last segment and was shut down cleanly.
     RestoreSite.@Nullable WalEnd end() throws IOException, InterruptedException {
-        if (!(new ControlFile(services.serverSettings()).read()
+        if (!(new ControlFile(localServer.settings()).read()
                         instanceof ControlFile.Parsed(ControlData control, _, String segment))
                 || segment == null
                 || control.state() != ControlState.SHUT_DOWN) {
@@ -117,11 +126,11 @@ record PresentWal(BackupServices services) {
     void archive(RestoreSite.WalEnd end) throws BackupException, InterruptedException {
         try {
             // Two processes must not write the same file of the repository.
-            ArchiveQueue.stop(services.context().stateDirectory());
+            ArchiveQueue.stop(localServer.settings().stateDirectory());
         } catch (IOException failure) {
             throw new BackupException("The asynchronous archiving cannot be stopped: " + failure);
         }
-        Catalog catalog = services.catalogs().require(Duration.ZERO);
+        Catalog catalog = catalogs.require(Duration.ZERO);
         long size = catalog.segmentSize();
         long last = WalSegment.containing(end.timeline(), end.lastRecord(), size).number();
         for (long number = last; number >= 0; number--) {
@@ -130,7 +139,10 @@ record PresentWal(BackupServices services) {
             if (!Files.exists(file) || reaches(catalog, end.timeline(), segment.start())) {
                 break;
             }
-            var _ = services.pgBackRest().run(ARCHIVE_TIMEOUT, "archive-push", file.toString());
+            var _ =
+                    localRepository
+                            .pgBackRest()
+                            .run(ARCHIVE_TIMEOUT, "archive-push", file.toString());
         }
         if (!isRestorable(end)) {
             throw new BackupException(
@@ -140,13 +152,12 @@ record PresentWal(BackupServices services) {
     }
 
     boolean isRestorable(RestoreSite.WalEnd end) throws BackupException, InterruptedException {
-        return reaches(
-                services.catalogs().require(Duration.ZERO), end.timeline(), end.lastRecord());
+        return reaches(catalogs.require(Duration.ZERO), end.timeline(), end.lastRecord());
     }
 
     private boolean reaches(Catalog catalog, int timeline, Lsn position) {
         return RestorePlanner.plan(
-                        services.repositoryNumber(),
+                        number,
                         catalog,
                         new RestoreTarget.AtLsn(position),
                         timeline,
@@ -156,6 +167,6 @@ record PresentWal(BackupServices services) {
     }
 
     private Path wal() {
-        return services.serverSettings().dataDirectory().resolve("pg_wal");
+        return localServer.settings().dataDirectory().resolve("pg_wal");
     }
 }

@@ -10,7 +10,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// What the steps of an in-place restore observe and change on one member.
-interface RestoreSite {
+public interface RestoreSite {
 
     /// A restored copy that has been recovered, promoted and shut down.
     ///

@@ -42,7 +42,7 @@ public final class CatalogCache {
     }
 
     /// Provides pgBackRest for the present repository.
-    interface RepositorySource {
+    public interface RepositorySource {
         PgBackRest get() throws BackupException;
     }
 
@@ -61,7 +61,7 @@ public final class CatalogCache {
 
     private @Nullable CatalogReader reader;
 
-    CatalogCache(
+    public CatalogCache(
             RepositorySource source,
             Supplier<@Nullable ArchivedPosition> archived,
             FeatureThreads threads) {

@@ -22,7 +22,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -32,35 +31,58 @@ public final class LocalRepository {
     /// Deriving a key from a wrong cluster secret takes seconds, so it is not repeated at once.
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(15);
 
+    /// Finds the installed pgBackRest.
+    public interface ProgramFinder {
+        PgBackRestProgram find() throws BackupException;
+    }
+
     private record FailedAttempt(Repository repository, String reason, Monotonic retryAt) {}
 
     private final FeatureContext context;
-    private final BackupServices services;
+    private final RepositoryConfig config;
+    private final MemberServer localServer;
+    private final RepositoryOwnership ownership;
+    private final ProgramFinder programs;
 
     private volatile @Nullable PgBackRest configured;
     private int archiveProcesses;
     private @Nullable FailedAttempt failed;
 
-    LocalRepository(BackupServices services, FeatureContext context) {
-        this.services = services;
+    public LocalRepository(
+            FeatureContext context,
+            RepositoryConfig config,
+            MemberServer localServer,
+            RepositoryOwnership ownership,
+            ProgramFinder programs) {
+        this.config = config;
+        this.localServer = localServer;
+        this.ownership = ownership;
+        this.programs = programs;
         this.context = context;
     }
 
     /// Returns the directory that holds the files of the backup feature.
     public Path directory() {
-        return services.repositoryNumber().directory(context.stateDirectory());
+        return config.number().directory(context.stateDirectory());
     }
 
-    /// Returns pgBackRest for the cluster's repository. If that has changed, this method first
-    /// writes the configuration file and the archive script.
-    synchronized PgBackRest current(@Nullable Repository repository) throws BackupException {
+    /// Returns pgBackRest for the cluster's repository and this member's data directory. A command
+    /// that changes the repository fails if the repository belongs to another cluster.
+    public PgBackRest pgBackRest() throws BackupException {
+        return current(config.settings().repository());
+    }
+
+    /// If the repository has changed, this method first writes the configuration file and the
+    /// archive script.
+    private synchronized PgBackRest current(@Nullable Repository repository)
+            throws BackupException {
         if (repository == null) {
-            throw new BackupException(services.repositoryNumber().notConfigured());
+            throw new BackupException(config.number().notConfigured());
         }
-        boolean isFirst = services.repositoryNumber() == RepositoryNumber.FIRST;
+        boolean isFirst = config.number() == RepositoryNumber.FIRST;
         Path script = context.stateDirectory().resolve(ManagedArchiveCommand.SCRIPT);
         int processes =
-                ClusterConfigCodec.values(services.clusterConfig()).get(ArchiveQueue.PROCESSES);
+                ClusterConfigCodec.values(config.clusterConfig()).get(ArchiveQueue.PROCESSES);
         PgBackRest known = configured;
         if (known != null
                 && archiveProcesses == processes
@@ -83,8 +105,7 @@ public final class LocalRepository {
                         : RETRY_INTERVAL;
         String reason;
         try {
-            PgBackRest fresh =
-                    prepare(repository, directory()).guardedBy(services.ownership()::require);
+            PgBackRest fresh = prepare(repository, directory()).guardedBy(ownership::require);
             if (isFirst) {
                 RestoreScript.write(context.stateDirectory(), fresh);
                 ArchiveScript.write(script, fresh, processes);
@@ -96,7 +117,7 @@ public final class LocalRepository {
                 LoggerFactory.getLogger(LocalRepository.class)
                         .warn(
                                 "Move the backups with {}. {}",
-                                services.repositoryNumber().command("backup setup"),
+                                config.number().command("backup setup"),
                                 misplaced);
             }
             return fresh;
@@ -112,8 +133,8 @@ public final class LocalRepository {
     /// Tells the scripts which region this cluster follows. They may then read a repository that
     /// the other region owns, and add the WAL that a former primary has left.
     public void recordFollowedRegion() throws IOException {
-        ClusterConfig config = services.clusterConfig();
-        RegionLink link = config.standbyCluster() ? RegionLink.of(config) : null;
+        ClusterConfig dynamic = config.clusterConfig();
+        RegionLink link = dynamic.standbyCluster() ? RegionLink.of(dynamic) : null;
         Path file = directory().resolve(ArchiveScript.FOLLOWED_REGION);
         if (link == null || link.superseded()) {
             Files.deleteIfExists(file);
@@ -138,27 +159,15 @@ public final class LocalRepository {
                         repository,
                         secrets(repository),
                         context.settings().scope(),
-                        context.server().settings().dataDirectory()),
+                        localServer.settings().dataDirectory()),
                 workDirectory);
     }
 
     /// Finds pgBackRest, and checks that it supports the version of the data directory.
     public PgBackRestProgram program() throws BackupException {
-        PgBackRestProgram program = services.findProgram();
-        program.requireSupportFor(postgresMajor());
+        PgBackRestProgram program = programs.find();
+        program.requireSupportFor(localServer.postgresMajor());
         return program;
-    }
-
-    /// Returns the version of the data directory, or 0 if it has none.
-    public int postgresMajor() throws BackupException {
-        Path versionFile = context.server().settings().dataDirectory().resolve("PG_VERSION");
-        try {
-            String version =
-                    Objects.requireNonNullElse(DurableFiles.readOrNull(versionFile), "").strip();
-            return version.matches("\\d{1,3}") ? Integer.parseInt(version) : 0;
-        } catch (IOException failure) {
-            throw new BackupException("%s cannot be read: %s".formatted(versionFile, failure));
-        }
     }
 
     public RepositorySecrets secrets(Repository repository) throws BackupException {
@@ -172,7 +181,7 @@ public final class LocalRepository {
                         "The secret store has no keys for the repository %s. Run %s again with the keys and the passphrase."
                                 .formatted(
                                         repository.location(),
-                                        services.repositoryNumber().command("backup setup")));
+                                        config.number().command("backup setup")));
             }
             return RepositorySecrets.decode(stored);
         } catch (SecretStoreException failure) {

@@ -1,5 +1,6 @@
 package io.tamada.features.backup.member;
 
+import io.tamada.config.AgentSettings;
 import io.tamada.features.backup.report.MemberReadiness;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.postgres.config.ManagedArchiveCommand;
@@ -9,6 +10,7 @@ import io.tamada.postgres.sql.SqlSession;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Determines the [MemberReadiness] of this member. The endpoint needs no credentials, so a result
@@ -30,13 +32,20 @@ public final class ReadinessProbe {
                     WHERE name IN ('archive_command', 'archive_mode') AND sourcefile LIKE '%/postgresql.auto.conf')
             """;
 
-    private final BackupServices services;
+    private final Supplier<AgentSettings> agentSettings;
+    private final MemberServer localServer;
+    private final LocalRepository localRepository;
 
     private @Nullable MemberReadiness latest;
     private long latestNanos;
 
-    public ReadinessProbe(BackupServices services) {
-        this.services = services;
+    public ReadinessProbe(
+            Supplier<AgentSettings> agentSettings,
+            MemberServer localServer,
+            LocalRepository localRepository) {
+        this.agentSettings = agentSettings;
+        this.localServer = localServer;
+        this.localRepository = localRepository;
     }
 
     public synchronized MemberReadiness get() {
@@ -51,11 +60,11 @@ public final class ReadinessProbe {
 
     private MemberReadiness probe() {
         String problem;
-        try (SqlSession connection = services.connect(QUERY_TIMEOUT)) {
-            int minor = services.localRepository().program().minor();
+        try (SqlSession connection = localServer.connect(QUERY_TIMEOUT)) {
+            int minor = localRepository.program().minor();
             SqlRow row = connection.row(QUERY);
             return new MemberReadiness(
-                    services.name(),
+                    agentSettings.get().name().value(),
                     null,
                     row.text(1),
                     classify(row.text(2)),
@@ -66,13 +75,13 @@ public final class ReadinessProbe {
         } catch (BackupException failure) {
             problem = failure.reason();
         }
-        return new MemberReadiness(services.name(), problem, "", "", null, null);
+        return new MemberReadiness(agentSettings.get().name().value(), problem, "", "", null, null);
     }
 
     private String classify(String command) {
         String managed =
                 ManagedArchiveCommand.resolve(
-                        ManagedArchiveCommand.ARCHIVE, services.serverSettings().stateDirectory());
+                        ManagedArchiveCommand.ARCHIVE, localServer.settings().stateDirectory());
         if (command.equals(managed)) {
             return MemberReadiness.MANAGED_COMMAND;
         }
@@ -88,7 +97,7 @@ public final class ReadinessProbe {
         if (altered != null) {
             return altered + " in postgresql.auto.conf (ALTER SYSTEM)";
         }
-        Map<String, String> local = services.context().settings().postgresql().parameters();
+        Map<String, String> local = agentSettings.get().postgresql().parameters();
         for (String name : local.keySet()) {
             boolean isOff = List.of("off", "false").contains(local.get(name));
             if (name.equalsIgnoreCase("archive_command")

@@ -1,6 +1,8 @@
 package io.tamada.features.backup.member;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tamada.config.AgentSettings;
+import io.tamada.features.api.ClusterAccess;
 import io.tamada.features.api.link.RegionLink;
 import io.tamada.features.backup.catalog.Catalog;
 import io.tamada.features.backup.catalog.RepositoryNumber;
@@ -15,10 +17,10 @@ import io.tamada.features.backup.repository.Repository;
 import io.tamada.features.backup.repository.StanzaFiles;
 import io.tamada.features.backup.settings.RepositorySettings;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Reads and writes the [OwnerRecord] of a repository, and collects the facts for [OwnerRules].
@@ -27,18 +29,33 @@ public final class RepositoryOwnership {
     /// The record in etcd that every setup of backups leaves.
     public static final String SETUP_RECORD = "before-setup";
 
-    private final BackupServices services;
+    private final RepositoryConfig config;
+    private final ClusterAccess cluster;
+    private final Supplier<AgentSettings> agentSettings;
+    private final MemberServer localServer;
     private final TokenStore tokens;
+    private final BackupRecords records;
 
     /// Whether a release that records no owner has configured this member for a repository.
     private final boolean hasFormerScript;
 
-    RepositoryOwnership(BackupServices services, Path stateDirectory) {
-        this.services = services;
-        this.tokens = new TokenStore(services);
+    public RepositoryOwnership(
+            RepositoryConfig config,
+            ClusterAccess cluster,
+            Supplier<AgentSettings> agentSettings,
+            MemberServer localServer,
+            TokenStore tokens,
+            BackupRecords records) {
+        this.config = config;
+        this.cluster = cluster;
+        this.agentSettings = agentSettings;
+        this.localServer = localServer;
+        this.tokens = tokens;
+        this.records = records;
+
         this.hasFormerScript =
-                services.repositoryNumber() == RepositoryNumber.FIRST
-                        && ArchiveScript.ignoresOwner(stateDirectory);
+                config.number() == RepositoryNumber.FIRST
+                        && ArchiveScript.ignoresOwner(localServer.settings().stateDirectory());
     }
 
     public TokenStore tokens() {
@@ -60,23 +77,22 @@ public final class RepositoryOwnership {
         if (isOwn(record)) {
             return null;
         }
-        if (OwnerRules.passesTo(RegionLink.of(services.clusterConfig()), record)
-                && services.cluster().isPrimaryLeader()) {
+        if (OwnerRules.passesTo(RegionLink.of(config.clusterConfig()), record)
+                && cluster.isPrimaryLeader()) {
             return takeoverRefusal(pgBackRest);
         }
         String location = location(pgBackRest);
         OwnerTokens known = tokens.synchronize();
         boolean isInherited =
                 record != null
-                        && pgBackRest.config().repository().equals(services.settings().repository())
-                        && services.cluster().isPrimaryLeader()
+                        && pgBackRest.config().repository().equals(config.settings().repository())
+                        && cluster.isPrimaryLeader()
                         && OwnerRules.precedesLink(
-                                RegionLink.of(services.clusterConfig()), record, known);
+                                RegionLink.of(config.clusterConfig()), record, known);
         String exclusion =
                 record == null || isInherited
                         ? null
-                        : OwnerRules.exclusion(
-                                services.repositoryNumber(), record, known, location);
+                        : OwnerRules.exclusion(config.number(), record, known, location);
         if (exclusion != null) {
             return exclusion;
         }
@@ -86,13 +102,13 @@ public final class RepositoryOwnership {
                         || (known.equals(OwnerTokens.NONE)
                                 && (hasFormerScript
                                         || tokens.find(SETUP_RECORD, JsonNode.class) != null));
-        if (hasWritten && record == null && !services.cluster().isPrimaryLeader()) {
+        if (hasWritten && record == null && !cluster.isPrimaryLeader()) {
             // The leader runs a release that records no owner, and only a primary can compare WAL.
             return null;
         }
         Catalog catalog = new CatalogReader(pgBackRest).read();
         return OwnerRules.refusal(
-                services.repositoryNumber(), catalog, services.applicant(hasWritten), location);
+                config.number(), catalog, localServer.applicant(hasWritten), location);
     }
 
     /// Returns why this cluster cannot replace the owner of the repository, or null if it can.
@@ -100,19 +116,15 @@ public final class RepositoryOwnership {
             throws BackupException, InterruptedException {
         Catalog catalog = new CatalogReader(pgBackRest).read();
         return OwnerRules.takeoverRefusal(
-                services.repositoryNumber(),
-                catalog,
-                services.applicant(false),
-                location(pgBackRest));
+                config.number(), catalog, localServer.applicant(false), location(pgBackRest));
     }
 
     /// Returns a refusal if the repository has a current token of the cluster's other repository. A
     /// takeover would then stop the archiving to that one.
     public @Nullable String aliasRefusal(PgBackRest pgBackRest)
             throws BackupException, InterruptedException {
-        RepositoryNumber number = services.repositoryNumber().other();
-        Repository other =
-                RepositorySettings.repository(number, services.context().clusterConfig());
+        RepositoryNumber number = config.number().other();
+        Repository other = RepositorySettings.repository(number, config.stored());
         OwnerRecord record = other == null ? null : read(pgBackRest);
         return other != null
                         && record != null
@@ -143,7 +155,7 @@ public final class RepositoryOwnership {
     /// @param token from [TokenStore#issue].
     public void write(PgBackRest pgBackRest, String token)
             throws BackupException, InterruptedException {
-        RegionLink link = RegionLink.of(services.clusterConfig());
+        RegionLink link = RegionLink.of(config.clusterConfig());
         var record =
                 new OwnerRecord(
                         tokens.local().clusterId(),
@@ -151,11 +163,8 @@ public final class RepositoryOwnership {
                         location(pgBackRest),
                         "%s (%s)"
                                 .formatted(
-                                        services.name(),
-                                        services.context()
-                                                .settings()
-                                                .postgresql()
-                                                .connectAddress()),
+                                        cluster.name(),
+                                        agentSettings.get().postgresql().connectAddress()),
                         Instant.now().truncatedTo(ChronoUnit.SECONDS).toString(),
                         link == null ? "" : link.identityOf(link.name()),
                         link == null || !link.mayAcceptWrites() ? 0 : link.term());
@@ -168,19 +177,19 @@ public final class RepositoryOwnership {
 
     /// Returns the system identifier of the local server, which must be a primary.
     public String systemId() throws BackupException {
-        return services.applicant(false).systemId();
+        return localServer.applicant(false).systemId();
     }
 
     /// Continues the repository with the major version that the primary runs now. The scheduler
     /// then finds no backup of that version, and takes a full one.
-    public void adoptVersion() throws BackupException, IOException, InterruptedException {
-        PgBackRest pgBackRest = services.pgBackRest();
+    public void adoptVersion(PgBackRest pgBackRest)
+            throws BackupException, IOException, InterruptedException {
         var _ =
-                services.runConnected(
+                localServer.runConnected(
                         pgBackRest, PgBackRest.SHORT_TIMEOUT, List.of("stanza-upgrade"));
         // The archive of the new version needs an owner before any WAL is accepted.
         write(pgBackRest, tokens.issue(location(pgBackRest), false));
         // The test restore has proven a backup of the other version.
-        services.record(ProofResult.RECORD, ProofResult.class).remove();
+        records.of(ProofResult.RECORD, ProofResult.class).remove();
     }
 }

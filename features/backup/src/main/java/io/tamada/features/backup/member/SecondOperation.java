@@ -15,7 +15,7 @@ import java.util.Map;
 
 /// An operation on the second repository.
 ///
-/// @param kind the operation of the first repository, created with the services of the second.
+/// @param kind the operation of the first repository, created for the second.
 public record SecondOperation(OperationKind kind) implements OperationKind {
 
     @Override

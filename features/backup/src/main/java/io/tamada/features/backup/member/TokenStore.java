@@ -23,15 +23,17 @@ public final class TokenStore {
 
     private static final String RECORD = "owner-tokens";
 
-    private final BackupServices services;
+    private final BackupRecords records;
+    private final Path directory;
 
-    TokenStore(BackupServices services) {
-        this.services = services;
+    public TokenStore(BackupRecords records, Path directory) {
+        this.records = records;
+        this.directory = directory;
     }
 
     /// Brings etcd and this member up to date with each other, and returns the result.
     public synchronized OwnerTokens synchronize() throws BackupException {
-        OwnerTokens shared = sharedFor(services.repositoryNumber());
+        OwnerTokens shared = sharedFor(records.number());
         OwnerTokens local = local();
         OwnerTokens merged = shared.merge(local);
         if (!merged.equals(local)) {
@@ -57,9 +59,7 @@ public final class TokenStore {
     OwnerTokens sharedFor(RepositoryNumber number) throws BackupException {
         try {
             return Objects.requireNonNullElse(
-                    BackupServices.record(
-                                    services.cluster(), number.named(RECORD), OwnerTokens.class)
-                            .find(),
+                    records.forRepository(number).of(RECORD, OwnerTokens.class).find(),
                     OwnerTokens.NONE);
         } catch (UnavailableException failure) {
             throw new BackupException(failure.getMessage());
@@ -68,7 +68,7 @@ public final class TokenStore {
 
     <T> @Nullable T find(String record, Class<T> type) throws BackupException {
         try {
-            return services.record(record, type).find();
+            return records.of(record, type).find();
         } catch (UnavailableException failure) {
             throw new BackupException(failure.getMessage());
         }
@@ -76,7 +76,7 @@ public final class TokenStore {
 
     private void share(OwnerTokens tokens) throws BackupException {
         try {
-            services.record(RECORD, OwnerTokens.class).write(tokens);
+            records.of(RECORD, OwnerTokens.class).write(tokens);
         } catch (UnavailableException failure) {
             throw new BackupException(failure.getMessage());
         }
@@ -98,8 +98,7 @@ public final class TokenStore {
 
     private void writeLocal(OwnerTokens tokens) throws BackupException {
         try {
-            Files.createDirectories(
-                    services.localRepository().directory(), DurableFiles.PRIVATE_DIRECTORY);
+            Files.createDirectories(directory, DurableFiles.PRIVATE_DIRECTORY);
             var _ = DurableFiles.replace(file(), ApiJson.text(tokens) + "\n");
         } catch (IOException failure) {
             throw new BackupException("%s cannot be written: %s".formatted(file(), failure));
@@ -107,6 +106,6 @@ public final class TokenStore {
     }
 
     private Path file() {
-        return services.localRepository().directory().resolve(FILE);
+        return directory.resolve(FILE);
     }
 }

@@ -2,10 +2,13 @@ package io.tamada.features.backup.monitoring;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.tamada.core.time.Monotonic;
+import io.tamada.features.api.FeatureContext;
 import io.tamada.features.backup.catalog.Catalog;
 import io.tamada.features.backup.catalog.RepositoryNumber;
-import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.backup.member.BackupRecords;
 import io.tamada.features.backup.member.CatalogCache;
+import io.tamada.features.backup.member.CurrentTimeline;
+import io.tamada.features.backup.member.RepositoryConfig;
 import io.tamada.features.backup.proof.ProofSettings;
 import io.tamada.features.backup.report.ArchiverStatus;
 import io.tamada.features.backup.report.ProofResult;
@@ -27,17 +30,29 @@ public final class BackupMeters {
     /// The leader reads the repository every five minutes, and a read can take five more.
     private static final Duration CATALOG_MAX_AGE = Duration.ofMinutes(15);
 
-    private final BackupServices services;
+    private final FeatureContext context;
+    private final RepositoryConfig config;
+    private final CatalogCache catalogs;
+    private final CurrentTimeline currentTimeline;
     private final Supplier<@Nullable ArchiverStatus> archiver;
     private final MonitoredRecords records;
 
     private @Nullable BackupGauges gauges;
     private boolean hasThread;
 
-    public BackupMeters(BackupServices services, Supplier<@Nullable ArchiverStatus> archiver) {
-        this.services = services;
+    public BackupMeters(
+            FeatureContext context,
+            RepositoryConfig config,
+            CatalogCache catalogs,
+            CurrentTimeline currentTimeline,
+            Supplier<@Nullable ArchiverStatus> archiver,
+            BackupRecords stored) {
+        this.context = context;
+        this.config = config;
+        this.catalogs = catalogs;
+        this.currentTimeline = currentTimeline;
         this.archiver = archiver;
-        this.records = new MonitoredRecords(services.repositoryNumber());
+        this.records = new MonitoredRecords(stored);
     }
 
     public synchronized void bind(MeterRegistry registry) {
@@ -46,20 +61,16 @@ public final class BackupMeters {
 
     /// The first scrape that finds a repository starts the thread that accesses etcd.
     public synchronized void refresh() {
-        BackupSettings settings = services.settings();
+        BackupSettings settings = config.settings();
         boolean isConfigured = settings.repository() != null;
         if (isConfigured && !hasThread) {
             hasThread = true;
-            services.context()
-                    .threads()
-                    .repeat(
-                            services.repositoryNumber().named("metrics"),
-                            POLL_INTERVAL,
-                            this::syncRecords);
+            context.threads()
+                    .repeat(config.number().named("metrics"), POLL_INTERVAL, this::syncRecords);
         }
         BackupGauges.LeaderState state =
-                isConfigured && services.cluster().isPrimaryLeader() ? state(settings) : null;
-        if (services.repositoryNumber() == RepositoryNumber.FIRST) {
+                isConfigured && context.cluster().isPrimaryLeader() ? state(settings) : null;
+        if (config.number() == RepositoryNumber.FIRST) {
             Objects.requireNonNull(gauges).update(isConfigured, state);
         } else {
             Objects.requireNonNull(gauges).updateSecond(state);
@@ -83,14 +94,14 @@ public final class BackupMeters {
                 stored == null
                         ? null
                         : BackupFindings.proofDueAt(
-                                ProofSettings.of(services.clusterConfig()).interval(),
+                                ProofSettings.of(config.clusterConfig()).interval(),
                                 proof,
                                 catalog == null ? null : catalog.windowStart()));
     }
 
     private boolean isReadable() {
         try {
-            var cached = services.catalogs().get(CATALOG_MAX_AGE, Duration.ZERO);
+            var cached = catalogs.get(CATALOG_MAX_AGE, Duration.ZERO);
             return cached.isCurrent() && cached.problem() == null;
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -99,22 +110,22 @@ public final class BackupMeters {
     }
 
     private @Nullable CatalogSummary ownSummary(BackupSettings settings) {
-        CatalogCache.CachedCatalog cached = services.catalogs().latest();
+        CatalogCache.CachedCatalog cached = catalogs.latest();
         Catalog catalog = cached.catalog();
         Instant readAt = cached.readAt();
         return catalog == null || readAt == null
                 ? null
-                : CatalogSummary.of(settings, catalog, readAt, services.currentTimeline(catalog));
+                : CatalogSummary.of(settings, catalog, readAt, currentTimeline.of(catalog));
     }
 
     private void syncRecords() throws BackupException {
-        Monotonic now = services.now();
-        if (!services.cluster().isPrimaryLeader()) {
+        Monotonic now = context.clock().now();
+        if (!context.cluster().isPrimaryLeader()) {
             records.forget();
         } else if (records.isDue(now)) {
-            BackupSettings settings = services.settings();
+            BackupSettings settings = config.settings();
             if (settings.repository() != null) {
-                records.sync(services.cluster(), now, ownSummary(settings));
+                records.sync(now, ownSummary(settings));
             }
         }
     }

@@ -1,9 +1,7 @@
 package io.tamada.features.backup.monitoring;
 
 import io.tamada.core.time.Monotonic;
-import io.tamada.features.api.ClusterAccess;
-import io.tamada.features.backup.catalog.RepositoryNumber;
-import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.backup.member.BackupRecords;
 import io.tamada.features.backup.report.ProofResult;
 import io.tamada.rest.api.UnavailableException;
 import java.time.Duration;
@@ -24,13 +22,13 @@ final class MonitoredRecords {
     /// The records in etcd. `proof` is null if there has been no proof.
     record StoredRecords(@Nullable CatalogSummary summary, @Nullable ProofResult proof) {}
 
-    private final RepositoryNumber repositoryNumber;
+    private final BackupRecords records;
 
     private volatile @Nullable StoredRecords stored;
     private @Nullable Monotonic nextSync;
 
-    MonitoredRecords(RepositoryNumber repositoryNumber) {
-        this.repositoryNumber = repositoryNumber;
+    MonitoredRecords(BackupRecords records) {
+        this.records = records;
     }
 
     /// Returns null until the records have been read in this term.
@@ -49,21 +47,12 @@ final class MonitoredRecords {
     }
 
     /// @param own the summary of this member's latest read of the repository.
-    void sync(ClusterAccess cluster, Monotonic now, @Nullable CatalogSummary own) {
+    void sync(Monotonic now, @Nullable CatalogSummary own) {
         try {
-            var summaries =
-                    BackupServices.record(
-                            cluster,
-                            repositoryNumber.named(CatalogSummary.RECORD),
-                            CatalogSummary.class);
+            var summaries = records.of(CatalogSummary.RECORD, CatalogSummary.class);
             StoredRecords known = stored;
             CatalogSummary summary = known == null ? summaries.find() : known.summary();
-            ProofResult proof =
-                    BackupServices.record(
-                                    cluster,
-                                    repositoryNumber.named(ProofResult.RECORD),
-                                    ProofResult.class)
-                            .find();
+            ProofResult proof = records.of(ProofResult.RECORD, ProofResult.class).find();
             stored = new StoredRecords(summary, proof);
             CatalogSummary newest = CatalogSummary.newer(own, summary);
             if (newest != null && !newest.equals(summary)) {

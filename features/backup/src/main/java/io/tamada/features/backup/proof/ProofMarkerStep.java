@@ -1,7 +1,9 @@
 package io.tamada.features.backup.proof;
 
+import io.tamada.features.api.ClusterAccess;
 import io.tamada.features.backup.catalog.WalMarker;
-import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.backup.member.CatalogCache;
+import io.tamada.features.backup.member.RepositoryConfig;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationStep;
@@ -11,7 +13,7 @@ import java.time.Duration;
 import java.util.Map;
 
 /// Writes the marker to which a proof recovers, and waits until it is archived.
-final class ProofMarkerStep extends ProofWorkStep {
+public final class ProofMarkerStep extends ProofWorkStep {
 
     static final String ACTION = "write-marker";
 
@@ -20,37 +22,47 @@ final class ProofMarkerStep extends ProofWorkStep {
     /// A primary that is being restarted or demoted refuses the marker for a short time.
     private static final int MAX_SQL_ATTEMPTS = 15;
 
-    ProofMarkerStep(BackupServices services, ProofSite site) {
-        super(services, site);
+    private final RepositoryConfig config;
+    private final CatalogCache catalogs;
+    private final RecordProofStep recordResult;
+
+    public ProofMarkerStep(
+            ClusterAccess cluster,
+            ProofSite site,
+            RepositoryConfig config,
+            CatalogCache catalogs,
+            RecordProofStep recordResult) {
+        super(cluster, site);
+        this.config = config;
+        this.catalogs = catalogs;
+        this.recordResult = recordResult;
     }
 
     @Override
     public boolean canRunHere(DurableOperation operation, OperationStep step) {
-        return services.cluster().isPrimaryLeader();
+        return cluster.isPrimaryLeader();
     }
 
     @Override
     String activity() {
-        return "%s is writing a marker and archiving it.".formatted(services.name());
+        return "%s is writing a marker and archiving it.".formatted(cluster.name());
     }
 
     @Override
     String work(DurableOperation operation, Map<String, String> notes)
             throws BackupException, InterruptedException {
         // An unreachable repository is reported here, with its cause.
-        var _ = services.catalogs().require(Duration.ZERO);
-        Duration timeout =
-                ProofOperation.archiveTimeout(ProofSettings.of(services.clusterConfig()));
+        var _ = catalogs.require(Duration.ZERO);
+        Duration timeout = ProofOperation.archiveTimeout(ProofSettings.of(config.clusterConfig()));
         for (int attempt = 1; ; attempt++) {
             try {
-                WalMarker marker =
-                        site.archiveMarker(services, "tamada proof " + operation.id(), timeout);
+                WalMarker marker = site.archiveMarker("tamada proof " + operation.id(), timeout);
                 notes.put(MARKER, marker.position().toString());
                 notes.put(TIMELINE, Integer.toString(marker.segment().timeline()));
                 return "The marker at %s is in the WAL segment %s."
                         .formatted(marker.position(), marker.segment());
             } catch (SqlFailure failure) {
-                if (!services.cluster().isPrimaryLeader()) {
+                if (!cluster.isPrimaryLeader()) {
                     // The runner gives up the step, and the next leader repeats it.
                     throw new InterruptedException();
                 } else if (attempt == MAX_SQL_ATTEMPTS) {
@@ -65,6 +77,6 @@ final class ProofMarkerStep extends ProofWorkStep {
     /// This is the first step, so it is undone however the proof fails.
     @Override
     public StepAction undo() {
-        return new RecordProofStep(services);
+        return recordResult;
     }
 }

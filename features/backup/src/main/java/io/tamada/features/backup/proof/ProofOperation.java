@@ -3,7 +3,6 @@ package io.tamada.features.backup.proof;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.features.backup.catalog.RepositoryNumber;
-import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.recovery.RecoveryChoices;
 import io.tamada.features.backup.settings.BackupSettings;
 import io.tamada.features.operations.model.DurableOperation;
@@ -46,20 +45,20 @@ public final class ProofOperation implements OperationKind {
     private final RepositoryNumber number;
     private final Map<String, StepAction> actions;
 
-    public ProofOperation(BackupServices services) {
-        this(services, new ProofSite());
-    }
-
-    ProofOperation(BackupServices services, ProofSite site) {
-        this.number = services.repositoryNumber();
+    public ProofOperation(
+            RepositoryNumber number,
+            ProofMarkerStep writeMarker,
+            ProofRestoreStep restore,
+            RecordProofStep recordResult) {
+        this.number = number;
         actions =
                 Map.of(
                         ProofMarkerStep.ACTION,
-                        new ProofMarkerStep(services, site),
+                        writeMarker,
                         ProofRestoreStep.ACTION,
-                        new ProofRestoreStep(services, site),
+                        restore,
                         RecordProofStep.ACTION,
-                        new RecordProofStep(services));
+                        recordResult);
     }
 
     public static PlanResult plan(RepositoryNumber number, ClusterView cluster) {

@@ -1,9 +1,11 @@
 package io.tamada.features.backup.proof;
 
 import io.tamada.core.member.Member;
+import io.tamada.core.port.TimeSource;
 import io.tamada.core.time.Monotonic;
 import io.tamada.core.wal.Lsn;
-import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.api.ClusterAccess;
+import io.tamada.features.backup.recovery.RecoveryChoices;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationParameters;
@@ -13,10 +15,11 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Chooses the member that restores and checks the backup.
-final class ProofRestoreStep extends ProofWorkStep {
+public final class ProofRestoreStep extends ProofWorkStep {
 
     static final String ACTION = "restore-and-check";
 
@@ -26,31 +29,40 @@ final class ProofRestoreStep extends ProofWorkStep {
     /// The step has had no runner since the record was last written.
     private record UnclaimedStep(String operation, Instant updatedAt, Monotonic deadline) {}
 
+    private final TimeSource clock;
+    private final BiFunction<RecoveryChoices, Map<String, String>, ProofRun> newRun;
     private volatile @Nullable UnclaimedStep unclaimed;
 
-    ProofRestoreStep(BackupServices services, ProofSite site) {
-        super(services, site);
+    /// @param newRun creates a run from the choices of the request and from the map for its notes.
+    public ProofRestoreStep(
+            ClusterAccess cluster,
+            ProofSite site,
+            TimeSource clock,
+            BiFunction<RecoveryChoices, Map<String, String>, ProofRun> newRun) {
+        super(cluster, site);
+        this.clock = clock;
+        this.newRun = newRun;
     }
 
     @Override
     public boolean canRunHere(DurableOperation operation, OperationStep step) {
         List<String> standbys =
-                services.cluster().lastView().members().stream()
+                cluster.lastView().members().stream()
                         .filter(member -> member.identity() != null)
                         .filter(member -> Member.STREAMING.equals(member.replicationState()))
                         .map(member -> member.name().value())
                         .toList();
         boolean hasBegunHere =
-                step.executed() && services.name().equals(operation.notes().get(MEMBER));
+                step.executed() && cluster.name().equals(operation.notes().get(MEMBER));
         return hasBegunHere
                 || (standbys.isEmpty()
-                        ? services.cluster().isPrimaryLeader()
-                        : standbys.contains(services.name()))
+                        ? cluster.isPrimaryLeader()
+                        : standbys.contains(cluster.name()))
                 || isOverdue(operation);
     }
 
     private boolean isOverdue(DurableOperation operation) {
-        Monotonic now = services.now();
+        Monotonic now = clock.now();
         UnclaimedStep known = unclaimed;
         if (known == null
                 || !known.operation().equals(operation.id())
@@ -65,15 +77,14 @@ final class ProofRestoreStep extends ProofWorkStep {
 
     @Override
     String activity() {
-        return "%s is restoring and checking the backup.".formatted(services.name());
+        return "%s is restoring and checking the backup.".formatted(cluster.name());
     }
 
     @Override
     String work(DurableOperation operation, Map<String, String> notes)
             throws BackupException, InterruptedException {
         String message =
-                new ProofRun(
-                                services,
+                newRun.apply(
                                 OperationParameters.of(operation, ProofOperation.ProofRequest.class)
                                         .choices(),
                                 notes)

@@ -1,7 +1,6 @@
 package io.tamada.features.backup.proof;
 
 import io.tamada.command.ReadableUnits;
-import io.tamada.config.AgentSettings;
 import io.tamada.core.wal.Lsn;
 import io.tamada.features.backup.catalog.Ancestry;
 import io.tamada.features.backup.catalog.BackupEntry;
@@ -11,7 +10,10 @@ import io.tamada.features.backup.catalog.RestorePlan;
 import io.tamada.features.backup.catalog.RestorePlanner;
 import io.tamada.features.backup.catalog.RestoreTarget;
 import io.tamada.features.backup.catalog.WalSegment;
-import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.backup.member.CatalogCache;
+import io.tamada.features.backup.member.LocalRepository;
+import io.tamada.features.backup.member.MemberServer;
+import io.tamada.features.backup.member.RepositoryConfig;
 import io.tamada.features.backup.recovery.RecoveryChoices;
 import io.tamada.features.backup.recovery.RecoveryEngine;
 import io.tamada.features.backup.recovery.RecoveryPurpose;
@@ -28,93 +30,59 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Restores the newest backup on this member, checks it, and removes it.
-final class ProofRun {
+public final class ProofRun {
 
     private static final Logger LOG = LoggerFactory.getLogger(ProofRun.class);
 
     /// The greatest length of each part of the file that explains a failure.
     private static final int MAX_DETAIL_BYTES = 1 << 20;
 
-    /// Each repository has one scratch directory, which its scheduler must not remove during a
-    /// proof.
-    private static final Map<RepositoryNumber, ReentrantLock> DIRECTORY_LOCKS =
-            Map.of(
-                    RepositoryNumber.FIRST,
-                    new ReentrantLock(),
-                    RepositoryNumber.SECOND,
-                    new ReentrantLock());
-
-    private final BackupServices services;
+    private final RepositoryConfig config;
+    private final MemberServer localServer;
+    private final LocalRepository localRepository;
+    private final CatalogCache catalogs;
+    private final ProofDirectory location;
     private final Map<String, String> notes;
     final ScratchDirectory directory;
     private final RecoveryChoices choices;
 
     /// @param notes receives the label of the backup, the time and the size.
-    ProofRun(BackupServices services, RecoveryChoices choices, Map<String, String> notes) {
-        this.services = services;
+    public ProofRun(
+            RepositoryConfig config,
+            MemberServer localServer,
+            LocalRepository localRepository,
+            CatalogCache catalogs,
+            ProofDirectory location,
+            RecoveryChoices choices,
+            Map<String, String> notes) {
+        this.config = config;
+        this.localServer = localServer;
+        this.localRepository = localRepository;
+        this.catalogs = catalogs;
+        this.location = location;
         this.notes = notes;
-        this.directory = directory(services);
+        this.directory = location.current();
         this.choices = choices;
-    }
-
-    private static ReentrantLock directoryLock(BackupServices services) {
-        return Objects.requireNonNull(DIRECTORY_LOCKS.get(services.repositoryNumber()));
-    }
-
-    /// Members on one machine may share the configured directory.
-    private static ScratchDirectory directory(BackupServices services) {
-        AgentSettings settings = services.context().settings();
-        String configured = settings.values().find(ProofSettings.DIRECTORY);
-        String member = (settings.scope() + "-" + services.name()).replaceAll("[^\\w.-]", "_");
-        return new ScratchDirectory(
-                configured == null
-                        ? services.localRepository().directory().resolve("proof")
-                        : Path.of(
-                                configured, services.repositoryNumber().named("proof-") + member));
-    }
-
-    /// Returns false if a proof is running, or if the files could not be removed.
-    static boolean removeLeftovers(BackupServices services) {
-        if (!directoryLock(services).tryLock()) {
-            return false;
-        }
-        try {
-            return remove(directory(services));
-        } finally {
-            directoryLock(services).unlock();
-        }
-    }
-
-    private static boolean remove(ScratchDirectory directory) {
-        try {
-            directory.remove();
-            return true;
-        } catch (BackupException failure) {
-            LOG.warn("The files of a test restore remain. {}", failure.reason());
-            return false;
-        }
     }
 
     /// Returns what was checked.
     String run(ProofSite site, Lsn marker, int timeline)
             throws BackupException, InterruptedException {
-        Catalog catalog = services.catalogs().require(Duration.ZERO);
+        Catalog catalog = catalogs.require(Duration.ZERO);
         RestorePlan any =
                 RestorePlanner.startingFrom(
-                                choose(services.repositoryNumber(), catalog, marker, timeline),
+                                choose(config.number(), catalog, marker, timeline),
                                 choices.baseBackup())
                         .orElseThrow(BackupException::new);
         // An earlier backup must not hide that this one is damaged.
         RestorePlan plan = any.only(any.backup());
         notes.put(ProofWorkStep.BACKUP, plan.backup().label());
-        Path details = services.localRepository().directory().resolve("proof.log");
-        directoryLock(services).lockInterruptibly();
+        Path details = localRepository.directory().resolve("proof.log");
+        location.lock().lockInterruptibly();
         try {
             boolean _ = details.toFile().delete();
             directory.remove();
@@ -124,13 +92,13 @@ final class ProofRun {
             throw saveDetails(details)
                     ? new BackupException(
                             "%s The details are in %s on %s."
-                                    .formatted(failure.reason(), details, services.name()))
+                                    .formatted(failure.reason(), details, location.member()))
                     : failure;
         } finally {
             try {
-                boolean _ = remove(directory);
+                boolean _ = ProofDirectory.remove(directory);
             } finally {
-                directoryLock(services).unlock();
+                location.lock().unlock();
             }
         }
     }
@@ -171,13 +139,13 @@ final class ProofRun {
     String restoreAndCheck(RestorePlan plan) throws BackupException, InterruptedException {
         var site =
                 RecoverySite.nextTo(
-                        services.serverSettings(),
+                        localServer.settings(),
                         RecoveryPurpose.TEST,
-                        directory.pgBackRest(services.pgBackRest().config()),
+                        directory.pgBackRest(localRepository.pgBackRest().config()),
                         plan.catalog().postgresMajor(),
                         directory.tablespaces(),
                         directory.log(),
-                        services.settings().processes());
+                        config.settings().processes());
         long begun = System.nanoTime();
         try (var recovery =
                 new RecoveryEngine(site, plan, Map.of(), choices.settings(), LOG::info)) {
@@ -186,7 +154,7 @@ final class ProofRun {
             var checks =
                     new ProofChecks(
                             new ProofClient(recovery.server(), output()),
-                            ProofSettings.of(services.clusterConfig()));
+                            ProofSettings.of(config.clusterConfig()));
             return String.join(" ", restored, checks.run(), String.join(" ", result.notices()))
                     .strip();
         }

@@ -1,8 +1,13 @@
 package io.tamada.features.backup.proof;
 
+import io.tamada.core.port.TimeSource;
 import io.tamada.core.time.Monotonic;
+import io.tamada.features.api.ClusterAccess;
 import io.tamada.features.backup.catalog.Catalog;
-import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.backup.member.BackupRecords;
+import io.tamada.features.backup.member.CatalogCache;
+import io.tamada.features.backup.member.OperationStarter;
+import io.tamada.features.backup.member.RepositoryConfig;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.Repository;
 import io.tamada.rest.api.UnavailableException;
@@ -26,25 +31,45 @@ public final class ProofScheduler {
 
     private static final Logger LOG = LoggerFactory.getLogger(ProofScheduler.class);
 
-    private final BackupServices services;
+    private final RepositoryConfig config;
+    private final ClusterAccess cluster;
+    private final TimeSource clock;
+    private final CatalogCache catalogs;
+    private final BackupRecords records;
+    private final OperationStarter operations;
+    private final ProofDirectory directory;
     private final BooleanSupplier isArchiveComplete;
     private boolean hasRemovedLeftovers;
     private @Nullable Monotonic archiveDeadline;
 
     /// @param isArchiveComplete whether archiving works and the primary has archived the WAL that
     ///     its predecessor left.
-    public ProofScheduler(BackupServices services, BooleanSupplier isArchiveComplete) {
-        this.services = services;
+    public ProofScheduler(
+            RepositoryConfig config,
+            ClusterAccess cluster,
+            TimeSource clock,
+            CatalogCache catalogs,
+            BackupRecords records,
+            OperationStarter operations,
+            ProofDirectory directory,
+            BooleanSupplier isArchiveComplete) {
+        this.config = config;
+        this.cluster = cluster;
+        this.clock = clock;
+        this.catalogs = catalogs;
+        this.records = records;
+        this.operations = operations;
+        this.directory = directory;
         this.isArchiveComplete = isArchiveComplete;
     }
 
     public void tick() throws InterruptedException {
         if (!hasRemovedLeftovers) {
-            hasRemovedLeftovers = ProofRun.removeLeftovers(services);
+            hasRemovedLeftovers = directory.removeLeftovers();
         }
         try {
             ProofRules.ProofReason reason = due();
-            Monotonic now = services.now();
+            Monotonic now = clock.now();
             if (reason == null) {
                 archiveDeadline = null;
                 return;
@@ -55,7 +80,7 @@ public final class ProofScheduler {
                 var request =
                         new ProofOperation.ProofRequest(
                                 reason == ProofRules.ProofReason.FAILOVER, null, null);
-                String id = services.startOperation(ProofOperation.KIND, request, "schedule");
+                String id = operations.start(ProofOperation.KIND, request, "schedule");
                 LOG.info(
                         "Started the test restore {} ({})",
                         id,
@@ -68,25 +93,25 @@ public final class ProofScheduler {
     }
 
     private ProofRules.@Nullable ProofReason due() throws UnavailableException {
-        if (!services.cluster().isPrimaryLeader()) {
+        if (!cluster.isPrimaryLeader()) {
             return null;
         }
-        Repository repository = services.settings().repository();
-        Duration interval = ProofSettings.of(services.clusterConfig()).interval();
+        Repository repository = config.settings().repository();
+        Duration interval = ProofSettings.of(config.clusterConfig()).interval();
         if (repository == null || interval.isZero()) {
             return null;
         }
         // The scheduler of backups keeps the leader's catalog up to date.
-        Catalog catalog = services.catalogs().latest().catalog();
+        Catalog catalog = catalogs.latest().catalog();
         return ProofRules.due(
                 interval,
-                services.record(ProofAttempt.RECORD, ProofAttempt.class).find(),
+                records.of(ProofAttempt.RECORD, ProofAttempt.class).find(),
                 new ProofRules.ProofSubject(
                         repository.location(),
                         catalog == null || catalog.backups().isEmpty()
                                 ? null
                                 : catalog.backups().getLast().stoppedAt(),
-                        RecordProofStep.leaderTimeline(services)),
+                        RecordProofStep.leaderTimeline(cluster)),
                 Instant.now());
     }
 }

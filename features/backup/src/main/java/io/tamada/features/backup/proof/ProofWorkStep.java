@@ -1,6 +1,6 @@
 package io.tamada.features.backup.proof;
 
-import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.api.ClusterAccess;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationStep;
@@ -29,11 +29,11 @@ abstract class ProofWorkStep implements StepAction {
 
     record Outcome(String operation, StepCheck check) {}
 
-    protected final BackupServices services;
+    protected final ClusterAccess cluster;
     protected final ProofSite site;
 
-    ProofWorkStep(BackupServices services, ProofSite site) {
-        this.services = services;
+    ProofWorkStep(ClusterAccess cluster, ProofSite site) {
+        this.cluster = cluster;
         this.site = site;
     }
 
@@ -62,7 +62,7 @@ abstract class ProofWorkStep implements StepAction {
                                         counter,
                                         Integer.toString(attempts + 1),
                                         MEMBER,
-                                        services.name()));
+                                        cluster.name()));
     }
 
     @Override

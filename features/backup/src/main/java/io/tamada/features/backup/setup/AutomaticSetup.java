@@ -5,8 +5,10 @@ import io.tamada.core.loop.Snapshot;
 import io.tamada.core.time.Monotonic;
 import io.tamada.dcs.secret.SecretStore;
 import io.tamada.dcs.secret.SecretStoreException;
+import io.tamada.features.api.FeatureContext;
 import io.tamada.features.api.SecretStores;
-import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.backup.member.OperationStarter;
+import io.tamada.features.backup.member.RepositoryConfig;
 import io.tamada.features.backup.report.MemberReadiness;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.Repository;
@@ -42,14 +44,19 @@ public final class AutomaticSetup {
     /// `tamada backup setup` may have just added one of its own.
     private static final String ENTRY_PREFIX = RepositorySecrets.NAME_PREFIX + "initial-";
 
-    private final BackupServices services;
+    private final FeatureContext context;
+    private final RepositoryConfig config;
+    private final OperationStarter starter;
     private @Nullable Thread worker;
 
     /// The latest configuration that has ruled the setup out, which need not be examined again.
     private @Nullable ClusterConfig declined;
 
-    public AutomaticSetup(BackupServices services) {
-        this.services = services;
+    public AutomaticSetup(
+            FeatureContext context, RepositoryConfig config, OperationStarter starter) {
+        this.context = context;
+        this.config = config;
+        this.starter = starter;
     }
 
     /// Called on the feature's thread for every snapshot, so it must return at once.
@@ -58,27 +65,27 @@ public final class AutomaticSetup {
         if (initial == null
                 || (worker != null && worker.isAlive())
                 || snapshot.config().equals(declined)
-                || services.cluster().lastView().config() == null
-                || !services.cluster().isPrimaryLeader()) {
+                || context.cluster().lastView().config() == null
+                || !context.cluster().isPrimaryLeader()) {
             return;
         }
         if (InitialBackupSettings.appliesTo(snapshot.config())) {
-            worker = services.context().threads().start("initial-setup", () -> run(initial));
+            worker = context.threads().start("initial-setup", () -> run(initial));
         } else {
             declined = snapshot.config();
         }
     }
 
     private @Nullable InitialBackupSettings initial() {
-        return InitialBackupSettings.of(services.context().settings().values());
+        return InitialBackupSettings.of(context.settings().values());
     }
 
     /// A reload that changes the settings ends the attempts, and [#observe] begins new ones.
     private boolean isWanted(InitialBackupSettings initial) {
         return initial.equals(initial())
-                && services.cluster().isPrimaryLeader()
-                && services.cluster().lastView().config() != null
-                && InitialBackupSettings.appliesTo(services.clusterConfig());
+                && context.cluster().isPrimaryLeader()
+                && context.cluster().lastView().config() != null
+                && InitialBackupSettings.appliesTo(config.clusterConfig());
     }
 
     private void run(InitialBackupSettings initial) throws InterruptedException {
@@ -89,10 +96,10 @@ public final class AutomaticSetup {
                 Repository repository = withStoredSecrets(initial);
                 if (isWanted(initial)) {
                     String id =
-                            services.startOperation(
+                            starter.start(
                                     BackupSetupOperation.KIND,
                                     BackupSetupRequest.of(repository, false, false),
-                                    services.name());
+                                    context.cluster().name());
                     LOG.info("Setting up backups to {} in operation {}", location, id);
                     awaitSuccess(id);
                     LOG.info("Backups to {} are set up", location);
@@ -113,14 +120,14 @@ public final class AutomaticSetup {
 
     /// Returns false if the setup is no longer wanted.
     private boolean awaitMembers(InitialBackupSettings initial) throws InterruptedException {
-        Monotonic quietUntil = services.now().plus(QUIET_PERIOD);
+        Monotonic quietUntil = context.clock().now().plus(QUIET_PERIOD);
         String logged = "";
         while (isWanted(initial)) {
             String obstacle = obstacle(initial);
             if (obstacle == null) {
                 return true;
             }
-            if (!obstacle.equals(logged) && !services.now().isBefore(quietUntil)) {
+            if (!obstacle.equals(logged) && !context.clock().now().isBefore(quietUntil)) {
                 LOG.warn(
                         "Backups to {} are not set up yet. {}",
                         initial.repository().location(),
@@ -134,7 +141,7 @@ public final class AutomaticSetup {
 
     private @Nullable String obstacle(InitialBackupSettings initial) {
         try {
-            List<MemberReadiness> members = BackupSetupOperation.readiness(services);
+            List<MemberReadiness> members = BackupSetupOperation.readiness(context.cluster());
             String active = operations().replacerOf(ClusterResource.REPOSITORY);
             return active == null
                     ? initial.obstacle(members)
@@ -151,7 +158,7 @@ public final class AutomaticSetup {
             return initial.repository();
         }
         try {
-            SecretStore store = SecretStores.ofAgent(services.context());
+            SecretStore store = SecretStores.ofAgent(context);
             String name = ENTRY_PREFIX + UUID.randomUUID();
             store.removeIf(other -> other.startsWith(ENTRY_PREFIX));
             store.put(name, initial.secrets().encode());
@@ -184,13 +191,13 @@ public final class AutomaticSetup {
 
     private void sleepUnlessReloaded(InitialBackupSettings initial, Duration delay)
             throws InterruptedException {
-        Monotonic end = services.now().plus(delay);
-        while (services.now().isBefore(end) && initial.equals(initial())) {
+        Monotonic end = context.clock().now().plus(delay);
+        while (context.clock().now().isBefore(end) && initial.equals(initial())) {
             Thread.sleep(POLL_INTERVAL);
         }
     }
 
     private OperationsFeature operations() {
-        return services.context().features().get(OperationsFeature.class);
+        return context.features().get(OperationsFeature.class);
     }
 }

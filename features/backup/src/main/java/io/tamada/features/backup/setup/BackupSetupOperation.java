@@ -4,10 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberRole;
+import io.tamada.features.api.ClusterAccess;
 import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.create.BackupRequest;
 import io.tamada.features.backup.create.TakeBackupStep;
-import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.backup.member.ArchiverClient;
+import io.tamada.features.backup.member.LocalRepository;
+import io.tamada.features.backup.member.RepositoryConfig;
 import io.tamada.features.backup.report.ArchiverStatus;
 import io.tamada.features.backup.report.MemberReadiness;
 import io.tamada.features.backup.repository.BackupException;
@@ -28,7 +31,14 @@ import java.util.Map;
 
 /// The operation `backup-setup`. It checks the members and the repository, enables archiving, and
 /// takes the first backup. If a step fails, the cluster returns to its previous configuration.
-public record BackupSetupOperation(BackupServices services) implements OperationKind {
+public record BackupSetupOperation(
+        CheckMembersStep checkMembers,
+        RepositoryProbeStep probe,
+        CreateStanzaStep createStanza,
+        EnableArchivingStep enableArchiving,
+        AwaitArchivingStep awaitArchiving,
+        TakeBackupStep takeBackup)
+        implements OperationKind {
 
     public static final String KIND = "backup-setup";
 
@@ -59,6 +69,12 @@ public record BackupSetupOperation(BackupServices services) implements Operation
                 steps, ResourceClaims.replacing(ClusterResource.REPOSITORY), List.of());
     }
 
+    /// Returns the backup that the last step takes. pgBackRest takes a full backup if the
+    /// repository has none.
+    public static BackupRequest backupRequest() {
+        return new BackupRequest(false, false, null);
+    }
+
     private static OperationStep step(String action, String target, String description) {
         return OperationStep.of(action, target, description, STEP_TIMEOUT);
     }
@@ -78,18 +94,17 @@ public record BackupSetupOperation(BackupServices services) implements Operation
     public Map<String, StepAction> actions() {
         return Map.of(
                 CHECK_MEMBERS,
-                new CheckMembersStep(services),
+                checkMembers,
                 RepositoryProbeStep.ACTION,
-                RepositoryProbeStep.action(services),
+                probe.action(),
                 CreateStanzaStep.ACTION,
-                new CreateStanzaStep(services, services.ownership()),
+                createStanza,
                 EnableArchivingStep.ACTION,
-                new EnableArchivingStep(services),
+                enableArchiving,
                 AWAIT_ARCHIVING,
-                new AwaitArchivingStep(services),
-                // pgBackRest takes a full backup if the repository has none.
+                awaitArchiving,
                 TakeBackupStep.ACTION,
-                new TakeBackupStep(services, _ -> new BackupRequest(false, false, null)));
+                takeBackup);
     }
 
     @Override
@@ -98,23 +113,22 @@ public record BackupSetupOperation(BackupServices services) implements Operation
                 .formatted(CandidateRepository.of(operation).location());
     }
 
-    static List<MemberReadiness> readiness(BackupServices services) throws UnavailableException {
+    static List<MemberReadiness> readiness(ClusterAccess cluster) throws UnavailableException {
         List<MemberReadiness> members = new ArrayList<>();
-        for (Member member : services.cluster().lastView().members()) {
-            members.add(
-                    services.cluster()
-                            .members()
-                            .get(member, MemberReadiness.PATH, MemberReadiness.class));
+        for (Member member : cluster.lastView().members()) {
+            members.add(cluster.members().get(member, MemberReadiness.PATH, MemberReadiness.class));
         }
         return members;
     }
 
-    private record CheckMembersStep(BackupServices services) implements StepAction {
+    /// Checks that every member can run pgBackRest and archive WAL.
+    public record CheckMembersStep(RepositoryConfig config, ClusterAccess cluster)
+            implements StepAction {
 
         @Override
         public StepCheck check(DurableOperation operation, OperationStep step)
                 throws UnavailableException {
-            List<MemberReadiness> members = readiness(services);
+            List<MemberReadiness> members = readiness(cluster);
             var request = OperationParameters.of(operation, BackupSetupRequest.class);
             List<String> obstacles =
                     new ArrayList<>(
@@ -122,10 +136,7 @@ public record BackupSetupOperation(BackupServices services) implements Operation
                                     members, request.target(), request.replaceArchiveCommand()));
             obstacles.addAll(
                     SetupRules.twoRepositoryObstacles(
-                            services.repositoryNumber(),
-                            services.context().clusterConfig(),
-                            members,
-                            request.target()));
+                            config.number(), config.stored(), members, request.target()));
             List<String> off = SetupRules.needRestart(members);
             if (!off.isEmpty()) {
                 obstacles.add(
@@ -140,28 +151,33 @@ public record BackupSetupOperation(BackupServices services) implements Operation
 
     /// Waits on the primary, which takes the backup next, until every running server has the
     /// command. A server that is not running gets the command before it starts.
-    private record AwaitArchivingStep(BackupServices services) implements StepAction {
+    public record AwaitArchivingStep(
+            RepositoryConfig config,
+            ClusterAccess cluster,
+            LocalRepository localRepository,
+            ArchiverClient archivers)
+            implements StepAction {
 
         @Override
         public boolean canRunHere(DurableOperation operation, OperationStep step) {
-            return services.cluster().isPrimaryLeader();
+            return cluster.isPrimaryLeader();
         }
 
         @Override
         public StepCheck check(DurableOperation operation, OperationStep step)
                 throws BackupException, UnavailableException {
-            if (!CandidateRepository.of(operation).equals(services.settings().repository())) {
+            if (!CandidateRepository.of(operation).equals(config.settings().repository())) {
                 return StepCheck.waiting("Waiting for the new configuration.");
             }
-            var _ = services.pgBackRest();
-            if (services.repositoryNumber() == RepositoryNumber.SECOND) {
+            var _ = localRepository.pgBackRest();
+            if (config.number() == RepositoryNumber.SECOND) {
                 // The backup needs all WAL from its start on.
-                ArchiverStatus archiver = services.archiverOf(services.cluster().self());
+                ArchiverStatus archiver = archivers.statusOf(cluster.self());
                 if (archiver == null || archiver.archivedLsn() == null) {
                     return StepCheck.waiting("Waiting for the primary to begin archiving.");
                 }
             }
-            for (MemberReadiness member : readiness(services)) {
+            for (MemberReadiness member : readiness(cluster)) {
                 if (member.problem() == null
                         && !member.archiveCommand().equals(MemberReadiness.MANAGED_COMMAND)) {
                     return StepCheck.waiting(

@@ -1,6 +1,5 @@
 package io.tamada.features.backup.setup;
 
-import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.member.LocalRepository;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.PgBackRest;
@@ -22,9 +21,9 @@ final class CandidateRepository {
     }
 
     /// The configuration file contains secrets, so it exists only during the call.
-    static <T> T use(BackupServices services, DurableOperation operation, RepositoryUse<T> use)
+    static <T> T use(LocalRepository local, DurableOperation operation, RepositoryUse<T> use)
             throws BackupException, InterruptedException {
-        LocalRepository local = services.localRepository();
+
         PgBackRest pgBackRest = local.prepare(of(operation), local.directory().resolve("setup"));
         try {
             return use.apply(pgBackRest);

@@ -1,6 +1,9 @@
 package io.tamada.features.backup.setup;
 
-import io.tamada.features.backup.member.BackupServices;
+import io.tamada.config.AgentSettings;
+import io.tamada.features.api.ClusterAccess;
+import io.tamada.features.backup.member.LocalRepository;
+import io.tamada.features.backup.member.MemberServer;
 import io.tamada.features.backup.member.RepositoryOwnership;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.PgBackRest;
@@ -11,25 +14,32 @@ import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Prepares the repository, and names this cluster as its owner. A repository that belongs to the
 /// original of this cluster, or to a copy, requires a takeover. That of an unrelated cluster of the
 /// same name is always refused.
-record CreateStanzaStep(BackupServices services, RepositoryOwnership ownership)
+public record CreateStanzaStep(
+        ClusterAccess cluster,
+        Supplier<AgentSettings> agentSettings,
+        MemberServer localServer,
+        LocalRepository localRepository,
+        RepositoryOwnership ownership)
         implements StepAction {
 
     static final String ACTION = "create-stanza";
 
     @Override
     public boolean canRunHere(DurableOperation operation, OperationStep step) {
-        return services.cluster().isPrimaryLeader();
+        return cluster.isPrimaryLeader();
     }
 
     @Override
     public StepCheck check(DurableOperation operation, OperationStep step)
             throws BackupException, InterruptedException {
-        return CandidateRepository.use(services, operation, it -> inspect(it, operation, step));
+        return CandidateRepository.use(
+                localRepository, operation, it -> inspect(it, operation, step));
     }
 
     private StepCheck inspect(PgBackRest pgBackRest, DurableOperation operation, OperationStep step)
@@ -49,7 +59,7 @@ record CreateStanzaStep(BackupServices services, RepositoryOwnership ownership)
                     "%s has the backups of another cluster named %s, with the system identifier %s. Choose another path."
                             .formatted(
                                     CandidateRepository.of(operation).location(),
-                                    services.context().settings().scope(),
+                                    agentSettings.get().scope(),
                                     systemIds.getLast()));
         }
         if (step.executed() && systemIds.getLast().equals(ownId) && ownership.isOwner(pgBackRest)) {
@@ -64,8 +74,8 @@ record CreateStanzaStep(BackupServices services, RepositoryOwnership ownership)
     @Override
     public void execute(DurableOperation operation, OperationStep step)
             throws BackupException, InterruptedException {
-        RepositoryProbeStep.removeFiles(services, operation);
-        var _ = CandidateRepository.use(services, operation, it -> acquire(it, operation));
+        RepositoryProbeStep.removeFiles(localRepository, operation);
+        var _ = CandidateRepository.use(localRepository, operation, it -> acquire(it, operation));
     }
 
     /// Returns the token that the repository then has.
@@ -94,7 +104,7 @@ record CreateStanzaStep(BackupServices services, RepositoryOwnership ownership)
 
     private void run(PgBackRest pgBackRest, String command)
             throws BackupException, InterruptedException {
-        var _ = services.runConnected(pgBackRest, PgBackRest.SHORT_TIMEOUT, List.of(command));
+        var _ = localServer.runConnected(pgBackRest, PgBackRest.SHORT_TIMEOUT, List.of(command));
     }
 
     private @Nullable String refusal(PgBackRest pgBackRest, DurableOperation operation)

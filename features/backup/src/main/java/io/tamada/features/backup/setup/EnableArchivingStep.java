@@ -3,8 +3,9 @@ package io.tamada.features.backup.setup;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.dcs.PatroniControlStore;
+import io.tamada.features.api.ClusterAccess;
 import io.tamada.features.backup.catalog.RepositoryNumber;
-import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.backup.member.BackupRecords;
 import io.tamada.features.backup.member.DynamicConfigEditor;
 import io.tamada.features.backup.member.RepositoryOwnership;
 import io.tamada.features.backup.repository.BackupException;
@@ -21,7 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Writes the repository and the archive parameters into the dynamic configuration. The undo action
 /// restores the previous values.
-record EnableArchivingStep(BackupServices services) implements StepAction {
+public record EnableArchivingStep(
+        RepositoryNumber number, ClusterAccess cluster, BackupRecords records)
+        implements StepAction {
 
     static final String ACTION = "enable-archiving";
 
@@ -44,13 +47,10 @@ record EnableArchivingStep(BackupServices services) implements StepAction {
             throws BackupException, UnavailableException {
         ObjectNode wanted = wanted(operation);
         if (previous(operation) == null) {
-            services.record(PREVIOUS, PreviousValues.class)
+            records.of(PREVIOUS, PreviousValues.class)
                     .write(new PreviousValues(operation.id(), present(wanted)));
         }
-        editor().apply(
-                        wanted,
-                        operation.actor(),
-                        services.repositoryNumber().command("backup setup"));
+        editor().apply(wanted, operation.actor(), number.command("backup setup"));
     }
 
     @Override
@@ -67,15 +67,14 @@ record EnableArchivingStep(BackupServices services) implements StepAction {
                                                             previous,
                                                             operation.actor(),
                                                             "the undo of "
-                                                                    + services.repositoryNumber()
-                                                                            .command(
-                                                                                    "backup setup")));
+                                                                    + number.command(
+                                                                            "backup setup")));
                 });
     }
 
     private ObjectNode wanted(DurableOperation operation)
             throws BackupException, UnavailableException {
-        return services.repositoryNumber() == RepositoryNumber.SECOND
+        return number == RepositoryNumber.SECOND
                 ? SetupRules.secondSettings(CandidateRepository.of(operation))
                 : SetupRules.allSettings(
                         CandidateRepository.of(operation),
@@ -86,7 +85,7 @@ record EnableArchivingStep(BackupServices services) implements StepAction {
     }
 
     private @Nullable JsonNode previous(DurableOperation operation) throws UnavailableException {
-        PreviousValues stored = services.record(PREVIOUS, PreviousValues.class).find();
+        PreviousValues stored = records.of(PREVIOUS, PreviousValues.class).find();
         return stored != null && stored.operation().equals(operation.id()) ? stored.values() : null;
     }
 
@@ -99,7 +98,6 @@ record EnableArchivingStep(BackupServices services) implements StepAction {
     }
 
     private DynamicConfigEditor editor() throws UnavailableException {
-        return new DynamicConfigEditor(
-                new PatroniControlStore(services.cluster().kv(), services.cluster().keys()));
+        return new DynamicConfigEditor(new PatroniControlStore(cluster.kv(), cluster.keys()));
     }
 }

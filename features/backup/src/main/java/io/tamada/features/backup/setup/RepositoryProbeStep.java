@@ -1,6 +1,8 @@
 package io.tamada.features.backup.setup;
 
-import io.tamada.features.backup.member.BackupServices;
+import io.tamada.config.AgentSettings;
+import io.tamada.features.api.ClusterAccess;
+import io.tamada.features.backup.member.LocalRepository;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.PgBackRest;
 import io.tamada.features.backup.repository.Repository;
@@ -13,11 +15,16 @@ import io.tamada.features.operations.model.StepDefinition;
 import io.tamada.features.operations.model.StepState;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Supplier;
 import org.slf4j.LoggerFactory;
 
 /// Checks on one member that it can write to the repository, and that it sees what the members
 /// before it have written. A directory that is not mounted on every node fails this check.
-record RepositoryProbeStep(BackupServices services) implements StepAction {
+public record RepositoryProbeStep(
+        ClusterAccess cluster,
+        Supplier<AgentSettings> agentSettings,
+        LocalRepository localRepository)
+        implements StepAction {
 
     static final String ACTION = "probe-repository";
 
@@ -27,27 +34,26 @@ record RepositoryProbeStep(BackupServices services) implements StepAction {
     }
 
     /// The test files are small, so a repository that is unreachable may keep them after an undo.
-    static StepAction action(BackupServices services) {
+    StepAction action() {
         StepAction removal =
                 (operation, step) -> {
-                    removeFiles(services, operation);
+                    removeFiles(localRepository, operation);
                     return StepCheck.done(step.message());
                 };
-        return StepDefinition.of(new RepositoryProbeStep(services))
-                .prefersTarget(services.cluster())
-                .undoneBy(StepDefinition.of(removal).prefersTarget(services.cluster()));
+        return StepDefinition.of(this)
+                .prefersTarget(cluster)
+                .undoneBy(StepDefinition.of(removal).prefersTarget(cluster));
     }
 
     @Override
     public StepCheck check(DurableOperation operation, OperationStep step)
             throws InterruptedException {
-        if (!step.target().equals(services.name())) {
+        if (!step.target().equals(cluster.name())) {
             return StepCheck.skip(
                     step.target() + " has stopped. It configures itself when it returns.");
         }
         String misplaced =
-                RepositoryPlacement.problem(
-                        CandidateRepository.of(operation), services.context().settings());
+                RepositoryPlacement.problem(CandidateRepository.of(operation), agentSettings.get());
         if (misplaced != null) {
             return StepCheck.fail(step.target() + ": " + misplaced);
         }
@@ -55,7 +61,7 @@ record RepositoryProbeStep(BackupServices services) implements StepAction {
         try {
             files =
                     CandidateRepository.use(
-                            services, operation, it -> it.list(directory(operation)));
+                            localRepository, operation, it -> it.list(directory(operation)));
         } catch (BackupException failure) {
             return StepCheck.fail(failure.reason());
         }
@@ -82,7 +88,7 @@ record RepositoryProbeStep(BackupServices services) implements StepAction {
             throws BackupException, InterruptedException {
         String name = directory(operation) + "/" + operation.currentIndex();
         try {
-            var _ = CandidateRepository.use(services, operation, it -> write(it, name));
+            var _ = CandidateRepository.use(localRepository, operation, it -> write(it, name));
         } catch (BackupException failure) {
             Repository repository = CandidateRepository.of(operation);
             throw !repository.isDirectory()
@@ -115,12 +121,12 @@ record RepositoryProbeStep(BackupServices services) implements StepAction {
         }
     }
 
-    static void removeFiles(BackupServices services, DurableOperation operation)
+    static void removeFiles(LocalRepository localRepository, DurableOperation operation)
             throws InterruptedException {
         try {
             var _ =
                     CandidateRepository.use(
-                            services,
+                            localRepository,
                             operation,
                             it ->
                                     it.run(

@@ -2,10 +2,12 @@ package io.tamada.features.backup.standby;
 
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;
+import io.tamada.features.api.ClusterAccess;
+import io.tamada.features.api.FeatureThreads;
 import io.tamada.features.api.MemberClient;
 import io.tamada.features.api.MemberResponse;
 import io.tamada.features.backup.catalog.BackupEntry;
-import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.backup.member.LocalRepository;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.standby.StandbyServer.StandbyServerDetails;
 import io.tamada.features.backup.standby.StandbyServer.StandbyServerRequest;
@@ -21,7 +23,8 @@ import java.util.concurrent.FutureTask;
 import org.jspecify.annotations.Nullable;
 
 /// Takes a backup on the leader that reads the files of a standby.
-public record StandbyBackup(BackupServices services) {
+public record StandbyBackup(
+        ClusterAccess cluster, FeatureThreads threads, LocalRepository localRepository) {
 
     private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
@@ -35,8 +38,8 @@ public record StandbyBackup(BackupServices services) {
     ///
     /// @throws BackupException if no standby can be used, or if the backup has failed.
     public void run(BackupRunner backup) throws BackupException, InterruptedException {
-        ClusterView view = services.cluster().lastView();
-        Path directory = services.localRepository().directory().resolve("standby-client");
+        ClusterView view = cluster.lastView();
+        Path directory = localRepository.directory().resolve("standby-client");
         List<String> refusals = new ArrayList<>();
         try {
             try {
@@ -44,7 +47,7 @@ public record StandbyBackup(BackupServices services) {
                     var tls = SessionCertificate.create(directory, SessionCertificate.NAME);
                     var request =
                             new StandbyServerRequest(
-                                    tls.text(), services.localRepository().program().version());
+                                    tls.text(), localRepository.program().version());
                     MemberResponse response =
                             send(standby, "POST", ApiJson.text(request), START_TIMEOUT);
                     StandbyServerDetails server = response.as(StandbyServerDetails.class);
@@ -99,10 +102,10 @@ public record StandbyBackup(BackupServices services) {
                             backup.run(options);
                             return true;
                         });
-        Thread thread = services.context().threads().start("standby-backup", task::run);
+        Thread thread = threads.start("standby-backup", task::run);
         try {
             while (!thread.join(CHECK_INTERVAL)) {
-                if (services.cluster().lastView().member(standby.name()) == null) {
+                if (cluster.lastView().member(standby.name()) == null) {
                     throw new BackupException(
                             "%s has become unreachable during the backup."
                                     .formatted(standby.name()));
@@ -124,8 +127,7 @@ public record StandbyBackup(BackupServices services) {
 
     private MemberResponse send(
             Member standby, String method, @Nullable String body, Duration timeout) {
-        return services.cluster()
-                .members()
+        return cluster.members()
                 .send(List.of(standby), method, StandbyServer.PATH, body, null, timeout)
                 .getFirst();
     }

@@ -5,7 +5,10 @@ import io.tamada.core.loop.Snapshot;
 import io.tamada.core.net.HostPort;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.time.Monotonic;
-import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.api.FeatureContext;
+import io.tamada.features.backup.member.LocalRepository;
+import io.tamada.features.backup.member.MemberServer;
+import io.tamada.features.backup.member.RepositoryConfig;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.PgBackRest;
 import io.tamada.platform.files.DurableFiles;
@@ -56,17 +59,27 @@ public final class StandbyServer {
             String user,
             String database) {}
 
-    private final BackupServices services;
+    private final FeatureContext context;
+    private final RepositoryConfig config;
+    private final MemberServer localServer;
+    private final LocalRepository localRepository;
     private @Nullable Thread running;
 
-    public StandbyServer(BackupServices services) {
-        this.services = services;
+    public StandbyServer(
+            FeatureContext context,
+            RepositoryConfig config,
+            MemberServer localServer,
+            LocalRepository localRepository) {
+        this.context = context;
+        this.config = config;
+        this.localServer = localServer;
+        this.localRepository = localRepository;
     }
 
     /// Starts the server in place of an earlier one, and returns when it accepts connections.
     public synchronized StandbyServerDetails start(StandbyServerRequest request)
             throws BackupException, InterruptedException {
-        if (!StandbySettings.isEnabled(services.clusterConfig())) {
+        if (!StandbySettings.isEnabled(config.clusterConfig())) {
             throw new BackupException(StandbySettings.ENABLED.key() + " is off.");
         } else if (!isStandby()) {
             throw new BackupException("Its server is not running as a standby.");
@@ -74,17 +87,17 @@ public final class StandbyServer {
             throw new BackupException("It is a delayed standby (recovery_min_apply_delay).");
         }
         // The package may have been updated since this member was configured.
-        String version = services.localRepository().program().version();
+        String version = localRepository.program().version();
         if (!version.equals(request.pgbackrestVersion())) {
             throw new BackupException(
                     "It has pgBackRest %s, which differs from the leader's version."
                             .formatted(version));
         }
         stop();
-        PgBackRest pgBackRest = services.pgBackRest();
-        RestSettings rest = services.context().settings().rest();
+        PgBackRest pgBackRest = localRepository.pgBackRest();
+        RestSettings rest = context.settings().rest();
         String host = rest.connectAddress().host();
-        int port = StandbySettings.port(services.clusterConfig());
+        int port = StandbySettings.port(config.clusterConfig());
         try {
             var tls =
                     SessionCertificate.create(
@@ -104,15 +117,14 @@ public final class StandbyServer {
                             port,
                             pgBackRest.configFile().toString(),
                             pgBackRest.config().dataDirectory().toString(),
-                            services.context().server().sessions().localPlace().port(),
-                            services.serverSettings().roles().superuser().name(),
-                            services.context().server().sessions().database());
+                            context.server().sessions().localPlace().port(),
+                            localServer.settings().roles().superuser().name(),
+                            context.server().sessions().database());
             PgBackRest connected =
-                    pgBackRest.withLowPriority().withVariables(services.connectionVariables());
+                    pgBackRest.withLowPriority().withVariables(localServer.connectionVariables());
             var started = new CompletableFuture<Void>();
             running =
-                    services.context()
-                            .threads()
+                    context.threads()
                             .start(
                                     "standby-server",
                                     () ->
@@ -158,11 +170,11 @@ public final class StandbyServer {
                                 .formatted(address.port(), StandbySettings.PORT.key()));
             }
             server = pgBackRest.startServer(options, directory.resolve("output"));
-            Monotonic deadline = services.now().plus(START_TIMEOUT);
+            Monotonic deadline = context.clock().now().plus(START_TIMEOUT);
             while (!accepts(address)) {
                 if (server.await(Duration.ofMillis(20))) {
                     throw new IOException(pgBackRest.summarize(server.outputText()));
-                } else if (services.now().isAtOrAfter(deadline)) {
+                } else if (context.clock().now().isAtOrAfter(deadline)) {
                     throw new IOException("it does not accept connections on " + address);
                 }
             }
@@ -183,28 +195,28 @@ public final class StandbyServer {
 
     /// The files of a member that is promoted, rewound or re-cloned must not enter the backup.
     private void awaitEnd(Tool server) throws InterruptedException {
-        Monotonic usedAt = services.now();
+        Monotonic usedAt = context.clock().now();
         while (!server.await(CHECK_INTERVAL)
                 && isStandby()
-                && services.now().isBefore(usedAt.plus(IDLE_TIMEOUT))) {
+                && context.clock().now().isBefore(usedAt.plus(IDLE_TIMEOUT))) {
             if (ProcessHandle.of(server.pid()).stream()
                     .flatMap(ProcessHandle::children)
                     .findAny()
                     .isPresent()) {
-                usedAt = services.now();
+                usedAt = context.clock().now();
             }
         }
     }
 
     private boolean isStandby() {
-        ServerStatus status = services.serverStatus();
+        ServerStatus status = localServer.status();
         return status != null && status.inRecovery();
     }
 
     /// A backup would wait for the whole delay, because pgBackRest has no timeout for a replay that
     /// makes progress.
     private boolean isDelayed() {
-        Snapshot snapshot = services.context().snapshot();
+        Snapshot snapshot = context.snapshot();
         return snapshot != null && snapshot.postgres().recoveryProgress().applyDelay().isPositive();
     }
 

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.core.cluster.EventKind;
 import io.tamada.features.api.FakeCluster;
 import io.tamada.features.api.MemoryEtcd;
+import io.tamada.features.backup.catalog.RepositoryNumber;
+import io.tamada.features.backup.member.BackupRecords;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -16,7 +18,10 @@ class ArchiveEventsTest {
     private final List<EventKind> recorded = new ArrayList<>();
 
     private ArchiveEvents newLeader() {
-        return new ArchiveEvents("a", (kind, _) -> recorded.add(kind), cluster.access("db1"));
+        return new ArchiveEvents(
+                "a",
+                (kind, _) -> recorded.add(kind),
+                new BackupRecords(cluster.access("db1"), RepositoryNumber.FIRST));
     }
 
     @Test

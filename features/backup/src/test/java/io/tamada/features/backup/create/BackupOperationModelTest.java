@@ -10,6 +10,7 @@ import io.tamada.features.backup.BackupClusterModel;
 import io.tamada.features.backup.FakeRepository;
 import io.tamada.features.backup.FakeRepository.StoredBackup;
 import io.tamada.features.backup.MemoryDirectory;
+import io.tamada.features.backup.RepositoryWiring;
 import io.tamada.features.backup.catalog.BackupEntry;
 import io.tamada.features.operations.ModelRun;
 import io.tamada.features.operations.ModelScenario;
@@ -29,7 +30,7 @@ class BackupOperationModelTest extends OperationContract<BackupClusterModel> {
 
     @Override
     protected ModelRun<BackupClusterModel> start() {
-        var model = BackupClusterModel.of(directory, BackupOperation::new);
+        var model = BackupClusterModel.of(directory, RepositoryWiring::backupOperation);
         model.addHistory();
         model.releaseOldBackups(6);
         return model.start("first", REQUEST);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.features.backup.BackupClusterModel;
 import io.tamada.features.backup.MemoryDirectory;
+import io.tamada.features.backup.RepositoryWiring;
 import io.tamada.features.operations.ModelRun;
 import io.tamada.features.operations.OperationContract;
 import java.nio.file.Path;
@@ -19,7 +20,7 @@ class DeleteOperationModelTest extends OperationContract<BackupClusterModel>
 
     @Override
     public ModelRun<BackupClusterModel> start() {
-        var model = BackupClusterModel.of(directory, DeleteOperation::new);
+        var model = BackupClusterModel.of(directory, RepositoryWiring::deleteOperation);
         model.addHistory();
         model.releaseOldBackups(4);
         return model.start("first", new DeleteOperation.DeleteRequest(OLD));

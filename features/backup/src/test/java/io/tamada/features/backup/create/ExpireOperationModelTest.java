@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.features.backup.BackupClusterModel;
 import io.tamada.features.backup.MemoryDirectory;
+import io.tamada.features.backup.RepositoryWiring;
 import io.tamada.features.operations.ModelRun;
 import io.tamada.features.operations.OperationContract;
 import java.nio.file.Path;
@@ -22,7 +23,7 @@ class ExpireOperationModelTest extends OperationContract<BackupClusterModel>
 
     @Override
     public ModelRun<BackupClusterModel> start() {
-        var model = BackupClusterModel.of(directory, ExpireOperation::new);
+        var model = BackupClusterModel.of(directory, RepositoryWiring::expireOperation);
         model.addHistory();
         model.releaseOldBackups(6);
         return model.start("first", new ExpireOperation.ExpireRequest(null, false, null));

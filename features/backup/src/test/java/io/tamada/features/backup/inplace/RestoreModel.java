@@ -19,8 +19,8 @@ import io.tamada.dcs.kv.Bytes;
 import io.tamada.features.api.ClusterAccess;
 import io.tamada.features.api.FakeCluster;
 import io.tamada.features.backup.BackupClusterModel;
+import io.tamada.features.backup.RepositoryWiring;
 import io.tamada.features.backup.catalog.CatalogSketch;
-import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationKind;
@@ -115,8 +115,8 @@ final class RestoreModel extends BackupClusterModel {
     }
 
     @Override
-    protected OperationKind kind(BackupServices services) {
-        return new InPlaceRestoreOperation(services, services.name().equals("db1") ? db1 : db2);
+    protected OperationKind kind(String member, RepositoryWiring wiring) {
+        return wiring.restoreOperation(member.equals("db1") ? db1 : db2);
     }
 
     @Override

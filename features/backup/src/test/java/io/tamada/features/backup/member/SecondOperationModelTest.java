@@ -6,7 +6,6 @@ import io.tamada.features.backup.BackupClusterModel;
 import io.tamada.features.backup.FakeRepository;
 import io.tamada.features.backup.MemoryDirectory;
 import io.tamada.features.backup.catalog.RepositoryNumber;
-import io.tamada.features.backup.create.BackupOperation;
 import io.tamada.features.backup.create.BackupRequest;
 import io.tamada.features.backup.create.TakeBackupStep;
 import io.tamada.features.operations.ModelRun;
@@ -30,7 +29,7 @@ class SecondOperationModelTest extends OperationContract<BackupClusterModel> {
     protected ModelRun<BackupClusterModel> start() {
         var model =
                 BackupClusterModel.of(
-                        directory, services -> new SecondOperation(new BackupOperation(services)));
+                        directory, wiring -> new SecondOperation(wiring.backupOperation()));
         model.repositoryNumber = RepositoryNumber.SECOND;
         model.addHistory();
         model.releaseOldBackups(6);

@@ -2,12 +2,11 @@ package io.tamada.features.backup.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.features.api.ClusterAccess;
 import io.tamada.features.api.ClusterScene;
 import io.tamada.features.api.FakeCluster;
 import io.tamada.features.api.MemoryEtcd;
 import io.tamada.features.backup.catalog.RepositoryNumber;
-import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.backup.member.BackupRecords;
 import io.tamada.features.backup.report.ProofResult;
 import io.tamada.rest.api.UnavailableException;
 import java.time.Instant;
@@ -21,9 +20,10 @@ class MonitoredRecordsTest {
 
     private final FakeCluster cluster = new FakeCluster();
     private final MemoryEtcd kv = cluster.etcd;
-    private final ClusterAccess etcd = cluster.access("db1");
+    private final BackupRecords records =
+            new BackupRecords(cluster.access("db1"), RepositoryNumber.FIRST);
     private final ClusterScene clock = new ClusterScene();
-    private final MonitoredRecords leader = new MonitoredRecords(RepositoryNumber.FIRST);
+    private final MonitoredRecords leader = new MonitoredRecords(records);
 
     private static CatalogSummary readAt(long second) {
         return new CatalogSummary(
@@ -41,7 +41,7 @@ class MonitoredRecordsTest {
     private void run(int seconds, @Nullable CatalogSummary own) {
         for (int i = 0; i < seconds; i++) {
             if (leader.isDue(clock.now())) {
-                leader.sync(etcd, clock.now(), own);
+                leader.sync(clock.now(), own);
             }
             clock.pass(1);
         }
@@ -61,19 +61,19 @@ class MonitoredRecordsTest {
     void aNewLeaderAdoptsTheNewerSummaryOfItsPredecessor() throws UnavailableException {
         run(1, readAt(1));
         leader.forget();
-        BackupServices.record(etcd, ProofResult.RECORD, ProofResult.class).write(PROOF);
-        new MonitoredRecords(RepositoryNumber.FIRST).sync(etcd, clock.now(), readAt(2));
+        records.of(ProofResult.RECORD, ProofResult.class).write(PROOF);
+        new MonitoredRecords(records).sync(clock.now(), readAt(2));
 
         run(1, readAt(1));
 
         assertThat(leader.stored()).isEqualTo(new MonitoredRecords.StoredRecords(readAt(2), PROOF));
-        assertThat(BackupServices.record(etcd, CatalogSummary.RECORD, CatalogSummary.class).find())
+        assertThat(records.of(CatalogSummary.RECORD, CatalogSummary.class).find())
                 .isEqualTo(readAt(2));
     }
 
     @Test
     void theCopiesRemainWhileEtcdIsUnreachable() throws UnavailableException {
-        BackupServices.record(etcd, ProofResult.RECORD, ProofResult.class).write(PROOF);
+        records.of(ProofResult.RECORD, ProofResult.class).write(PROOF);
         run(60, readAt(1));
         kv.isDown = true;
 
@@ -82,7 +82,7 @@ class MonitoredRecordsTest {
 
         kv.isDown = false;
         run(10, readAt(2));
-        assertThat(BackupServices.record(etcd, CatalogSummary.RECORD, CatalogSummary.class).find())
+        assertThat(records.of(CatalogSummary.RECORD, CatalogSummary.class).find())
                 .isEqualTo(readAt(2));
     }
 }

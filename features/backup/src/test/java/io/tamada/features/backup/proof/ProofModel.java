@@ -3,11 +3,13 @@ package io.tamada.features.backup.proof;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.features.backup.BackupClusterModel;
+import io.tamada.features.backup.RepositoryWiring;
 import io.tamada.features.backup.catalog.CatalogSketch;
 import io.tamada.features.backup.catalog.RestorePlan;
 import io.tamada.features.backup.catalog.WalMarker;
 import io.tamada.features.backup.catalog.WalSegment;
-import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.backup.member.ArchiverClient;
+import io.tamada.features.backup.member.BackupRecords;
 import io.tamada.features.backup.report.ProofResult;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.scratch.ScratchDirectory;
@@ -49,22 +51,23 @@ final class ProofModel extends BackupClusterModel {
     void restartAgents() throws InterruptedException {
         sites.clear();
         for (String member : List.of("db1", "db2")) {
-            new ProofScheduler(services(member), () -> false).tick();
+            wiring(member).proofScheduler(() -> false).tick();
         }
     }
 
     <T> @Nullable T find(String record, Class<T> type) {
         try {
-            return services("db1").record(record, type).find();
+            return new BackupRecords(cluster.access("db1"), repositoryNumber)
+                    .of(record, type)
+                    .find();
         } catch (UnavailableException failure) {
             throw new AssertionError(failure);
         }
     }
 
     @Override
-    protected OperationKind kind(BackupServices services) {
-        return new ProofOperation(
-                services, sites.computeIfAbsent(services.name(), ModelProofSite::new));
+    protected OperationKind kind(String member, RepositoryWiring wiring) {
+        return wiring.proofOperation(sites.computeIfAbsent(member, ModelProofSite::new));
     }
 
     @Override
@@ -92,12 +95,17 @@ final class ProofModel extends BackupClusterModel {
         private final String member;
 
         ModelProofSite(String member) {
+            super(
+                    repositoryNumber,
+                    cluster.access(member),
+                    server(member),
+                    new ArchiverClient(cluster.access(member), repositoryNumber));
             this.member = member;
         }
 
         @Override
-        WalMarker archiveMarker(BackupServices services, String name, Duration timeout) {
-            assertThat(services.cluster().isPrimaryLeader())
+        WalMarker archiveMarker(String name, Duration timeout) {
+            assertThat(cluster.access(member).isPrimaryLeader())
                     .as("%s is the primary", member)
                     .isTrue();
             WalSegment segment = switchWal();

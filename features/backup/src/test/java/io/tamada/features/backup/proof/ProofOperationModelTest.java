@@ -106,7 +106,6 @@ class ProofOperationModelTest extends OperationContract<ProofModel> {
 
     private static void assertEnded(ProofModel model, EventKind event) {
         assertThat(model.events).isSubsetOf(event).hasSizeLessThan(2);
-        assertThat(model.services("db2").localRepository().directory().resolve("proof"))
-                .doesNotExist();
+        assertThat(model.localRepository("db2").directory().resolve("proof")).doesNotExist();
     }
 }

@@ -10,8 +10,8 @@ import io.tamada.features.api.FakeCluster;
 import io.tamada.features.backup.BackupClusterModel;
 import io.tamada.features.backup.FakeRepository;
 import io.tamada.features.backup.MemoryDirectory;
+import io.tamada.features.backup.RepositoryWiring;
 import io.tamada.features.backup.create.TakeBackupStep;
-import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.Repository;
 import io.tamada.features.operations.ModelRun;
@@ -41,7 +41,7 @@ class BackupSetupOperationModelTest extends OperationContract<BackupClusterModel
 
     @Override
     protected ModelRun<BackupClusterModel> start() {
-        var model = BackupClusterModel.of(directory, BackupSetupOperation::new);
+        var model = BackupClusterModel.of(directory, RepositoryWiring::setupOperation);
         model.put("config", OWN_COMMAND);
         return model.start("first", REQUEST);
     }
@@ -89,7 +89,7 @@ class BackupSetupOperationModelTest extends OperationContract<BackupClusterModel
     @ValueSource(strings = {CreateStanzaStep.ACTION, TakeBackupStep.ACTION})
     void returnsToThePreviousRepositoryIfAMoveIsCancelledAfter(String action)
             throws InterruptedException {
-        var model = BackupClusterModel.of(directory, BackupSetupOperation::new);
+        var model = BackupClusterModel.of(directory, RepositoryWiring::setupOperation);
         model.addHistory();
         ModelRun<BackupClusterModel> run = model.start("move", REQUEST);
         run.runUntil(it -> hasBegun(it, action));
@@ -129,9 +129,13 @@ class BackupSetupOperationModelTest extends OperationContract<BackupClusterModel
     private static void assertOwnsRepositoryInUse(BackupClusterModel model)
             throws InterruptedException {
         for (String member : List.of("db1", "db2")) {
-            BackupServices services = model.services(member);
+
             try {
-                assertThat(services.ownership().isOwner(services.pgBackRest())).as(member).isTrue();
+                assertThat(
+                                model.ownership(member)
+                                        .isOwner(model.localRepository(member).pgBackRest()))
+                        .as(member)
+                        .isTrue();
             } catch (BackupException failure) {
                 throw new AssertionError(failure);
             }
@@ -141,7 +145,7 @@ class BackupSetupOperationModelTest extends OperationContract<BackupClusterModel
     private static void assertNoTemporaryFiles(BackupClusterModel model) {
         assertThat(model.repositoryAt(TARGET).files.keySet()).noneMatch(it -> it.contains("probe"));
         for (String member : List.of("db1", "db2")) {
-            Path files = model.services(member).localRepository().directory();
+            Path files = model.localRepository(member).directory();
             assertThat(files.resolve("setup/pgbackrest.conf")).doesNotExist();
         }
     }
