@@ -56,6 +56,23 @@ public record ClusterResource(ResourceKind kind, String name) {
         DATABASE,
         DEDICATED_CLUSTER;
 
+        /// Whether a [Dependency] can name such a resource. Only active operations claim the
+        /// others.
+        public boolean canBeDependency() {
+            return switch (this) {
+                case DATA, ROLE, MEMBER, DATA_DIRECTORY, BACKUP, PASSWORD, SECRET, MAJOR_VERSION ->
+                        true;
+                case SERVERS,
+                        UPGRADE_FILES,
+                        REGION_TERM,
+                        REPOSITORY,
+                        SECOND_REPOSITORY,
+                        DATABASE,
+                        DEDICATED_CLUSTER ->
+                        false;
+            };
+        }
+
         /// Whether the resource is data that the destruction of the cluster deletes.
         public boolean isDestroyedWithCluster() {
             return this == DATA || this == MEMBER || this == DATA_DIRECTORY;

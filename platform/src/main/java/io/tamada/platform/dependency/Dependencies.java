@@ -16,6 +16,13 @@ public record Dependencies(List<Dependency> all) {
 
     public Dependencies {
         all = List.copyOf(all);
+        for (Dependency dependency : all) {
+            if (!dependency.resource().kind().canBeDependency()) {
+                throw new IllegalArgumentException(
+                        "The start of an operation does not check for a dependency on "
+                                + dependency.resource().description());
+            }
+        }
     }
 
     /// Collects the declarations of all features.

@@ -132,7 +132,7 @@ final class ClusterUpkeep {
         return host.context()
                         .features()
                         .get(OperationsFeature.class)
-                        .replacerOf(ClusterResource.dedicatedCluster(cluster.name()))
+                        .operationReplacing(ClusterResource.dedicatedCluster(cluster.name()))
                 != null;
     }
 

@@ -159,7 +159,7 @@ final class AgentPrimarySite implements PrimarySite {
 
     @Override
     public boolean hasActiveImport(String database) {
-        return operations().replacerOf(ClusterResource.database(database)) != null;
+        return operations().operationReplacing(ClusterResource.database(database)) != null;
     }
 
     @Override

@@ -10,7 +10,6 @@ import io.tamada.dcs.grpc.EtcdConnection;
 import io.tamada.features.api.Feature;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.operations.command.OperationDocument;
-import io.tamada.features.operations.model.Admission;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationKind;
 import io.tamada.features.operations.model.OperationState;
@@ -207,7 +206,7 @@ public final class OperationsFeature implements Feature {
     /// Returns the ID of the active operation that is replacing the resource, or null if none is.
     ///
     /// @throws ProblemException if etcd is unreachable.
-    public @Nullable String replacerOf(ClusterResource resource) {
+    public @Nullable String operationReplacing(ClusterResource resource) {
         return active(claims -> claims.replaces().contains(resource)).stream()
                 .map(DurableOperation::id)
                 .findFirst()
@@ -218,11 +217,9 @@ public final class OperationsFeature implements Feature {
     ///
     /// @throws ProblemException if an active operation conflicts with it, or etcd is unreachable.
     public void requireNoConflict(ResourceClaims claims) {
-        for (StoredOperation other : request(store()::active)) {
-            String conflict = Admission.conflict(claims, other.operation(), other.claims());
-            if (conflict != null) {
-                throw new ProblemException(409, "operation_conflict", conflict);
-            }
+        OperationStore.StartResult.Conflict conflict = request(() -> store().conflict(claims));
+        if (conflict != null) {
+            throw new ProblemException(409, "operation_conflict", conflict.message());
         }
     }
 

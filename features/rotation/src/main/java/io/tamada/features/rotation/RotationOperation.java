@@ -90,10 +90,15 @@ record RotationOperation(FeatureContext context, PasswordKeeper keeper, BooleanS
 
     /// Returns which unconfirmed operation or follower needs the present password, or null.
     static @Nullable String conflict(RotatedAccount account, ClusterView cluster) {
-        return Admission.obstacle(claims(account), cluster);
+        return Admission.obstacle(
+                claims(account),
+                cluster,
+                "The cluster cannot rotate the %s password".formatted(account.label()));
     }
 
-    /// A restore or a restart of the servers would interfere, because it sets the passwords too.
+    /// The operation claims the servers, because every member must stay up to take the new
+    /// password. That claim also excludes an in-place restore, which sets the passwords in its
+    /// copy.
     private static ResourceClaims claims(RotatedAccount account) {
         return ResourceClaims.replacing(
                 ClusterResource.SERVERS, ClusterResource.password(account.label()));

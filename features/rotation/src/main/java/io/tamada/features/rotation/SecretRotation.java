@@ -80,7 +80,8 @@ record SecretRotation(FeatureContext context, ClusterSecretKeeper keeper) implem
         String conflict =
                 Admission.obstacle(
                         ResourceClaims.replacing(ClusterResource.SECRET),
-                        context.cluster().lastView());
+                        context.cluster().lastView(),
+                        "The cluster cannot rotate its secret");
         String obstacle = conflict == null ? state.members().obstacle() : conflict;
         if (obstacle != null) {
             return StepMove.fail(obstacle);

@@ -282,7 +282,8 @@ final class UpgradeCommand extends DcsCommand {
                         this,
                         "Stop all servers of %s, and upgrade them to PostgreSQL %d?"
                                 .formatted(scope(options), major));
-                client.run(InPlaceUpgradeOperation.KIND, request, planned, noWait);
+                client.run(
+                        InPlaceUpgradeOperation.KIND, request, planned, noWait, /* queues= */ true);
             }
             printDocument(options);
         }
@@ -314,7 +315,7 @@ final class UpgradeCommand extends DcsCommand {
                 if (planned != null) {
                     promptForName(scope(options));
                     client.awaitRoutineWork(planned.claims());
-                    client.run(kind, Map.of(), planned, noWait);
+                    client.run(kind, Map.of(), planned, noWait, /* queues= */ true);
                 }
             }
             printDocument(options);

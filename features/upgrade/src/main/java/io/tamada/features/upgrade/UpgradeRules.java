@@ -70,7 +70,8 @@ final class UpgradeRules {
 
     /// Returns how a change of the version in place would break another cluster, or null.
     static @Nullable String tieToAnotherCluster(ClusterView view) {
-        return Admission.obstacle(CLAIMS, view);
+        return Admission.obstacle(
+                CLAIMS, view, "The cluster cannot change its major version in place");
     }
 
     /// Returns why not even the checks can run, or null.

@@ -68,7 +68,7 @@ public final class InPlaceRestoreCleaner {
 
     private boolean isActive(String operation) {
         OperationsFeature operations = features.get(OperationsFeature.class);
-        return operation.equals(operations.replacerOf(ClusterResource.REPOSITORY));
+        return operation.equals(operations.operationReplacing(ClusterResource.REPOSITORY));
     }
 
     /// The barrier in etcd decides whether the copy has become the cluster's data.

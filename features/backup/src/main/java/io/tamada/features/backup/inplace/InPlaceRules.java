@@ -37,7 +37,8 @@ public final class InPlaceRules {
         } else if (config.pause()) {
             return "The cluster is paused. Run tamada cluster resume before you restore it.";
         }
-        String conflict = Admission.obstacle(CLAIMS, view);
+        String conflict =
+                Admission.obstacle(CLAIMS, view, "The cluster cannot be restored in place");
         if (conflict != null) {
             return conflict;
         }

@@ -142,7 +142,7 @@ public final class AutomaticSetup {
     private @Nullable String obstacle(InitialBackupSettings initial) {
         try {
             List<MemberReadiness> members = BackupSetupOperation.readiness(context.cluster());
-            String active = operations().replacerOf(ClusterResource.REPOSITORY);
+            String active = operations().operationReplacing(ClusterResource.REPOSITORY);
             return active == null
                     ? initial.obstacle(members)
                     : "Operation %s is still active.".formatted(active);

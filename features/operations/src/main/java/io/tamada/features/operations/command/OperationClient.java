@@ -59,8 +59,6 @@ public final class OperationClient implements AutoCloseable {
     private final StoreConnection etcd;
     private final OperationStore store;
     private final Consumer<String> out;
-    /// Whether routine work is awaited even with `--no-wait`.
-    private boolean alwaysQueues;
 
     /// @param cluster null for the cluster in the configuration file.
     /// @param out receives the progress, in whole lines.
@@ -107,16 +105,20 @@ public final class OperationClient implements AutoCloseable {
     public @Nullable String run(
             String kind, Object parameters, PlanResult plan, NoWaitOption noWait)
             throws CommandException {
+        return run(kind, parameters, plan, noWait, /* queues= */ noWait.waits());
+    }
+
+    /// Runs an operation like the other method of this name.
+    ///
+    /// @param queues whether to wait for routine work that is in the way, also with `--no-wait`.
+    public @Nullable String run(
+            String kind, Object parameters, PlanResult plan, NoWaitOption noWait, boolean queues)
+            throws CommandException {
         if (!(plan instanceof PlanResult.Planned planned)) {
             var _ = present(plan);
             return null;
         }
-        String id =
-                begin(
-                        kind,
-                        ApiJson.MAPPER.valueToTree(parameters),
-                        planned,
-                        alwaysQueues || noWait.waits());
+        String id = begin(kind, ApiJson.MAPPER.valueToTree(parameters), planned, queues);
         out.accept("Started operation %s (%s).\n".formatted(id, kind));
         if (noWait.waits()) {
             out.accept(
@@ -153,11 +155,17 @@ public final class OperationClient implements AutoCloseable {
         requireState(follow(id, null), OperationState.SUCCEEDED);
     }
 
-    /// Waits for the routine work that conflicts with these claims, whatever its result. A later
-    /// [#run] also waits for work that has begun since, because one scheduled operation often
-    /// follows another.
+    /// Returns why an active operation keeps one with these claims from starting, or null.
+    public @Nullable String conflict(ResourceClaims claims) throws CommandException {
+        OperationStore.StartResult.Conflict conflict =
+                request(operations -> operations.conflict(claims));
+        return conflict == null ? null : conflict.message();
+    }
+
+    /// Waits for the routine work that conflicts with these claims, whatever its result. One
+    /// scheduled operation often follows another, so a later [#run] should queue too.
     public void awaitRoutineWork(ResourceClaims claims) throws CommandException {
-        alwaysQueues = true;
+
         awaitRoutineWork(claims, true, _ -> false);
     }
 

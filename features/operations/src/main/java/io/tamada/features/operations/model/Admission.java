@@ -57,26 +57,19 @@ public final class Admission {
     /// Returns why the state of the cluster forbids these claims, or null. That state includes
     /// links with other clusters, and finished operations that the operator has yet to confirm.
     /// Both can arise at any time, so a step asks again before it does anything irreversible.
-    public static @Nullable String obstacle(ResourceClaims wanted, ClusterView view) {
-        Dependencies dependencies = Dependencies.of(view);
-        return wanted.replaces().stream()
-                .sorted(ORDER.reversed())
-                .flatMap(
-                        it ->
-                                Stream.ofNullable(
-                                        dependencies.conflict(
-                                                it, "The cluster cannot " + replacement(it))))
+    ///
+    /// @param refused the beginning of the message, such as `The cluster cannot be restored`.
+    public static @Nullable String obstacle(
+            ResourceClaims wanted, ClusterView view, String refused) {
+        return Dependencies.of(view).all().stream()
+                .filter(it -> wanted.replaces().contains(it.resource()))
+                .map(it -> it.explain(refused))
                 .findFirst()
                 .orElse(null);
     }
 
-    private static String replacement(ClusterResource resource) {
-        return switch (resource.kind()) {
-            case DATA -> "be restored in place";
-            case MAJOR_VERSION -> "change its major version in place";
-            case SECRET -> "rotate its secret";
-            case PASSWORD -> "rotate " + resource.description();
-            default -> "replace " + resource.description();
-        };
+    /// Whether [#obstacle] can refuse these claims in any state of the cluster.
+    public static boolean canHaveObstacle(ResourceClaims wanted) {
+        return wanted.replaces().stream().anyMatch(it -> it.kind().canBeDependency());
     }
 }

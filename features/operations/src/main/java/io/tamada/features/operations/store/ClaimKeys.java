@@ -34,6 +34,8 @@ final class ClaimKeys {
                     "cluster-");
 
     private static final ResourceClaims NEW_DATA = ResourceClaims.replacing(ClusterResource.DATA);
+    private static final ResourceClaims NEW_VERSION =
+            ResourceClaims.replacing(ClusterResource.DATA, ClusterResource.MAJOR_VERSION);
     private static final ResourceClaims ROUTINE = ResourceClaims.NONE.asRoutine();
 
     /// What the locks of an operation that an earlier release has started do not say.
@@ -44,9 +46,9 @@ final class ClaimKeys {
                     "second-restore-in-place",
                     NEW_DATA,
                     "upgrade",
-                    NEW_DATA,
+                    NEW_VERSION,
                     "upgrade-rollback",
-                    NEW_DATA,
+                    NEW_VERSION,
                     "import-database",
                     ResourceClaims.NONE.needing(ClusterResource.DATA),
                     "backup",
@@ -66,8 +68,13 @@ final class ClaimKeys {
     private ClaimKeys() {}
 
     /// Returns at least one name, because an operation is active for as long as it has a lock.
-    static Set<String> encode(String id, ResourceClaims claims) {
+    static Set<String> encode(DurableOperation operation, ResourceClaims claims) {
+        String id = operation.id();
         Set<String> names = new HashSet<>();
+        if (RELEASED_KINDS.containsKey(operation.kind())) {
+            // No earlier release writes this name, so it shows that the other names are complete.
+            names.add(ACTIVE + id);
+        }
         if (claims.isRoutine()) {
             names.add(ROUTINE_WORK + id);
         }
@@ -100,7 +107,7 @@ final class ClaimKeys {
             }
         }
         var claims = new ResourceClaims(replaces, needs, names.contains(ROUTINE_WORK + id));
-        return names.isEmpty()
+        return names.isEmpty() || names.contains(ACTIVE + id)
                 ? claims
                 : claims.and(RELEASED_KINDS.getOrDefault(operation.kind(), ResourceClaims.NONE));
     }

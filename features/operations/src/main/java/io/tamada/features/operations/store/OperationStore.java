@@ -162,11 +162,11 @@ public final class OperationStore {
                                         && it.startedAt().equals(operation.startedAt()))) {
             return new StartResult.Created();
         }
-        StartResult refusal = refusal(claims, existing);
+        StartResult refusal = refusal(operation, claims, existing);
         if (refusal != null) {
             return refusal;
         }
-        Set<String> lockNames = ClaimKeys.encode(operation.id(), claims);
+        Set<String> lockNames = ClaimKeys.encode(operation, claims);
         List<Compare> conditions = new ArrayList<>();
         List<Op> writes = new ArrayList<>();
         // Claims that share no lock can conflict too, so every start excludes a simultaneous one.
@@ -185,23 +185,39 @@ public final class OperationStore {
         return commit(conditions, writes).succeeded() ? new StartResult.Created() : null;
     }
 
-    private @Nullable StartResult refusal(ResourceClaims claims, List<StoredOperation> existing)
+    private @Nullable StartResult refusal(
+            DurableOperation operation, ResourceClaims claims, List<StoredOperation> existing)
             throws OperationStoreException {
-        String obstacle = Admission.obstacle(claims, view());
-        if (obstacle != null) {
-            return new StartResult.Forbidden(obstacle);
-        }
-        // Waiting does not help if one of the operations is not routine work, so that one is named.
-        for (StoredOperation other :
-                existing.stream()
-                        .sorted(Comparator.comparing(it -> it.claims().isRoutine()))
-                        .toList()) {
-            String conflict = Admission.conflict(claims, other.operation(), other.claims());
-            if (conflict != null) {
-                return new StartResult.Conflict(conflict, other.claims().isRoutine());
+        String obstacle =
+                Admission.canHaveObstacle(claims)
+                        ? Admission.obstacle(
+                                claims,
+                                view(),
+                                "The cluster cannot run the operation " + operation.kind())
+                        : null;
+        return obstacle == null ? conflict(claims, existing) : new StartResult.Forbidden(obstacle);
+    }
+
+    /// Returns the conflict that [#start] would now report for these claims, or null.
+    public StartResult.@Nullable Conflict conflict(ResourceClaims claims)
+            throws OperationStoreException {
+        return conflict(claims, active());
+    }
+
+    /// Waiting does not help if one of the operations is not routine work, so that one is named.
+    private static StartResult.@Nullable Conflict conflict(
+            ResourceClaims claims, List<StoredOperation> others) {
+        StartResult.Conflict withRoutineWork = null;
+        for (StoredOperation other : others) {
+            ResourceClaims held = other.claims();
+            String message = Admission.conflict(claims, other.operation(), held);
+            if (message != null && !held.isRoutine()) {
+                return new StartResult.Conflict(message, false);
+            } else if (message != null && withRoutineWork == null) {
+                withRoutineWork = new StartResult.Conflict(message, true);
             }
         }
-        return null;
+        return withRoutineWork;
     }
 
     private ClusterView view() throws OperationStoreException {

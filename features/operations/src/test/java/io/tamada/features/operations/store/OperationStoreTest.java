@@ -216,6 +216,32 @@ class OperationStoreTest {
     }
 
     @Test
+    void onlyAnOperationOfAnEarlierReleaseGetsClaimsFromItsKind() throws Exception {
+        ResourceClaims stored = ResourceClaims.replacing(ClusterResource.SERVERS);
+        store.start(SampleKind.operation("1", step("a")).withKind("upgrade"), stored);
+        startAsReleased("2", "upgrade", "upgrade");
+
+        assertThat(find("1").claims()).isEqualTo(stored);
+        assertThat(find("2").claims().replaces())
+                .containsExactlyInAnyOrder(
+                        ClusterResource.UPGRADE_FILES,
+                        ClusterResource.DATA,
+                        ClusterResource.MAJOR_VERSION);
+    }
+
+    @Test
+    void aConflictNamesTheOperationThatIsNotRoutineWork() throws Exception {
+        start("1", claims("a").asRoutine());
+        start("2", claims("b"));
+
+        assertThat(store.conflict(claims("c"))).isNull();
+        assertThat(store.conflict(claims("a", "b")))
+                .isEqualTo(start("3", "a", "b"))
+                .asString()
+                .contains("Operation 2", "withRoutineWork=false");
+    }
+
+    @Test
     void anEarlierReleaseFindsTheLocksThatItKnows() throws Exception {
         start(
                 "1",

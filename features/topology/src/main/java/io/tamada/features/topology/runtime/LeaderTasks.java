@@ -62,7 +62,7 @@ final class LeaderTasks {
 
     private void failBack(String preferred, ClusterView view) {
         try {
-            String operation = site.operations().replacerOf(ClusterResource.SERVERS);
+            String operation = site.operations().operationReplacing(ClusterResource.SERVERS);
             if (operation == null) {
                 LOG.info("Switching over to the preferred member {}", preferred);
                 ClusterConfig config = view.config();
