@@ -43,6 +43,17 @@ class DependencyStatusTest {
     }
 
     @Test
+    void aRunningChangeoverSaysHowToCancelIt() {
+        String running = "{\"tamada\":{\"changeover\":{\"target\":\"other\"}}}";
+        String finished = "{\"tamada\":{\"changeover\":{\"source\":\"other\"}}}";
+
+        assertThat(Dependencies.of(cluster(running)).conflict(ClusterResource.DATA, "No restore"))
+                .contains("tamada operation cancel");
+        assertThat(Dependencies.of(cluster(finished)).conflict(ClusterResource.DATA, "No restore"))
+                .doesNotContain("tamada operation cancel");
+    }
+
+    @Test
     void followersNeedOnlyTheSharedCredentialsAndTheVersion() {
         ClusterView view = cluster("{\"slots\":{\"tamada_follower_a_1\":{\"type\":\"physical\"}}}");
 

@@ -10,6 +10,7 @@ import io.tamada.features.clusters.host.ClusterInspector;
 import io.tamada.features.clusters.host.HostMachine;
 import io.tamada.features.clusters.host.HostReport;
 import io.tamada.features.clusters.host.NodeAccess;
+import io.tamada.features.clusters.host.SourceClaims;
 import io.tamada.features.clusters.host.SourceIdentity;
 import io.tamada.features.clusters.inventory.ClusterInfo;
 import io.tamada.features.clusters.inventory.ClusterInventory;
@@ -136,7 +137,8 @@ public record ChangeoverSurvey(HostMachine host, Changeover.ChangeoverRequest re
         } else if (node.config().pause()) {
             return "The cluster is paused. Run tamada cluster resume first.";
         }
-        return SourceIdentity.obstacle(node.agent());
+        String identity = SourceIdentity.obstacle(node.agent());
+        return identity == null ? SourceClaims.conflict(node, SourceClaims.CHANGEOVER) : identity;
     }
 
     private static ChangeoverFindings.OldClusterFacts readFacts(

@@ -20,7 +20,9 @@ import io.tamada.core.postgres.Upstream;
 import io.tamada.dcs.codec.ClusterConfigCodec;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.features.clusters.shared.HostedClusters;
+import io.tamada.features.operations.command.OperationClient;
 import io.tamada.features.operations.command.OperationDocument;
+import io.tamada.features.operations.model.ResourceClaims;
 import io.tamada.postgres.server.Sessions;
 import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.postgres.sql.SqlFailure;
@@ -38,11 +40,15 @@ import java.util.Map;
 import java.util.SequencedMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Sends requests to the members of one cluster, with the credentials of its node on this machine.
 public abstract class NodeAccess {
 
     static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    private static final Logger LOG = LoggerFactory.getLogger(NodeAccess.class);
 
     /// A change may have to derive a key first.
     private static final Duration CHANGE_TIMEOUT = Duration.ofMinutes(2);
@@ -58,6 +64,11 @@ public abstract class NodeAccess {
     public abstract AgentSettings agent();
 
     public abstract MemberApi api();
+
+    /// Returns why an active operation of the cluster conflicts with these claims. Returns null if
+    /// none does, or if the cluster's etcd is unreachable: no operation makes progress then, and
+    /// the backups of a cluster that is down can still be forked.
+    abstract @Nullable String conflict(ResourceClaims claims);
 
     /// Reads the node's files again only if one of them has changed.
     static NodeAccess of(Path configFile) throws IOException {
@@ -109,6 +120,19 @@ public abstract class NodeAccess {
                     @Override
                     public MemberApi api() {
                         return api;
+                    }
+
+                    @Override
+                    @Nullable String conflict(ResourceClaims claims) {
+                        try (var client = new OperationClient(settings, null, _ -> {})) {
+                            return client.conflict(claims);
+                        } catch (CommandException failure) {
+                            LOG.warn(
+                                    "The operations of the cluster {} cannot be read: {}",
+                                    agent.scope(),
+                                    failure.getMessage());
+                            return null;
+                        }
                     }
                 };
             } catch (CommandException _) {

@@ -104,7 +104,7 @@ public record CreateClusterOperation(CreationKind kind, HostMachine host, LocalC
                 RESERVE,
                 ClusterSteps.undoneByEarlierSteps(new SlotReservationStep(host, local)),
                 COPY,
-                ClusterSteps.undoneByEarlierSteps(new DataCopyStep(host)),
+                ClusterSteps.undoneByEarlierSteps(new DataCopyStep(kind, host)),
                 START,
                 ClusterSteps.undoneByEarlierSteps(new NodeStartStep()));
     }

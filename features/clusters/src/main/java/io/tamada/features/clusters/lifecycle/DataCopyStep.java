@@ -10,6 +10,7 @@ import io.tamada.features.clusters.host.CopiedConfig;
 import io.tamada.features.clusters.host.HostMachine;
 import io.tamada.features.clusters.host.HostReport;
 import io.tamada.features.clusters.host.NodeAccess;
+import io.tamada.features.clusters.host.SourceClaims;
 import io.tamada.features.clusters.host.SourceIdentity;
 import io.tamada.features.clusters.inventory.ClusterInfo;
 import io.tamada.features.clusters.inventory.ClusterOrigin;
@@ -45,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 /// Fills the data directory of a new follower or fork on its first machine, which also has a node
 /// of the source. The copy is complete, and has its own configuration, before any node is started.
 /// The data is removed together with the cluster's record, so this step has nothing to undo.
-record DataCopyStep(HostMachine host) implements StepAction {
+record DataCopyStep(CreationKind kind, HostMachine host) implements StepAction {
 
     /// The note of the operation that names the first machine.
     static final String FIRST_MACHINE = "first_machine";
@@ -101,9 +102,14 @@ record DataCopyStep(HostMachine host) implements StepAction {
         if (own == null || !own.clusterIds().contains(cluster.id())) {
             return StepCheck.waiting("Waiting for %s.".formatted(host.name()));
         }
-        // A failover of the source must not use up the attempts of this step.
         String source = Objects.requireNonNull(cluster.origin()).source();
-        if (!operation.parameters().hasNonNull("at")) {
+        ClusterRequest request = OperationParameters.of(operation, ClusterRequest.class);
+        String conflict = SourceClaims.conflict(host.node(source), kind.claimsOnSource(request));
+        if (conflict != null) {
+            return StepCheck.fail(conflict);
+        }
+        // A failover of the source must not use up the attempts of this step.
+        if (request.at() == null) {
             ClusterInfo info = new ClusterInspector(host).find(host.inventory(), source);
             if (info != null && info.leader() == null) {
                 return StepCheck.waiting("Waiting for a primary in %s.".formatted(source));

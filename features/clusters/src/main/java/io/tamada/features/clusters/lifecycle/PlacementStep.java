@@ -10,6 +10,7 @@ import io.tamada.features.api.link.ChangeoverSettings;
 import io.tamada.features.clusters.host.HostMachine;
 import io.tamada.features.clusters.host.HostReport;
 import io.tamada.features.clusters.host.NodeAccess;
+import io.tamada.features.clusters.host.SourceClaims;
 import io.tamada.features.clusters.host.SourceIdentity;
 import io.tamada.features.clusters.inventory.ClusterInventory;
 import io.tamada.features.clusters.inventory.ClusterOrigin;
@@ -70,9 +71,18 @@ record PlacementStep(CreationKind kind, HostMachine host, LocalClusters local)
                     .noting(Map.of(DataCopyStep.FIRST_MACHINE, existing.nodes().getFirst()));
         }
         Proposal proposal = propose(operation, inventory);
-        return proposal.cluster() == null
-                ? StepCheck.fail(proposal.refusal())
-                : StepCheck.execute("Recording the cluster.");
+        if (proposal.cluster() == null) {
+            return StepCheck.fail(proposal.refusal());
+        }
+        ClusterRequest request = requestOf(operation);
+        String source = request.originName();
+        String conflict =
+                source == null
+                        ? null
+                        : SourceClaims.conflict(host.node(source), kind.claimsOnSource(request));
+        return conflict == null
+                ? StepCheck.execute("Recording the cluster.")
+                : StepCheck.fail(conflict);
     }
 
     private Proposal propose(DurableOperation operation, ClusterInventory inventory)

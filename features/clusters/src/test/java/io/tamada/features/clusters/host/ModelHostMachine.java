@@ -27,6 +27,7 @@ import io.tamada.features.clusters.inventory.ClusterOrigin;
 import io.tamada.features.clusters.inventory.DedicatedCluster;
 import io.tamada.features.clusters.lifecycle.LocalClusters;
 import io.tamada.features.clusters.shared.HostedClusters;
+import io.tamada.features.operations.model.ResourceClaims;
 import io.tamada.postgres.offline.OfflineServer;
 import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.postgres.sql.SqlSession;
@@ -334,6 +335,11 @@ final class ModelHostMachine extends HostMachine {
         @Override
         public AgentSettings agent() {
             return agent;
+        }
+
+        @Override
+        @Nullable String conflict(ResourceClaims claims) {
+            return model.cluster(agent.scope()).conflicts.apply(claims);
         }
 
         @Override

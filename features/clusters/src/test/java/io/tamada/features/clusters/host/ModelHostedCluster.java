@@ -9,6 +9,7 @@ import io.tamada.features.operations.command.OperationDocument;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationState;
 import io.tamada.features.operations.model.OperationStep;
+import io.tamada.features.operations.model.ResourceClaims;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.ProblemException;
 import io.tamada.rest.control.ConfigPatch;
@@ -21,7 +22,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// The nodes of one cluster of a [HostModel], with their REST API, their servers and their
 /// commands.
@@ -66,6 +69,9 @@ public final class ModelHostedCluster {
 
     /// The requests, as the method and the path, that are refused with the status 409.
     public Predicate<String> refuses = _ -> false;
+
+    /// Returns why an active operation of this cluster conflicts with the claims, or null.
+    public Function<ResourceClaims, @Nullable String> conflicts = _ -> null;
 
     /// What a base backup copies.
     final ObjectNode contents = HostModel.json("{'databases': {}}");
