@@ -1,6 +1,8 @@
 package io.tamada.features.api.link;
 
+import com.fasterxml.jackson.annotation.JsonClassDescription;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import io.tamada.core.cluster.ClusterConfig;
@@ -16,27 +18,28 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// What a cluster knows about itself and its other region. It is part of the dynamic configuration,
-/// so it changes in the same write as `standby_cluster`.
-///
-/// @param id a random value that both regions share.
-/// @param addresses the REST APIs of the other region's members.
-/// @param term increases whenever the right to accept writes is granted.
-/// @param primary the name of the region that has this right in this term.
-/// @param handover the ID of the planned switch that is ending or has begun the term, or empty.
-/// @param promotedAt when a forced promotion has begun the term; absent if none has.
+/// The link between two regions. Annotations describe it, because the OpenAPI document is generated
+/// in the module of the endpoint, where the compiler cannot see the comments of this one.
+@JsonClassDescription(
+        "What a cluster knows about itself and its other region. It is part of the dynamic configuration, so it changes in the same write as `standby_cluster`.")
 @RecordBuilder
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record RegionLink(
-        String id,
+        @JsonPropertyDescription("A random value that both regions share.") String id,
         String name,
         String other,
-        List<String> addresses,
-        int term,
-        String primary,
-        String handover,
+        @JsonPropertyDescription("The REST APIs of the other region's members.")
+                List<String> addresses,
+        @JsonPropertyDescription("Increases whenever the right to accept writes is granted.")
+                int term,
+        @JsonPropertyDescription("The name of the region that has this right in this term.")
+                String primary,
+        @JsonPropertyDescription(
+                        "The ID of the planned switch that is ending or has begun the term, or empty.")
+                String handover,
         boolean superseded,
-        @Nullable String promotedAt)
+        @JsonPropertyDescription("When a forced promotion has begun the term; absent if none has.")
+                @Nullable String promotedAt)
         implements RegionLinkBuilder.With {
 
     public static final String SECTION = "tamada.region";
