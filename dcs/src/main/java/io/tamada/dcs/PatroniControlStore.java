@@ -113,7 +113,7 @@ public final class PatroniControlStore implements ControlStore {
     }
 
     @Override
-    public synchronized WriteResult replaceConfigUnder(
+    public synchronized WriteResult replaceConfigIfLeaderIs(
             MemberName leader, String json, long seenRevision, Author author, Duration timeout) {
         if (!(read(timeout.dividedBy(2)) instanceof ClusterReadResult.Seen(ClusterView view, _))) {
             return new WriteResult.Unknown("etcd is unreachable");

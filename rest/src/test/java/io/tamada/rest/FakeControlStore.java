@@ -82,7 +82,7 @@ public final class FakeControlStore implements ControlStore {
     }
 
     @Override
-    public synchronized WriteResult replaceConfigUnder(
+    public synchronized WriteResult replaceConfigIfLeaderIs(
             MemberName leader, String json, long seenRevision, Author author, Duration timeout) {
         requests.add("configuration under " + leader);
         return replaceConfig(json, seenRevision, author, timeout);

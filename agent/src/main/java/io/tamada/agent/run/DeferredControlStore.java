@@ -52,9 +52,9 @@ public final class DeferredControlStore implements ControlStore {
     }
 
     @Override
-    public WriteResult replaceConfigUnder(
+    public WriteResult replaceConfigIfLeaderIs(
             MemberName leader, String json, long seenRevision, Author author, Duration timeout) {
-        return write(s -> s.replaceConfigUnder(leader, json, seenRevision, author, timeout));
+        return write(s -> s.replaceConfigIfLeaderIs(leader, json, seenRevision, author, timeout));
     }
 
     @Override

@@ -100,7 +100,7 @@ final class RegionCluster implements EtcdKv {
             return true;
         }
         return new PatroniControlStore(this, KEYS)
-                        .replaceConfigUnder(
+                        .replaceConfigIfLeaderIs(
                                 new MemberName(leader.name),
                                 config.json().toString(),
                                 revision,

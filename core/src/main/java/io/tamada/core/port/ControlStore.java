@@ -44,7 +44,7 @@ public interface ControlStore {
     /// Like [#replaceConfig], but only while this member holds the leader lock. If the change
     /// promotes a standby cluster in a synchronous mode, the same transaction records that no other
     /// member may become the primary.
-    WriteResult replaceConfigUnder(
+    WriteResult replaceConfigIfLeaderIs(
             MemberName leader, String json, long seenRevision, Author author, Duration timeout);
 
     /// Writes the `config` key, whatever it holds.

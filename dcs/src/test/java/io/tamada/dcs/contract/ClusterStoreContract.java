@@ -200,12 +200,14 @@ public abstract class ClusterStoreContract {
         acquire(a);
 
         assertThat(
-                        beside.replaceConfigUnder(
+                        beside.replaceConfigIfLeaderIs(
                                 new MemberName("b"), promoted, revision, alice, IN_TIME))
                 .isInstanceOf(WriteResult.Refused.class);
         assertThat(raw("sync")).isEmpty();
 
-        done(beside.replaceConfigUnder(new MemberName("a"), promoted, revision, alice, IN_TIME));
+        done(
+                beside.replaceConfigIfLeaderIs(
+                        new MemberName("a"), promoted, revision, alice, IN_TIME));
         assertThat(view(b).sync()).isEqualTo(SyncState.leaderOnly(new MemberName("a")));
         assertThat(raw("sync").orElseThrow().modRevision())
                 .isEqualTo(raw("config").orElseThrow().modRevision());

@@ -80,7 +80,7 @@ final class ConfigRequests {
         WriteResult result =
                 leader == null
                         ? store.replaceConfig(json, stored.revision(), author, DCS_TIMEOUT)
-                        : store.replaceConfigUnder(
+                        : store.replaceConfigIfLeaderIs(
                                 leader, json, stored.revision(), author, DCS_TIMEOUT);
         return switch (result) {
             case WriteResult.Done() -> {

@@ -147,7 +147,7 @@ public final class LocalRegion {
             Duration timeout = ClusterAccess.ETCD_TIMEOUT;
             WriteResult result =
                     asLeader
-                            ? store().replaceConfigUnder(
+                            ? store().replaceConfigIfLeaderIs(
                                             new MemberName(cluster.name()),
                                             json,
                                             stored.revision(),
