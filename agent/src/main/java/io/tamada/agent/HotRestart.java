@@ -5,8 +5,8 @@ import io.tamada.core.decision.Action;
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.loop.AgentRestart;
 import io.tamada.core.loop.Snapshot;
-import io.tamada.core.time.Monotonic;
 import io.tamada.platform.os.FileFailure;
+import io.tamada.platform.runtime.Deadline;
 import io.tamada.rest.RestServer;
 import io.tamada.rest.health.HealthFacts;
 import java.io.IOException;
@@ -102,10 +102,8 @@ final class HotRestart {
 
     /// A feature that hangs or has failed delays the API only for a limited time.
     private void awaitFeatureHealthChecks() throws InterruptedException {
-        Monotonic deadline = shared.clock.now().plus(FEATURE_TIMEOUT);
-        while (!shared.featureHealth.areSettled()
-                && mark.isTaken()
-                && shared.clock.now().isBefore(deadline)) {
+        Deadline deadline = Deadline.after(FEATURE_TIMEOUT, shared.clock);
+        while (!shared.featureHealth.areSettled() && mark.isTaken() && !deadline.hasPassed()) {
             Thread.sleep(POLL_INTERVAL);
         }
     }

@@ -5,6 +5,7 @@ import io.tamada.core.cluster.ConfigChange;
 import io.tamada.core.cluster.ConfigChange.Author;
 import io.tamada.core.cluster.PauseNote;
 import io.tamada.core.port.ClusterStore.WriteResult;
+import io.tamada.core.port.TimeSource;
 import io.tamada.dcs.codec.ClusterConfigCodec;
 import io.tamada.dcs.codec.ConfigHistory;
 import io.tamada.dcs.kv.Bytes;
@@ -20,7 +21,6 @@ import io.tamada.dcs.kv.Txn.Op;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Writes the `config` key and its history in one transaction, so that they stay consistent.
@@ -32,16 +32,14 @@ final class ConfigWriter {
     /// A concurrent write may cause one or two retries.
     private static final int MAX_ATTEMPTS = 4;
 
-    private static final Duration MIN_TIMEOUT = Duration.ofMillis(1);
-
     private final EtcdKv kv;
     private final ClusterKeys keys;
-    private final LongSupplier nanoTime;
+    private final TimeSource clock;
 
-    ConfigWriter(EtcdKv kv, ClusterKeys keys, LongSupplier nanoTime) {
+    ConfigWriter(EtcdKv kv, ClusterKeys keys, TimeSource clock) {
         this.kv = kv;
         this.keys = keys;
-        this.nanoTime = nanoTime;
+        this.clock = clock;
     }
 
     /// Both keys as they are.
@@ -87,9 +85,9 @@ final class ConfigWriter {
     /// @param extra further conditions and writes of the same transaction.
     WriteResult write(
             String json, @Nullable Long seenRevision, Author author, Txn extra, Duration timeout) {
-        long end = nanoTime.getAsLong() + timeout.toNanos();
+        TimeBudget budget = TimeBudget.of(clock, timeout);
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-            StoredKeys seen = read(left(end));
+            StoredKeys seen = read(budget.left());
             if (seen == null) {
                 return new WriteResult.Unknown("etcd is unreachable");
             }
@@ -99,7 +97,7 @@ final class ConfigWriter {
             ConfigHistory next =
                     seen.caughtUp(Instant.ofEpochMilli(author.atEpochMillis()))
                             .with(seen.before(), json, author);
-            switch (kv.txn(both(seen, json, next).and(extra), left(end))) {
+            switch (kv.txn(both(seen, json, next).and(extra), budget.left())) {
                 case KvResult.Answered<TxnResult>(TxnResult answer) -> {
                     if (answer.succeeded()) {
                         return new WriteResult.Done();
@@ -113,12 +111,12 @@ final class ConfigWriter {
                 }
             }
         }
-        return alone(json, seenRevision, extra, left(end));
+        return alone(json, seenRevision, extra, budget.left());
     }
 
     /// Ends a pause that has expired, or removes the remaining fields of an ended pause.
     WriteResult endPause(PauseNote note, long atEpochMillis, Duration timeout) {
-        long end = nanoTime.getAsLong() + timeout.toNanos();
+        TimeBudget budget = TimeBudget.of(clock, timeout);
         StoredKeys seen = read(timeout);
         if (seen == null) {
             return new WriteResult.Unknown("etcd is unreachable");
@@ -132,7 +130,7 @@ final class ConfigWriter {
         Author author = new Author(what, "automatically", atEpochMillis);
         return json == null || seen.config() == null
                 ? changed()
-                : write(json, seen.configRevision(), author, left(end));
+                : write(json, seen.configRevision(), author, budget.left());
     }
 
     /// Records what was changed outside Tamada since the last known change, and starts a history if
@@ -140,8 +138,8 @@ final class ConfigWriter {
     ///
     /// @return null if etcd does not answer, or if there was a concurrent write.
     @Nullable ConfigHistory note(Instant at, Duration timeout) {
-        long end = nanoTime.getAsLong() + timeout.toNanos();
-        StoredKeys seen = read(left(end));
+        TimeBudget budget = TimeBudget.of(clock, timeout);
+        StoredKeys seen = read(budget.left());
         if (seen == null || seen.config() == null) {
             return null;
         }
@@ -168,7 +166,7 @@ final class ConfigWriter {
                                                                 next.encode(),
                                                                 0)),
                                                 List.of()),
-                                        left(end))
+                                        budget.left())
                                 instanceof KvResult.Answered<TxnResult>(TxnResult answer)
                         && answer.succeeded()
                 ? next
@@ -185,9 +183,9 @@ final class ConfigWriter {
     }
 
     private @Nullable StoredKeys read(Duration timeout) {
-        long end = nanoTime.getAsLong() + timeout.toNanos();
-        List<KeyValue> config = key(keys.config, left(end));
-        List<KeyValue> history = config == null ? null : key(keys.configHistory, left(end));
+        TimeBudget budget = TimeBudget.of(clock, timeout);
+        List<KeyValue> config = key(keys.config, budget.left());
+        List<KeyValue> history = config == null ? null : key(keys.configHistory, budget.left());
         if (config == null || history == null) {
             return null;
         }
@@ -238,10 +236,5 @@ final class ConfigWriter {
 
     private static WriteResult changed() {
         return new WriteResult.Refused("the key has changed since it was read");
-    }
-
-    private Duration left(long end) {
-        Duration left = Duration.ofNanos(end - nanoTime.getAsLong());
-        return left.compareTo(MIN_TIMEOUT) < 0 ? MIN_TIMEOUT : left;
     }
 }

@@ -233,7 +233,7 @@ public class PatroniClusterStore implements ClusterStore {
     public WriteResult endPause(PauseNote note, Duration timeout) {
         String now = clock.wallTime();
         long at = now == null ? 0 : OffsetDateTime.parse(now).toInstant().toEpochMilli();
-        return new ConfigWriter(kv, keys, () -> clock.now().nanos()).endPause(note, at, timeout);
+        return new ConfigWriter(kv, keys, clock).endPause(note, at, timeout);
     }
 
     @Override

@@ -27,6 +27,7 @@ import io.tamada.dcs.kv.KvResult;
 import io.tamada.dcs.kv.Txn;
 import io.tamada.dcs.kv.Txn.Compare;
 import io.tamada.dcs.kv.Txn.Op;
+import io.tamada.platform.runtime.Deadline;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -55,7 +56,7 @@ public final class PatroniControlStore implements ControlStore {
     public PatroniControlStore(EtcdKv kv, ClusterKeys keys) {
         this.kv = kv;
         this.keys = keys;
-        this.configuration = new ConfigWriter(kv, keys, System::nanoTime);
+        this.configuration = new ConfigWriter(kv, keys, Deadline.PROCESS_CLOCK);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.tamada.demo;
 
+import io.tamada.platform.runtime.Deadline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -129,10 +130,10 @@ final class TableRescue implements AutoCloseable {
         if (!backups.isRecoverable()) {
             say("waiting for the first backup");
         }
-        long start = System.nanoTime();
+        Deadline deadline = Deadline.after(BACKUP_TIMEOUT);
         while (!backups.isRecoverable()) {
             requireOpen();
-            if (System.nanoTime() - start > BACKUP_TIMEOUT.toNanos()) {
+            if (deadline.hasPassed()) {
                 throw new DemoFailure("there is no backup; see " + directory.root().resolve("log"));
             }
             Thread.sleep(POLL_INTERVAL);
@@ -190,11 +191,9 @@ final class TableRescue implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        long start = System.nanoTime();
+        Deadline deadline = Deadline.after(CLEANUP_TIMEOUT);
         try {
-            while (thread != null
-                    && !thread.join(POLL_INTERVAL)
-                    && System.nanoTime() - start < CLEANUP_TIMEOUT.toNanos()) {
+            while (thread != null && !thread.join(POLL_INTERVAL) && !deadline.hasPassed()) {
                 DemoProcess process = running;
                 if (process != null) {
                     running = null;

@@ -1,6 +1,7 @@
 package io.tamada.node;
 
 import io.tamada.node.etcd.NodeCertificates;
+import io.tamada.platform.runtime.Deadline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.attribute.FileTime;
@@ -23,7 +24,7 @@ final class CertificateWatch {
     private final NodeCertificates certificates;
     private final Runnable renewed;
     private @Nullable FileTime inUse;
-    private @Nullable Long checkedAtNanos;
+    private Deadline nextCheck = Deadline.PASSED;
     private @Nullable String lastError;
 
     /// @param renewed is called when the certificate has changed, regardless of who renewed it.
@@ -43,11 +44,10 @@ final class CertificateWatch {
     ///
     /// @param host the address at which other nodes reach this node.
     void poll(String host) throws InterruptedException {
-        Long last = checkedAtNanos;
-        if (last != null && System.nanoTime() - last < INTERVAL.toNanos()) {
+        if (!nextCheck.hasPassed()) {
             return;
         }
-        checkedAtNanos = System.nanoTime();
+        nextCheck = Deadline.after(INTERVAL);
         check(() -> certificates.renewFor(host));
     }
 

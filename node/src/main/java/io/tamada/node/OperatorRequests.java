@@ -3,6 +3,7 @@ package io.tamada.node;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.MemberName;
 import io.tamada.platform.os.PosixKill;
+import io.tamada.platform.runtime.Deadline;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +29,7 @@ final class OperatorRequests {
     private final EtcdLeaveCheck etcdCheck;
     private final MajorityRecovery majorityLost;
     private volatile boolean leaving;
-    private @Nullable Long waitingSinceNanos;
+    private @Nullable Deadline learnerDeadline;
 
     OperatorRequests(
             Path volume, MemberName name, EtcdLeaveCheck etcdCheck, MajorityRecovery majorityLost) {
@@ -48,14 +49,14 @@ final class OperatorRequests {
     /// Starts the shutdown of this process if the node was asked to leave and can do so safely.
     void pollLeave(@Nullable Snapshot snapshot) {
         if (leaving || leave.isForced() == null) {
-            waitingSinceNanos = null;
+            learnerDeadline = null;
             return;
         }
         String against = etcdCheck.whyNot();
         if (EtcdLeaveCheck.ONLY_NODE.equals(against) && waitsForLearner(snapshot)) {
             return;
         }
-        waitingSinceNanos = null;
+        learnerDeadline = null;
         if (against == null && snapshot != null && snapshot.view() != null) {
             against =
                     PostgresLeaveCheck.whyNot(
@@ -73,15 +74,15 @@ final class OperatorRequests {
     }
 
     private boolean waitsForLearner(@Nullable Snapshot snapshot) {
-        if (waitingSinceNanos == null) {
+        if (learnerDeadline == null) {
             if (snapshot == null
                     || snapshot.view() == null
                     || snapshot.view().agents().size() < 2) {
                 return false;
             }
-            waitingSinceNanos = System.nanoTime();
+            learnerDeadline = Deadline.after(LEARNER_TIMEOUT);
         }
-        return System.nanoTime() - waitingSinceNanos < LEARNER_TIMEOUT.toNanos();
+        return !learnerDeadline.hasPassed();
     }
 
     void respondToLeave(boolean hasLeft) throws InterruptedException {

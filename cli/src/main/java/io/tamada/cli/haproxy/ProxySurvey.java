@@ -7,6 +7,7 @@ import io.tamada.command.WatchOptions;
 import io.tamada.config.DcsSettings;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;
+import io.tamada.platform.runtime.Deadline;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
@@ -86,12 +87,12 @@ public final class ProxySurvey {
             DcsSettings settings, ClusterView view, List<String> members, Duration timeout)
             throws DcsOptions.CommandException {
         MemberApi api = new MemberApi(settings, REQUEST_TIMEOUT);
-        long started = System.nanoTime();
+        Deadline deadline = Deadline.after(timeout);
         List<ProxyCoverage.Gap> gaps;
         do {
             gaps = coverage(api, view).gaps(members);
         } while (!gaps.isEmpty()
-                && System.nanoTime() - started < timeout.toNanos()
+                && !deadline.hasPassed()
                 && WatchOptions.slept(POLL_INTERVAL_SECONDS));
         return gaps;
     }

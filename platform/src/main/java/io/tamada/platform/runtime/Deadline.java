@@ -10,7 +10,8 @@ import java.time.Duration;
 /// suspended, and is computed in `core`.
 public record Deadline(TimeSource clock, Monotonic end) {
 
-    private static final TimeSource PROCESS_CLOCK = () -> new Monotonic(System.nanoTime());
+    /// The clock of a deadline for which none is given.
+    public static final TimeSource PROCESS_CLOCK = () -> new Monotonic(System.nanoTime());
 
     /// Stands for a wait that has not been started.
     public static final Deadline PASSED = after(Duration.ZERO);

@@ -1,11 +1,13 @@
 package io.tamada.postgres.server;
 
+import io.tamada.platform.runtime.Deadline;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -15,7 +17,7 @@ import java.util.regex.Pattern;
 /// walk through /proc, so that it is taken once a second at the most.
 public final class ProgressCounter {
 
-    private static final long REST_NANOS = 900_000_000L;
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(900);
     private static final Path PROC = Path.of("/proc");
 
     /// What the startup process shows of itself: `postgres: CLUSTER: startup recovering SEGMENT`,
@@ -28,7 +30,7 @@ public final class ProgressCounter {
     private long count;
     private String before = "";
     private long segment = -1;
-    private long checkedAt = System.nanoTime() - REST_NANOS;
+    private Deadline nextCheck = Deadline.PASSED;
 
     public synchronized long count() {
         return count;
@@ -96,11 +98,10 @@ public final class ProgressCounter {
     }
 
     private boolean isDue() {
-        long now = System.nanoTime();
-        if (now - checkedAt < REST_NANOS) {
+        if (!nextCheck.hasPassed()) {
             return false;
         }
-        checkedAt = now;
+        nextCheck = Deadline.after(CHECK_INTERVAL);
         return true;
     }
 

@@ -9,6 +9,7 @@ import io.tamada.core.postgres.ServerProcess;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.quorum.StandbySilence;
 import io.tamada.core.time.Monotonic;
+import io.tamada.platform.runtime.Deadline;
 import io.tamada.postgres.config.WantedParameters;
 import io.tamada.postgres.files.DirectoryWatch;
 import io.tamada.postgres.files.DirectoryWatch.Freshness;
@@ -89,14 +90,14 @@ public final class ServerMonitor {
     private volatile boolean lockedOut;
 
     private boolean hadAnswered;
-    private long directoryNanos = System.nanoTime();
-    private long transitionEndNanos = System.nanoTime();
+    private Deadline nextDirectoryRefresh = Deadline.after(CALM);
+    private Deadline transitionEnd = Deadline.PASSED;
     private volatile Monotonic notAnsweringSince;
     private volatile WantedParameters wanted = WantedParameters.NOTHING;
     private volatile boolean closed;
     private volatile boolean mayRest;
     private volatile boolean isSynchronous;
-    private volatile long changedAtNanos = System.nanoTime();
+    private volatile Deadline calmFrom = Deadline.after(CALM);
 
     private volatile BooleanSupplier isChanging = () -> false;
 
@@ -185,14 +186,12 @@ public final class ServerMonitor {
 
     /// Whether the server responds, and nothing has changed for a while.
     private boolean isCalm() {
-        return status != null
-                && newClients.refusingSince() == null
-                && System.nanoTime() - changedAtNanos > CALM.toNanos();
+        return status != null && newClients.refusingSince() == null && calmFrom.hasPassed();
     }
 
     /// Polls the server now.
     public void poke() {
-        changedAtNanos = System.nanoTime();
+        calmFrom = Deadline.after(CALM);
         pace.poke();
     }
 
@@ -219,9 +218,7 @@ public final class ServerMonitor {
         try {
             if (starting) {
                 pace.await(STARTING_INTERVAL, Duration.ZERO);
-            } else if (isSynchronous
-                    && asPrimary != null
-                    && System.nanoTime() - transitionEndNanos < 0) {
+            } else if (isSynchronous && asPrimary != null && !transitionEnd.hasPassed()) {
                 pace.await(TRANSITION_INTERVAL, Duration.ZERO);
             } else if (isSynchronous && dependsOnStandby(status)) {
                 pace.await(SYNCHRONOUS_INTERVAL, elapsed);
@@ -286,16 +283,14 @@ public final class ServerMonitor {
         boolean isPaused = answer != null && answer.replayPaused();
         Freshness freshness =
                 running == null || stopping || isPaused ? Freshness.EXACT : Freshness.RELAXED;
-        if (freshness == Freshness.EXACT
-                || !isCalm()
-                || System.nanoTime() - directoryNanos > CALM.toNanos()) {
-            directoryNanos = System.nanoTime();
+        if (freshness == Freshness.EXACT || !isCalm() || nextDirectoryRefresh.hasPassed()) {
+            nextDirectoryRefresh = Deadline.after(CALM);
             files.access(() -> directory.refresh(freshness), directory.latest());
         }
         publish(askedAt);
         if (hasChanged(before, status) || (lockedOut && !wasLockedOut)) {
-            changedAtNanos = System.nanoTime();
-            transitionEndNanos = changedAtNanos + TRANSITION.toNanos();
+            calmFrom = Deadline.after(CALM);
+            transitionEnd = Deadline.after(TRANSITION);
             wake.run();
         }
     }

@@ -2,6 +2,7 @@ package io.tamada.postgres.server;
 
 import io.tamada.core.postgres.Upstream;
 import io.tamada.core.wal.Lsn;
+import io.tamada.platform.runtime.Deadline;
 import io.tamada.postgres.server.Sessions.SessionKind;
 import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
 import java.sql.Connection;
@@ -28,7 +29,7 @@ final class SourceSlots {
             "SELECT slot_type, restart_lsn::text FROM pg_catalog.pg_replication_slots"
                     + " WHERE slot_name = ?";
 
-    private record Refusal(Upstream server, SQLException failure, long atNanos) {}
+    private record Refusal(Upstream server, SQLException failure, Deadline nextAttempt) {}
 
     private final Sessions sessions;
     private final Duration timeout;
@@ -63,7 +64,7 @@ final class SourceSlots {
     private Connection connect(Upstream server, DatabaseRole role) throws SQLException {
         if (refusal != null
                 && refusal.server().equals(server)
-                && System.nanoTime() - refusal.atNanos() < REFUSED_LOGIN_INTERVAL.toNanos()) {
+                && !refusal.nextAttempt().hasPassed()) {
             throw refusal.failure();
         }
         try {
@@ -71,7 +72,7 @@ final class SourceSlots {
         } catch (SQLException failure) {
             if (Sessions.isVerdict(failure)
                     || Sessions.state(failure).equals(INSUFFICIENT_PRIVILEGE)) {
-                refusal = new Refusal(server, failure, System.nanoTime());
+                refusal = new Refusal(server, failure, Deadline.after(REFUSED_LOGIN_INTERVAL));
             }
             throw failure;
         }

@@ -5,7 +5,7 @@ import io.tamada.core.loop.Snapshot;
 import io.tamada.core.postgres.DataDirectory;
 import io.tamada.core.postgres.LocalPostgres;
 import io.tamada.core.postgres.ServerTask;
-import io.tamada.core.time.Monotonic;
+import io.tamada.platform.runtime.Deadline;
 import java.io.IOException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -35,8 +35,8 @@ public record StoppedServer(FeatureContext context) {
     /// @throws IOException if that has not happened within a minute.
     public void awaitMark(DataDirectory.Interrupted mark) throws IOException, InterruptedException {
         context.server().inspectDirectory().run();
-        Monotonic deadline = context.clock().now().plus(STOP_TIMEOUT);
-        while (context.clock().now().isBefore(deadline)) {
+        Deadline deadline = Deadline.after(STOP_TIMEOUT, context.clock());
+        while (!deadline.hasPassed()) {
             LocalPostgres stopped = state();
             if (stopped != null && stopped.directory().equals(mark)) {
                 return;

@@ -6,6 +6,7 @@ import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberRole;
 import io.tamada.core.port.TimeSource;
 import io.tamada.core.time.Monotonic;
+import io.tamada.platform.runtime.Deadline;
 import io.tamada.postgres.pooler.ClientRules;
 import io.tamada.postgres.pooler.ReplacementWatch;
 import io.tamada.postgres.pooler.TargetWatch;
@@ -386,9 +387,9 @@ final class Pool {
 
     /// Waits for the pause to end. Returns null if the pooler is still paused after the timeout.
     synchronized @Nullable Waited awaitResume(Duration time) throws InterruptedException {
-        Monotonic end = clock.now().plus(time);
-        while (pausedAt != null && clock.now().isBefore(end)) {
-            wait(Math.max(1, clock.now().until(end).toMillis()));
+        Deadline end = Deadline.after(time, clock);
+        while (pausedAt != null && !end.hasPassed()) {
+            wait(Math.max(1, end.remaining().toMillis()));
         }
         return pausedAt == null ? waited : null;
     }

@@ -6,11 +6,11 @@ import io.tamada.config.RotatedPasswords;
 import io.tamada.config.RotatedPasswords.RotatedPassword;
 import io.tamada.config.RotatedSecret;
 import io.tamada.config.Secret;
-import io.tamada.core.time.Monotonic;
 import io.tamada.dcs.secret.SecretStoreException;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.api.SecretStores;
 import io.tamada.node.NodeSecret;
+import io.tamada.platform.runtime.Deadline;
 import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlSession;
@@ -208,9 +208,9 @@ class PasswordKeeper {
 
     void reload(RotatedPasswords local) throws IOException, InterruptedException {
         NodeSecret.reloadAgent();
-        Monotonic deadline = context.clock().now().plus(RELOAD_TIMEOUT);
+        Deadline deadline = Deadline.after(RELOAD_TIMEOUT, context.clock());
         while (!isLoaded(local)) {
-            if (context.clock().now().isAtOrAfter(deadline)) {
+            if (deadline.hasPassed()) {
                 throw new IOException(
                         "The agent has not reloaded its settings. Its log shows whether the configuration file has an error.");
             }

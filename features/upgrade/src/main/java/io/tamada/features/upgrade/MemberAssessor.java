@@ -3,9 +3,9 @@ package io.tamada.features.upgrade;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.VersionChange;
 import io.tamada.core.port.TimeSource;
-import io.tamada.core.time.Monotonic;
 import io.tamada.core.wal.Timeline;
 import io.tamada.features.api.Diagnosis;
+import io.tamada.platform.runtime.Deadline;
 import io.tamada.postgres.files.ControlFile;
 import io.tamada.postgres.files.StateDirectory;
 import io.tamada.postgres.settings.InstanceSettings;
@@ -187,8 +187,8 @@ record MemberAssessor(UpgradeSite site) {
     private boolean awaitOwedWal() throws IOException, InterruptedException {
         var state = new StateDirectory(site.context().stateDirectory());
         TimeSource clock = site.context().clock();
-        Monotonic deadline = clock.now().plus(PrimaryArchive.FILE_TIMEOUT);
-        while (state.owesWal() && clock.now().isBefore(deadline)) {
+        Deadline deadline = Deadline.after(PrimaryArchive.FILE_TIMEOUT, clock);
+        while (state.owesWal() && !deadline.hasPassed()) {
             Thread.sleep(POLL_INTERVAL);
         }
         return !state.owesWal();

@@ -1,7 +1,7 @@
 package io.tamada.features.upgrade;
 
 import io.tamada.core.port.TimeSource;
-import io.tamada.core.time.Monotonic;
+import io.tamada.platform.runtime.Deadline;
 import io.tamada.postgres.config.ManagedArchiveCommand;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlRow;
@@ -84,7 +84,7 @@ record PrimaryArchive(UpgradeSite site, boolean archives, boolean isUsers) {
                 session.execute("SELECT pg_catalog.pg_switch_wal()");
             }
             SqlRow sinceProgress = first;
-            Monotonic deadline = clock.now().plus(FILE_TIMEOUT);
+            Deadline deadline = Deadline.after(FILE_TIMEOUT, clock);
             while (true) {
                 SqlRow now = session.row(PROGRESS);
                 String file = now.textOrNull(1);
@@ -92,10 +92,10 @@ record PrimaryArchive(UpgradeSite site, boolean archives, boolean isUsers) {
                     return null;
                 } else if (now.number(4) != sinceProgress.number(4)) {
                     sinceProgress = now;
-                    deadline = clock.now().plus(FILE_TIMEOUT);
+                    deadline = Deadline.after(FILE_TIMEOUT, clock);
                 } else if (now.number(2) - sinceProgress.number(2) >= ATTEMPTS) {
                     return "archiving fails for " + file;
-                } else if (clock.now().isAtOrAfter(deadline)) {
+                } else if (deadline.hasPassed()) {
                     return "%s has not been archived within %d s"
                             .formatted(file, FILE_TIMEOUT.toSeconds());
                 }

@@ -13,6 +13,7 @@ import io.tamada.features.backup.member.RepositoryConfig;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.Repository;
 import io.tamada.features.backup.settings.BackupSettings;
+import io.tamada.platform.runtime.Deadline;
 import io.tamada.postgres.copy.CloneFacts;
 import io.tamada.postgres.copy.CloneRepository;
 import java.io.IOException;
@@ -53,10 +54,10 @@ public final class StandbyCloner implements CloneRepository {
     public boolean exists() throws IOException, InterruptedException {
         Repository repository = BackupSettings.of(cluster.view().config()).repository();
         // A new member begins to clone in the cycle in which it first reads the configuration.
-        Monotonic deadline = clock.now().plus(SNAPSHOT_TIMEOUT);
+        Deadline deadline = Deadline.after(SNAPSHOT_TIMEOUT, clock);
         while (repository != null
                 && config.settings().repository() == null
-                && clock.now().isBefore(deadline)) {
+                && !deadline.hasPassed()) {
             Thread.sleep(POLL_INTERVAL);
         }
         return repository != null;

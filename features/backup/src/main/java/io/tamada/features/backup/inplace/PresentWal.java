@@ -3,7 +3,6 @@ package io.tamada.features.backup.inplace;
 import io.tamada.core.port.TimeSource;
 import io.tamada.core.postgres.ControlData;
 import io.tamada.core.postgres.ControlState;
-import io.tamada.core.time.Monotonic;
 import io.tamada.core.wal.Lsn;
 import io.tamada.features.backup.catalog.Catalog;
 import io.tamada.features.backup.catalog.RepositoryNumber;
@@ -17,6 +16,7 @@ import io.tamada.features.backup.member.LocalRepository;
 import io.tamada.features.backup.member.MemberServer;
 import io.tamada.features.backup.member.WalMarkers;
 import io.tamada.features.backup.repository.BackupException;
+import io.tamada.platform.runtime.Deadline;
 import io.tamada.postgres.files.ControlFile;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlSession;
@@ -57,10 +57,10 @@ public record PresentWal(
     /// Writes a marker, and waits until the state at that marker can be restored.
     WalMarker archiveUpToNow() throws BackupException, InterruptedException {
         WalMarker marker = mark();
-        Monotonic deadline = clock.now().plus(ARCHIVE_TIMEOUT);
+        Deadline deadline = Deadline.after(ARCHIVE_TIMEOUT, clock);
         Catalog catalog = catalogs.require(Duration.ZERO);
         while (!catalog.archive().contains(marker.segment())) {
-            if (clock.now().isAtOrAfter(deadline)) {
+            if (deadline.hasPassed()) {
                 throw new BackupException(
                         "The primary has not archived the WAL segment %s within %d s. Run %s."
                                 .formatted(

@@ -3,6 +3,7 @@ package io.tamada.features.backup.member;
 import io.tamada.config.AgentSettings;
 import io.tamada.features.backup.report.MemberReadiness;
 import io.tamada.features.backup.repository.BackupException;
+import io.tamada.platform.runtime.Deadline;
 import io.tamada.postgres.config.ManagedArchiveCommand;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlRow;
@@ -37,7 +38,7 @@ public final class ReadinessProbe {
     private final LocalRepository localRepository;
 
     private @Nullable MemberReadiness latest;
-    private long latestNanos;
+    private Deadline expiry = Deadline.PASSED;
 
     public ReadinessProbe(
             Supplier<AgentSettings> agentSettings,
@@ -50,10 +51,10 @@ public final class ReadinessProbe {
 
     public synchronized MemberReadiness get() {
         MemberReadiness result = latest;
-        if (result == null || System.nanoTime() - latestNanos > MAX_AGE.toNanos()) {
+        if (result == null || expiry.hasPassed()) {
             result = probe();
             latest = result;
-            latestNanos = System.nanoTime();
+            expiry = Deadline.after(MAX_AGE);
         }
         return result;
     }

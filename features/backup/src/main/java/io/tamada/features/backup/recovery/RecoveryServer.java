@@ -6,6 +6,7 @@ import io.tamada.platform.os.PosixKill;
 import io.tamada.platform.process.CleanEnvironment;
 import io.tamada.platform.process.ShortCommand;
 import io.tamada.platform.process.Tool;
+import io.tamada.platform.runtime.Deadline;
 import io.tamada.postgres.files.PostmasterPid;
 import io.tamada.postgres.server.InstanceProcesses;
 import io.tamada.postgres.server.SessionSettings;
@@ -57,7 +58,7 @@ public final class RecoveryServer {
         Tool server = start(command(List.of()), Map.of(), site.log());
         process = server;
         var line = new ByteArrayOutputStream();
-        long reportedNanos = System.nanoTime();
+        Deadline nextReport = Deadline.after(PROGRESS_INTERVAL);
         try (InputStream in = new BufferedInputStream(Files.newInputStream(site.log()))) {
             boolean hasExited = false;
             while (!hasExited && !log.hasEnded() && !log.lacksLimit()) {
@@ -70,9 +71,8 @@ public final class RecoveryServer {
                         line.write(next);
                     }
                 }
-                if (System.nanoTime() - reportedNanos > PROGRESS_INTERVAL.toNanos()
-                        && log.lastRestored() != null) {
-                    reportedNanos = System.nanoTime();
+                if (nextReport.hasPassed() && log.lastRestored() != null) {
+                    nextReport = Deadline.after(PROGRESS_INTERVAL);
                     progress.accept("Replaying the WAL segment %s.".formatted(log.lastRestored()));
                 }
             }
@@ -213,10 +213,10 @@ public final class RecoveryServer {
         InstanceProcesses processes = new InstanceProcesses(data);
         processes.postmaster(postmaster(data));
         var signalled = processes.signalPostmaster(PosixKill.SIGQUIT);
-        long begun = System.nanoTime();
+        Deadline deadline = Deadline.after(QUIT_TIMEOUT);
         while (signalled != PosixKill.SignalResult.NO_SUCH_PROCESS
                 && !processes.find().isEmpty()
-                && System.nanoTime() - begun < QUIT_TIMEOUT.toNanos()) {
+                && !deadline.hasPassed()) {
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());
         }
         if (!processes.killAll()) {

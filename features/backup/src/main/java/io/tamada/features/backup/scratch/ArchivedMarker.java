@@ -6,6 +6,7 @@ import io.tamada.features.backup.catalog.WalMarker;
 import io.tamada.features.backup.member.WalMarkers;
 import io.tamada.features.backup.report.ArchiverStatus;
 import io.tamada.features.backup.repository.BackupException;
+import io.tamada.platform.runtime.Deadline;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlSession;
 import java.time.Duration;
@@ -70,9 +71,9 @@ public final class ArchivedMarker {
             PendingCheck check)
             throws SqlFailure, BackupException, InterruptedException {
         WalMarker marker = WalMarkers.write(primary, name);
-        long begun = System.nanoTime();
+        Deadline deadline = Deadline.after(timeout);
         while (check.isPending(marker)) {
-            if (System.nanoTime() - begun > timeout.toNanos()) {
+            if (deadline.hasPassed()) {
                 throw new BackupException(
                         "The primary has not archived the WAL segment %s within %d s. See %s."
                                 .formatted(

@@ -2,7 +2,6 @@ package io.tamada.features.backup.setup;
 
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.loop.Snapshot;
-import io.tamada.core.time.Monotonic;
 import io.tamada.dcs.secret.SecretStore;
 import io.tamada.dcs.secret.SecretStoreException;
 import io.tamada.features.api.FeatureContext;
@@ -17,6 +16,7 @@ import io.tamada.features.operations.OperationsFeature;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationState;
 import io.tamada.platform.dependency.ClusterResource;
+import io.tamada.platform.runtime.Deadline;
 import io.tamada.rest.api.ProblemException;
 import io.tamada.rest.api.UnavailableException;
 import java.time.Duration;
@@ -120,14 +120,14 @@ public final class AutomaticSetup {
 
     /// Returns false if the setup is no longer wanted.
     private boolean awaitMembers(InitialBackupSettings initial) throws InterruptedException {
-        Monotonic quietUntil = context.clock().now().plus(QUIET_PERIOD);
+        Deadline quietUntil = Deadline.after(QUIET_PERIOD, context.clock());
         String logged = "";
         while (isWanted(initial)) {
             String obstacle = obstacle(initial);
             if (obstacle == null) {
                 return true;
             }
-            if (!obstacle.equals(logged) && !context.clock().now().isBefore(quietUntil)) {
+            if (!obstacle.equals(logged) && quietUntil.hasPassed()) {
                 LOG.warn(
                         "Backups to {} are not set up yet. {}",
                         initial.repository().location(),
@@ -191,8 +191,8 @@ public final class AutomaticSetup {
 
     private void sleepUnlessReloaded(InitialBackupSettings initial, Duration delay)
             throws InterruptedException {
-        Monotonic end = context.clock().now().plus(delay);
-        while (context.clock().now().isBefore(end) && initial.equals(initial())) {
+        Deadline end = Deadline.after(delay, context.clock());
+        while (!end.hasPassed() && initial.equals(initial())) {
             Thread.sleep(POLL_INTERVAL);
         }
     }

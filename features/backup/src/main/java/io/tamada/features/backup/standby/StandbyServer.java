@@ -13,6 +13,7 @@ import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.PgBackRest;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.process.Tool;
+import io.tamada.platform.runtime.Deadline;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -170,11 +171,11 @@ public final class StandbyServer {
                                 .formatted(address.port(), StandbySettings.PORT.key()));
             }
             server = pgBackRest.startServer(options, directory.resolve("output"));
-            Monotonic deadline = context.clock().now().plus(START_TIMEOUT);
+            Deadline deadline = Deadline.after(START_TIMEOUT, context.clock());
             while (!accepts(address)) {
                 if (server.await(Duration.ofMillis(20))) {
                     throw new IOException(pgBackRest.summarize(server.outputText()));
-                } else if (context.clock().now().isAtOrAfter(deadline)) {
+                } else if (deadline.hasPassed()) {
                     throw new IOException("it does not accept connections on " + address);
                 }
             }

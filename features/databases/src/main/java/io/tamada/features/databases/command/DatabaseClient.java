@@ -15,6 +15,7 @@ import io.tamada.features.databases.model.QueryString;
 import io.tamada.features.databases.report.DatabaseDetails;
 import io.tamada.features.databases.report.DatabaseSummary;
 import io.tamada.features.operations.command.OperationClient;
+import io.tamada.platform.runtime.Deadline;
 import io.tamada.rest.api.Problem;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -114,7 +115,7 @@ public final class DatabaseClient {
             String method, String target, @Nullable Object body, Class<T> type)
             throws CommandException {
         String path = QueryString.with(target, "cluster", routedTo);
-        long startNanos = System.nanoTime();
+        Deadline deadline = Deadline.after(PRIMARY_TIMEOUT);
         ApiResult<T> result = local == null ? null : api.send(local, method, path, body, type);
         if (result != null && !isRepeatable(result, method) && !isForbidden(result)) {
             return result;
@@ -125,8 +126,7 @@ public final class DatabaseClient {
                     leader == null
                             ? new ApiResult.Unanswered<>("the cluster has no leader", false)
                             : api.send(leader, method, path, body, type);
-            if (!isRepeatable(result, method)
-                    || System.nanoTime() - startNanos > PRIMARY_TIMEOUT.toNanos()) {
+            if (!isRepeatable(result, method) || deadline.hasPassed()) {
                 return result;
             }
             LockSupport.parkNanos(RETRY_INTERVAL.toNanos());

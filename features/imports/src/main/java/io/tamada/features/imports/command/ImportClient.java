@@ -16,6 +16,7 @@ import io.tamada.features.imports.model.ImportStatus;
 import io.tamada.features.imports.model.ImportStatus.UploadPiece;
 import io.tamada.features.imports.model.ImportStatus.UploadReceipt;
 import io.tamada.platform.files.DurableFiles;
+import io.tamada.platform.runtime.Deadline;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -50,7 +51,7 @@ final class ImportClient {
     private final Consumer<String> progress;
     private final Set<String> printedProblems = new HashSet<>();
     private String printedState = "";
-    private long printedNanos = System.nanoTime();
+    private Deadline nextProgress = Deadline.after(PROGRESS_INTERVAL);
 
     /// @param progress receives lines for people.
     ImportClient(LeaderClient leader, String name, Consumer<String> progress)
@@ -158,8 +159,8 @@ final class ImportClient {
     }
 
     private boolean isProgressDue() {
-        boolean isDue = System.nanoTime() - printedNanos > PROGRESS_INTERVAL.toNanos();
-        printedNanos = isDue ? System.nanoTime() : printedNanos;
+        boolean isDue = nextProgress.hasPassed();
+        nextProgress = isDue ? Deadline.after(PROGRESS_INTERVAL) : nextProgress;
         return isDue;
     }
 
@@ -167,13 +168,13 @@ final class ImportClient {
     ImportStatus follow(ImportStatus first, ImportState... awaited)
             throws CommandException, InterruptedException {
         ImportStatus status = first;
-        long answeredNanos = System.nanoTime();
-        long changedNanos = answeredNanos;
+        Deadline outageEnd = Deadline.after(OUTAGE_TIMEOUT);
+        Deadline cleanupEnd = Deadline.after(CLEANUP_TIMEOUT);
         while (!List.of(awaited).contains(status.state()) && !status.state().hasEnded()) {
             show(status);
             boolean isCleaning =
                     status.state() == ImportState.UNDOING || status.state() == ImportState.OPEN;
-            if (isCleaning && System.nanoTime() - changedNanos > CLEANUP_TIMEOUT.toNanos()) {
+            if (isCleaning && cleanupEnd.hasPassed()) {
                 throw new CommandException(
                         1,
                         "The import of %s has not finished cleaning up. %s"
@@ -183,11 +184,14 @@ final class ImportClient {
                     status.state() == ImportState.FINISHING ? FINISH_POLL_INTERVAL : POLL_INTERVAL);
             try {
                 ImportStatus next = status();
-                answeredNanos = System.nanoTime();
-                changedNanos = next.state() == status.state() ? changedNanos : answeredNanos;
+                outageEnd = Deadline.after(OUTAGE_TIMEOUT);
+                cleanupEnd =
+                        next.state() == status.state()
+                                ? cleanupEnd
+                                : Deadline.after(CLEANUP_TIMEOUT);
                 status = next;
             } catch (CommandException failure) {
-                if (System.nanoTime() - answeredNanos > OUTAGE_TIMEOUT.toNanos()) {
+                if (outageEnd.hasPassed()) {
                     throw new CommandException(
                             1,
                             "%s The import continues; see tamada db import status %s."
@@ -208,7 +212,7 @@ final class ImportClient {
                                 : "");
         if (!state.equals(printedState) || (!isSilent && isProgressDue())) {
             printedState = state;
-            printedNanos = System.nanoTime();
+            nextProgress = Deadline.after(PROGRESS_INTERVAL);
             progress.accept(ImportText.line(status));
         }
         warn(status);

@@ -21,6 +21,7 @@ import io.tamada.features.operations.runner.OperationDispatcher;
 import io.tamada.features.operations.store.OperationStore;
 import io.tamada.features.operations.store.OperationStoreException;
 import io.tamada.features.operations.store.StoredOperation;
+import io.tamada.platform.runtime.Deadline;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.Problem;
 import java.time.Duration;
@@ -362,26 +363,26 @@ public final class OperationClient implements AutoCloseable {
     private StoredOperation poll(
             String id, @Nullable Duration timeout, Predicate<StoredOperation> until)
             throws CommandException {
-        long begun = System.nanoTime();
-        long answered = begun;
+        Deadline deadline = timeout == null ? null : Deadline.after(timeout);
+        Deadline outageEnd = Deadline.after(ETCD_OUTAGE_TIMEOUT);
         StoredOperation stored = null;
         while (true) {
             try {
                 stored = existing(id, store.find(id));
-                answered = System.nanoTime();
+                outageEnd = Deadline.after(ETCD_OUTAGE_TIMEOUT);
                 if (until.test(stored)) {
                     return stored;
                 }
             } catch (OperationStoreException failure) {
                 if (failure.isRejected()
-                        || hasPassed(ETCD_OUTAGE_TIMEOUT, answered)
-                        || (stored == null && hasPassed(timeout, begun))) {
+                        || outageEnd.hasPassed()
+                        || (stored == null && hasPassed(deadline))) {
                     throw CommandException.ofStore(
                             "%s. The operation may still be active; follow it with tamada operation wait %s"
                                     .formatted(failure.getMessage(), id));
                 }
             }
-            if (stored != null && hasPassed(timeout, begun)) {
+            if (stored != null && hasPassed(deadline)) {
                 return stored;
             }
             try {
@@ -394,8 +395,8 @@ public final class OperationClient implements AutoCloseable {
         }
     }
 
-    private static boolean hasPassed(@Nullable Duration time, long sinceNanos) {
-        return time != null && System.nanoTime() - sinceNanos >= time.toNanos();
+    private static boolean hasPassed(@Nullable Deadline deadline) {
+        return deadline != null && deadline.hasPassed();
     }
 
     StoredOperation find(String id) throws CommandException {

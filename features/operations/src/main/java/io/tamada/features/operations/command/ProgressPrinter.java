@@ -4,6 +4,7 @@ import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.StepState;
 import io.tamada.features.operations.store.StoredOperation;
+import io.tamada.platform.runtime.Deadline;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -19,7 +20,7 @@ final class ProgressPrinter {
     private final Consumer<String> out;
     private final Map<Integer, String> printed = new HashMap<>();
     private String runnerLine = "";
-    private long runnerSeenNanos = System.nanoTime();
+    private Deadline runnerChangeEnd = Deadline.after(RUNNER_CHANGE_TIME);
 
     ProgressPrinter(Consumer<String> out) {
         this.out = out;
@@ -32,11 +33,9 @@ final class ProgressPrinter {
                         ? "Waiting for an agent to take over.\n"
                         : "The agent of %s runs the operation.\n".formatted(stored.runner());
         if (stored.runner() != null) {
-            runnerSeenNanos = System.nanoTime();
+            runnerChangeEnd = Deadline.after(RUNNER_CHANGE_TIME);
         }
-        boolean isChangingRunner =
-                stored.runner() == null
-                        && System.nanoTime() - runnerSeenNanos < RUNNER_CHANGE_TIME.toNanos();
+        boolean isChangingRunner = stored.runner() == null && !runnerChangeEnd.hasPassed();
         if (stored.isActive() && !isChangingRunner && !runner.equals(runnerLine)) {
             runnerLine = runner;
             out.accept(runner);
