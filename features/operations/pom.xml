@@ -23,7 +23,7 @@
 
   <build>
     <plugins>
-      <!-- The model tests of other features use ModelScenario. -->
+      <!-- The model tests of other features use ModelCluster. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>

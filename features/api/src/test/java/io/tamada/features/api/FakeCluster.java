@@ -29,7 +29,7 @@ public final class FakeCluster {
         WebRequests.WebResult respond(Member member, PeerRequest request);
     }
 
-    public final MemoryEtcd etcd = new MemoryEtcd();
+    public final MemoryEtcd etcd;
     public final List<EventKind> events = new ArrayList<>();
 
     /// What the agents see. By default, that is what etcd contains.
@@ -37,6 +37,17 @@ public final class FakeCluster {
 
     public MemberHandler handler =
             (_, _) -> new WebRequests.WebResult.NoResponse("connection refused");
+
+    private final ClusterViewCodec codec = new ClusterViewCodec(_ -> {});
+    private ClusterView decoded = ClusterView.EMPTY;
+
+    public FakeCluster() {
+        this(new MemoryEtcd());
+    }
+
+    public FakeCluster(MemoryEtcd etcd) {
+        this.etcd = etcd;
+    }
 
     public static WebRequests.WebResult ok(Object document) {
         return new WebRequests.WebResult.Responded(200, ApiJson.text(document));
@@ -49,11 +60,20 @@ public final class FakeCluster {
 
     /// Decodes the keys in etcd as the HA loop does.
     public ClusterView stored() {
+        synchronized (etcd) {
+            if (decoded.revision() != etcd.revision()) {
+                decoded = decode();
+            }
+            return decoded;
+        }
+    }
+
+    private ClusterView decode() {
         Map<String, EtcdKv.KeyValue> byName = new HashMap<>();
         for (EtcdKv.KeyValue key : etcd.get(new KeyRange.Prefix(KEYS.prefix()))) {
             byName.put(key.key().text().substring(KEYS.prefix().text().length()), key);
         }
-        return new ClusterViewCodec(_ -> {}).decode(etcd.revision(), byName);
+        return codec.decode(etcd.revision(), byName);
     }
 
     /// Returns the access of one member's agent.

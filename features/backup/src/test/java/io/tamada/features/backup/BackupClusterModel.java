@@ -4,12 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.config.AgentSettings;
 import io.tamada.config.mapping.SettingsMapping;
-import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.EventKind;
-import io.tamada.core.cluster.LeaderKey;
 import io.tamada.core.member.Member;
 import io.tamada.core.wal.Lsn;
-import io.tamada.core.wal.Timeline;
 import io.tamada.features.api.AgentFixtures;
 import io.tamada.features.api.ClusterAccess;
 import io.tamada.features.api.ClusterScene;
@@ -22,18 +19,24 @@ import io.tamada.features.backup.catalog.Ancestry;
 import io.tamada.features.backup.catalog.BackupEntry;
 import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.catalog.WalSegment;
+import io.tamada.features.backup.create.BackupOperation;
 import io.tamada.features.backup.member.BackupEvents;
 import io.tamada.features.backup.member.LocalRepository;
 import io.tamada.features.backup.member.MemberServer;
 import io.tamada.features.backup.member.RepositoryOwnership;
+import io.tamada.features.backup.member.SecondOperation;
 import io.tamada.features.backup.owner.OwnerRules;
+import io.tamada.features.backup.report.ArchiverStatus;
 import io.tamada.features.backup.report.MemberReadiness;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.PgBackRestProgram;
 import io.tamada.features.backup.repository.Repository;
 import io.tamada.features.backup.settings.BackupSettings;
 import io.tamada.features.backup.settings.RepositorySettings;
-import io.tamada.features.operations.ModelRun;
+import io.tamada.features.operations.ModelCluster;
+import io.tamada.features.operations.ModelData;
+import io.tamada.features.operations.ModelMember;
+import io.tamada.features.operations.ModelRequest;
 import io.tamada.features.operations.OperationModel;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationKind;
@@ -41,7 +44,6 @@ import io.tamada.platform.files.DurableFiles;
 import io.tamada.postgres.server.InstanceProcesses;
 import io.tamada.postgres.server.Sessions;
 import io.tamada.postgres.settings.InstanceSettings;
-import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -50,32 +52,22 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// A cluster of `db1` and `db2` with its repositories, for the operations of the backup feature.
-/// etcd, pgBackRest and PostgreSQL are fakes. The state directories of the agents are real.
+/// Gives a [ModelCluster] its first or its second backup repository. pgBackRest is a fake. The
+/// state directories of the agents are real.
 ///
 /// The model fails the test if a move damages a backup that must stay, or if an operation takes
 /// more than one backup.
-public abstract class BackupClusterModel implements OperationModel {
-
-    public static final String LOCATION = "/mnt/backup";
-    /// The repository that the operation works with. Set it before [#addHistory].
-    public RepositoryNumber repositoryNumber = RepositoryNumber.FIRST;
-
-    private static final String CONFIG_WITH_SECOND =
-            "{\"tamada\":{\"backup\":{\"repository\":\"/mnt/first\",\"retention\":\"90d\",\"second\":{\"repository\":\"/mnt/backup\"}}}}";
-
-    private static final String CONFIG_WITH_REPOSITORY =
-            "{\"tamada\":{\"backup\":{\"repository\":\"/mnt/backup\"}}}";
+public final class BackupClusterModel implements OperationModel {
 
     /// The backups of [#addHistory], oldest first. The default retention period of 7 days needs
     /// those from `BASE` on.
@@ -86,17 +78,22 @@ public abstract class BackupClusterModel implements OperationModel {
     public static final String BASE = "20270121-000000F";
     public static final String NEWEST = "20270130-000000F";
 
-    private static final String HISTORY = "1\t0/8000028\tbefore 2027-01-31 14:30:00+00\n";
+    /// The history of a timeline on which a restore continues just after the backup `NEWEST`.
+    private static final String RESTORED = "1\t0/8000028\tbefore 2027-01-31 14:30:00+00\n";
+
+    private static final int PGBACKREST_MINOR = 55;
 
     /// The settings by the directory of a member. Parsing them for every run would be slow.
     private static final Map<Path, AgentSettings> SETTINGS = new ConcurrentHashMap<>();
 
-    public final FakeCluster cluster = new FakeCluster();
+    public final ModelCluster cluster;
+    public final FakeCluster agents;
+    public final RepositoryNumber repositoryNumber;
 
-    /// The repository at [#LOCATION].
+    /// The repository that [#addHistory] fills.
     public final FakeRepository repository;
 
-    public final List<EventKind> events = cluster.events;
+    public final List<EventKind> events;
     public final List<String> eventTexts = new ArrayList<>();
 
     /// The backups in [#repository] that must be restorable after every move.
@@ -106,46 +103,60 @@ public abstract class BackupClusterModel implements OperationModel {
     public int firstProtectedSegment = 1;
 
     private final Map<String, FakeRepository> repositories = new HashMap<>();
-    private final Map<String, FeatureContext> contexts = new LinkedHashMap<>();
-    private Runnable crashPoint = () -> {};
-    private ClusterView view = ClusterView.EMPTY;
-    private int timeline = 1;
+    private final Map<String, FeatureContext> contexts = new HashMap<>();
+    private final String location;
+
+    /// The data with which the present timeline has begun, and its history file.
+    private ModelData begun;
+    private String history = "";
+
     private int lastSegment;
     private int lastProtectedSegment;
 
-    /// Creates a cluster that has no repository, and whose leader is `db1`.
+    /// The repository is not configured yet.
+    BackupClusterModel(ModelCluster cluster, RepositoryNumber number) {
+        this.cluster = cluster;
+        repositoryNumber = number;
+        location = number == RepositoryNumber.FIRST ? "/mnt/backup" : "/mnt/second";
+        repository = repositoryAt(location);
+        agents =
+                cluster.connect(
+                        (member, request) ->
+                                FakeCluster.ok(
+                                        number.path(ArchiverStatus.PATH).equals(request.path())
+                                                ? archiver(member)
+                                                : readiness(member)));
+        events = agents.events;
+        begun = cluster.data();
+        if (number == RepositoryNumber.FIRST) {
+            cluster.operations.offer(
+                    BackupOperation.KIND,
+                    parameters -> request(RepositoryWiring::backupOperation, parameters));
+        }
+        cluster.install(this);
+    }
+
+    /// Returns a model in a new cluster of `db1` and `db2`.
     ///
     /// @param directory is emptied, and receives the files of the agents.
-    @SuppressWarnings("this-escape") // The fakes only keep the reference.
-    protected BackupClusterModel(Path directory) {
-        repository = new FakeRepository(this);
-        repositories.put(LOCATION, repository);
-        cluster.view = this::view;
-        cluster.etcd.aroundWrite = this::passCrashPoint;
-        cluster.handler = (member, _) -> FakeCluster.ok(readiness(member));
-        put("initialize", FakeRepository.SYSTEM_ID);
-        put("config", "{}");
-        put("leader", "db1");
+    public static BackupClusterModel of(Path directory, RepositoryNumber number) {
+        var cluster = new ModelCluster("db1", "db2");
+        cluster.directory = directory;
         try {
             DurableFiles.deleteContents(directory);
-            // The standby comes first, so that it runs every step that is not bound to the primary.
-            for (String name : List.of("db2", "db1")) {
-                contexts.put(name, context(name, directory.resolve(name)));
-            }
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
+        return new BackupClusterModel(cluster, number);
     }
 
-    /// Returns a model for a kind that needs no fakes of its own.
-    public static BackupClusterModel of(
-            Path directory, Function<RepositoryWiring, OperationKind> factory) {
-        return new BackupClusterModel(directory) {
-            @Override
-            protected OperationKind kind(String member, RepositoryWiring wiring) {
-                return factory.apply(wiring);
-            }
-        };
+    public static BackupClusterModel of(Path directory) {
+        return of(directory, RepositoryNumber.FIRST);
+    }
+
+    private FeatureContext context(String member) {
+        return contexts.computeIfAbsent(
+                member, _ -> context(member, cluster.directory.resolve(member)));
     }
 
     private FeatureContext context(String name, Path directory) {
@@ -159,7 +170,7 @@ public abstract class BackupClusterModel implements OperationModel {
                         new Sessions(postgres),
                         new InstanceProcesses(postgres.dataDirectory()),
                         () -> {});
-        return new FakeContext(cluster, settings, new ClusterScene()) {
+        return new FakeContext(agents, settings, new ClusterScene()) {
             @Override
             public LocalInstance server() {
                 return server;
@@ -169,12 +180,19 @@ public abstract class BackupClusterModel implements OperationModel {
 
     /// Makes the cluster the owner of a repository with a month of backups, in segments 1 to 9.
     /// All of them are protected.
-    public final void addHistory() {
-        put(
-                "config",
-                repositoryNumber == RepositoryNumber.FIRST
-                        ? CONFIG_WITH_REPOSITORY
-                        : CONFIG_WITH_SECOND);
+    public void addHistory() {
+        if (repositoryNumber == RepositoryNumber.FIRST) {
+            cluster.configure(
+                    "{'tamada': {'backup': {'repository': '%s', 'retention': null}}}"
+                            .formatted(location));
+        } else {
+            if (BackupSettings.of(cluster.config()).repository() == null) {
+                cluster.configure(
+                        "{'tamada': {'backup': {'repository': '/mnt/first', 'retention': '90d'}}}");
+            }
+            cluster.configure(
+                    "{'tamada': {'backup': {'second': {'repository': '%s'}}}}".formatted(location));
+        }
         repository.createStanza();
         addBackup(OLD, 30, Map.of());
         addBackup(OLD_DIFF, 29, Map.of());
@@ -188,7 +206,7 @@ public abstract class BackupClusterModel implements OperationModel {
         lastProtectedSegment = lastSegment;
         RepositoryOwnership ownership = ownership("db1");
         try {
-            String token = ownership.tokens().issue(LOCATION, true);
+            String token = ownership.tokens().issue(location, true);
             ownership.write(localRepository("db1").pgBackRest(), token);
         } catch (BackupException | InterruptedException failure) {
             throw new AssertionError(failure);
@@ -202,49 +220,79 @@ public abstract class BackupClusterModel implements OperationModel {
     }
 
     /// Allows the removal of `OLD` with its differential backup, and of the WAL before a segment.
-    public final void releaseOldBackups(int firstSegment) {
+    public void releaseOldBackups(int firstSegment) {
         protectedBackups.removeAll(List.of(OLD, OLD_DIFF));
         firstProtectedSegment = firstSegment;
     }
 
-    public final ModelRun<BackupClusterModel> start(String id, Object request) {
-        return ModelRun.start(this, id, ApiJson.MAPPER.valueToTree(request));
+    public ModelRequest<BackupClusterModel> request(
+            Function<RepositoryWiring, OperationKind> kind, Object parameters) {
+        return ModelRequest.of(
+                this, agent -> forRepository(kind.apply(wiring(agent.name))), parameters);
     }
 
-    public final void put(String key, String value) {
-        cluster.etcd.put(FakeCluster.key(key), value);
+    /// Adapts a kind to the number of the repository, as [BackupFeature] does.
+    public OperationKind forRepository(OperationKind kind) {
+        return repositoryNumber == RepositoryNumber.FIRST ? kind : new SecondOperation(kind);
     }
 
-    public final FakeRepository repositoryAt(String location) {
+    public FakeRepository repositoryAt(String location) {
         return repositories.computeIfAbsent(location, _ -> new FakeRepository(this));
     }
 
     /// Returns the repository that the dynamic configuration names, or null if it names none.
-    public final @Nullable FakeRepository repositoryInUse() {
+    public @Nullable FakeRepository repositoryInUse() {
         Repository configured =
-                BackupSettings.of(RepositorySettings.project(repositoryNumber, view()).config())
+                BackupSettings.of(
+                                RepositorySettings.project(repositoryNumber, cluster.stored())
+                                        .config())
                         .repository();
         return configured == null ? null : repositoryAt(configured.location());
     }
 
     /// Completes a segment on the primary, and archives it.
-    public final WalSegment switchWal() {
-        var segment = new WalSegment(timeline, ++lastSegment, WalSegment.DEFAULT_SIZE);
+    public WalSegment switchWal() {
+        var segment = new WalSegment(cluster.timeline(), ++lastSegment, WalSegment.DEFAULT_SIZE);
         Objects.requireNonNull(repositoryInUse()).archive(segment);
         return segment;
     }
 
-    /// Continues on a timeline that has left timeline 1 after the backup `NEWEST`.
-    protected final void beginTimeline(int id) {
-        timeline = id;
-        lastSegment = 7;
-        repository.archive(Ancestry.fileName(id), HISTORY);
-        var _ = switchWal();
+    @Override
+    public void timelineBegun(ModelData data) {
+        if (data.major() != begun.major()) {
+            history = "";
+        } else if (data.lineage() != begun.lineage()) {
+            history = RESTORED;
+            lastSegment = 7;
+        } else {
+            history +=
+                    "%d\t%s\n"
+                            .formatted(
+                                    begun.timeline(),
+                                    new Lsn((lastSegment + 1) * WalSegment.DEFAULT_SIZE));
+        }
+        begun = data;
+        FakeRepository used = repositoryInUse();
+        if (used != null && used.acceptsVersion()) {
+            used.archive(Ancestry.fileName(data.timeline()), history);
+            if (history.equals(RESTORED)) {
+                var _ = switchWal();
+            }
+        }
+    }
+
+    @Override
+    public void upgradeRepositories() {
+        if (begun.major() != cluster.major()) {
+            begun = cluster.data();
+            history = "";
+        }
+        Optional.ofNullable(repositoryInUse()).ifPresent(FakeRepository::createStanza);
     }
 
     /// Returns the wiring of an agent that has just started, and so has cached nothing.
-    public final RepositoryWiring wiring(String member) {
-        FeatureContext context = Objects.requireNonNull(contexts.get(member));
+    public RepositoryWiring wiring(String member) {
+        FeatureContext context = context(member);
         return new RepositoryWiring(
                 context,
                 repositoryNumber,
@@ -253,17 +301,17 @@ public abstract class BackupClusterModel implements OperationModel {
                 new ModelBackupEvents(context.cluster()));
     }
 
-    public final LocalRepository localRepository(String member) {
+    public LocalRepository localRepository(String member) {
         return wiring(member).localRepository();
     }
 
-    public final RepositoryOwnership ownership(String member) {
+    public RepositoryOwnership ownership(String member) {
         return wiring(member).ownership();
     }
 
     /// Returns the fake of a member's server.
-    protected final MemberServer server(String member) {
-        return new ModelMemberServer(Objects.requireNonNull(contexts.get(member)));
+    public MemberServer server(String member) {
+        return new ModelMemberServer(context(member));
     }
 
     /// A server applies the dynamic configuration at once.
@@ -272,37 +320,39 @@ public abstract class BackupClusterModel implements OperationModel {
                 repositoryInUse() == null
                         ? MemberReadiness.CUSTOM_COMMAND
                         : MemberReadiness.MANAGED_COMMAND;
-        return new MemberReadiness(member.name().value(), null, "on", command, null, null);
+        return new MemberReadiness(
+                member.name().value(), null, "on", command, null, PGBACKREST_MINOR);
+    }
+
+    /// The setup of a second repository waits until its archiver reports a position.
+    private ArchiverStatus archiver(Member member) {
+        var end = new Lsn((lastSegment + 1) * WalSegment.DEFAULT_SIZE);
+        return new ArchiverStatus(
+                member.name().value(),
+                0,
+                0,
+                0,
+                null,
+                repositoryNumber == RepositoryNumber.FIRST ? null : end.toString(),
+                null,
+                null);
     }
 
     @Override
-    public ClusterView view() {
-        if (view.revision() != cluster.etcd.revision()) {
-            ClusterView stored = cluster.stored();
-            List<Member> members = new ArrayList<>();
-            for (String name : List.of("db1", "db2")) {
-                Member member = ClusterScene.standby(name).withTimeline(Timeline.FIRST);
-                LeaderKey leader = stored.leader();
-                boolean isLeader = leader != null && leader.name().equals(member.name());
-                members.add(isLeader ? ClusterScene.primary(member) : member);
-            }
-            view = stored.withMembers(members);
-        }
-        return view;
+    public ModelCluster cluster() {
+        return cluster;
+    }
+
+    /// A standby comes first, so that it runs every step that is not bound to the primary.
+    @Override
+    public List<ModelMember> runners() {
+        return cluster.upMembers().reversed();
     }
 
     @Override
-    public Map<String, OperationKind> agents() {
-        Map<String, OperationKind> agents = new LinkedHashMap<>();
-        for (String name : contexts.keySet()) {
-            if (view().member(name) != null) {
-                agents.put(name, kind(name, wiring(name)));
-            }
-        }
-        return agents;
+    public void aroundEtcdWrite() {
+        cluster.passCrashPoint();
     }
-
-    protected abstract OperationKind kind(String member, RepositoryWiring wiring);
 
     @Override
     public void afterMove(DurableOperation operation) {
@@ -318,19 +368,10 @@ public abstract class BackupClusterModel implements OperationModel {
         }
     }
 
-    @Override
-    public final void onCrashPoint(Runnable action) {
-        crashPoint = action;
-    }
-
-    public final void passCrashPoint() {
-        crashPoint.run();
-    }
-
     private PgBackRestProgram pgBackRest() {
         return new PgBackRestProgram(
                 Path.of("pgbackrest"),
-                55,
+                PGBACKREST_MINOR,
                 (runner, arguments, output, _) ->
                         repositoryAt(runner.config().repository().location())
                                 .run(arguments, output));
@@ -356,8 +397,10 @@ public abstract class BackupClusterModel implements OperationModel {
             assertThat(access.isPrimaryLeader()).as("%s is the primary", access.name()).isTrue();
             var position = new Lsn((lastSegment + 1) * WalSegment.DEFAULT_SIZE);
             return new OwnerRules.Applicant(
-                    FakeRepository.SYSTEM_ID,
-                    new Ancestry(timeline, List.of()),
+                    ModelCluster.system(cluster.major()).value(),
+                    Objects.requireNonNullElse(
+                            Ancestry.parse(cluster.timeline(), history),
+                            new Ancestry(cluster.timeline(), List.of())),
                     position,
                     hasWritten);
         }
@@ -376,7 +419,7 @@ public abstract class BackupClusterModel implements OperationModel {
         public void record(EventKind kind, String text, String actor) {
             access.record(kind, access.name(), text, actor);
             eventTexts.add(text);
-            passCrashPoint();
+            cluster.passCrashPoint();
         }
     }
 }

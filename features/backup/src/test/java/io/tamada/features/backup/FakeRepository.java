@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.features.backup.catalog.BackupEntry;
 import io.tamada.features.backup.catalog.WalSegment;
+import io.tamada.features.operations.ModelCluster;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
@@ -25,9 +26,6 @@ import java.util.function.Predicate;
 /// effects in the order in which pgBackRest has them, with a crash point after each one.
 public final class FakeRepository {
 
-    static final String SYSTEM_ID = "7450000000000000001";
-
-    private static final String ARCHIVE = "archive/shop/17-1/";
     private static final String BACKUPS = "backup/shop/";
     private static final String MANIFEST = "/backup.manifest";
     private static final String DATA = "/bundle/1";
@@ -58,12 +56,18 @@ public final class FakeRepository {
     /// the removal of WAL frees is taken by the archiver.
     public boolean isFull;
 
-    private final BackupClusterModel cluster;
-    private boolean hasStanza;
+    private final BackupClusterModel model;
+
+    /// The major versions that the stanza has had. Each has an archive of its own.
+    private final List<Integer> versions = new ArrayList<>();
+
+    /// The position in [#versions], counted from 1, by the label of a backup.
+    private final Map<String, Integer> versionOf = new HashMap<>();
+
     private int labels;
 
-    FakeRepository(BackupClusterModel cluster) {
-        this.cluster = cluster;
+    FakeRepository(BackupClusterModel model) {
+        this.model = model;
     }
 
     public List<String> labels() {
@@ -99,31 +103,49 @@ public final class FakeRepository {
                         BACKUPS + label + MANIFEST,
                         BACKUPS + label + DATA,
                         BACKUPS + backup.fullLabel() + DATA,
-                        path(backup.segment()));
+                        path(Objects.requireNonNull(versionOf.get(label)), backup.segment()));
     }
 
     /// The segments have no contents, so they get a format in which the catalog seeks no times.
-    private static String path(WalSegment segment) {
+    private String path(int version, WalSegment segment) {
         String name = segment.toString();
-        return ARCHIVE + name.substring(0, 16) + "/" + name + "-" + "0".repeat(40) + ".lz4";
+        return archiveOf(version)
+                + name.substring(0, 16)
+                + "/"
+                + name
+                + "-"
+                + "0".repeat(40)
+                + ".lz4";
     }
 
+    private String archiveOf(int version) {
+        return "archive/shop/%d-%d/".formatted(versions.get(version - 1), version);
+    }
+
+    /// Creates the stanza, or upgrades it to the version of the model.
     void createStanza() {
-        hasStanza = true;
+        if (!acceptsVersion()) {
+            versions.add(model.cluster.major());
+        }
+    }
+
+    boolean acceptsVersion() {
+        return !versions.isEmpty() && versions.getLast() == model.cluster.major();
     }
 
     void archive(WalSegment segment) {
-        files.put(path(segment), "");
+        files.put(path(versions.size(), segment), "");
     }
 
     void archive(String name, String contents) {
-        files.put(ARCHIVE + name, contents);
+        files.put(archiveOf(versions.size()) + name, contents);
     }
 
     void add(StoredBackup backup) {
         files.put(BACKUPS + backup.label() + DATA, "");
         files.put(BACKUPS + backup.label() + MANIFEST, "");
         backups.add(backup);
+        versionOf.put(backup.label(), versions.size());
     }
 
     /// Runs a command, and returns its exit code.
@@ -136,6 +158,10 @@ public final class FakeRepository {
         } else if (isFull && command.equals("expire")) {
             Files.writeString(output, "ERROR: [064]: No space left on device");
             return 64;
+        } else if (command.equals("backup") && !acceptsVersion()) {
+            Files.writeString(
+                    output, "ERROR: [051]: PostgreSQL version does not match stanza version");
+            return 51;
         }
         Files.writeString(
                 output,
@@ -145,7 +171,7 @@ public final class FakeRepository {
                     case "repo-get" -> Objects.requireNonNull(files.get(last));
                     default -> {
                         change(arguments);
-                        cluster.passCrashPoint();
+                        model.cluster.passCrashPoint();
                         yield "";
                     }
                 });
@@ -162,7 +188,7 @@ public final class FakeRepository {
                 isFull &= !last.startsWith(BACKUPS);
             }
             case "archive-push" -> {
-                assertThat(hasStanza).as("the stanza exists").isTrue();
+                assertThat(versions).as("the versions of the stanza").isNotEmpty();
                 archive(last.substring(last.lastIndexOf('/') + 1), Files.readString(Path.of(last)));
             }
             case "backup" -> backUp(arguments);
@@ -172,12 +198,15 @@ public final class FakeRepository {
     }
 
     private void backUp(List<String> arguments) {
-        assertThat(cluster.repositoryInUse())
+        assertThat(model.repositoryInUse())
                 .as("the repository that receives the WAL")
                 .isSameAs(this);
         String time = "20270201-%06d".formatted(++labels);
         String label =
-                arguments.contains("--type=full") || backups.isEmpty()
+                arguments.contains("--type=full")
+                                || backups.isEmpty()
+                                || !Objects.equals(
+                                        versionOf.get(backups.getLast().label()), versions.size())
                         ? time + "F"
                         : backups.getLast().fullLabel() + "_" + time + "D";
         // pgBackRest resumes an aborted backup, which then has the new contents.
@@ -185,13 +214,13 @@ public final class FakeRepository {
                 .filter(it -> it.contains("20270201") && !labels().contains(it))
                 .forEach(it -> remove(BACKUPS + it));
         files.put(BACKUPS + label + DATA, "");
-        cluster.passCrashPoint();
+        model.cluster.passCrashPoint();
         Map<String, String> annotations = new HashMap<>();
         for (String pair : options(arguments, "--annotation=")) {
             annotations.put(
                     pair.substring(0, pair.indexOf('=')), pair.substring(pair.indexOf('=') + 1));
         }
-        add(new StoredBackup(label, cluster.switchWal(), Instant.now(), annotations));
+        add(new StoredBackup(label, model.switchWal(), Instant.now(), annotations));
     }
 
     private void expire(List<String> sets) {
@@ -200,9 +229,9 @@ public final class FakeRepository {
                 files.remove(BACKUPS + label + MANIFEST);
             }
         }
-        cluster.passCrashPoint();
+        model.cluster.passCrashPoint();
         backups.removeIf(it -> !files.containsKey(BACKUPS + it.label() + MANIFEST));
-        cluster.passCrashPoint();
+        model.cluster.passCrashPoint();
         directories().stream()
                 .filter(it -> !labels().contains(it))
                 .forEach(it -> remove(BACKUPS + it));
@@ -245,12 +274,15 @@ public final class FakeRepository {
 
     private String info() {
         ObjectNode stanza = ApiJson.MAPPER.createObjectNode();
-        int code = !hasStanza ? 1 : backups.isEmpty() ? 2 : 0;
+        int code = versions.isEmpty() ? 1 : backups.isEmpty() ? 2 : 0;
         stanza.putObject("status").put("code", code);
         stanza.putArray("repo").addObject().putObject("status").put("code", code);
-        ArrayNode versions = stanza.putArray("db");
-        if (hasStanza) {
-            versions.addObject().put("id", 1).put("version", "17").put("system-id", SYSTEM_ID);
+        ArrayNode history = stanza.putArray("db");
+        for (int major : versions) {
+            history.addObject()
+                    .put("id", history.size())
+                    .put("version", Integer.toString(major))
+                    .put("system-id", ModelCluster.system(major).value());
         }
         ArrayNode listed = stanza.putArray("backup");
         for (StoredBackup backup : backups) {
@@ -261,7 +293,7 @@ public final class FakeRepository {
             }
             String segment = backup.segment().toString();
             long time = backup.time().getEpochSecond();
-            entry.putObject("database").put("id", 1);
+            entry.putObject("database").put("id", versionOf.get(backup.label()));
             entry.putObject("archive").put("start", segment).put("stop", segment);
             entry.putObject("timestamp").put("start", time).put("stop", time);
             backup.annotations().forEach(entry.putObject("annotation")::put);

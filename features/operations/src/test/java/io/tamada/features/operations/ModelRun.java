@@ -1,8 +1,5 @@
 package io.tamada.features.operations;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationKind;
 import io.tamada.features.operations.model.OperationState;
@@ -10,17 +7,15 @@ import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.OperationTransitions;
 import io.tamada.features.operations.model.OperationTransitions.FollowUp;
 import io.tamada.features.operations.model.OperationTransitions.StepTransition;
-import io.tamada.features.operations.model.PlanResult;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCalls;
 import io.tamada.features.operations.model.StepCheck;
-import java.time.Instant;
-import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Runs one operation against an [OperationModel], one move at a time. A move is one check or one
+/// Runs one operation in a [ModelCluster], one move at a time. A move is one check or one
 /// execution. Every move uses new instances of the kind, which know only the stored record.
 public final class ModelRun<M extends OperationModel> {
 
@@ -33,6 +28,8 @@ public final class ModelRun<M extends OperationModel> {
     }
 
     private final M model;
+    private final Function<ModelMember, OperationKind> kinds;
+    private @Nullable ModelMember runner;
     private DurableOperation operation;
     private boolean mustExecute;
 
@@ -41,22 +38,12 @@ public final class ModelRun<M extends OperationModel> {
 
     private int crashPoints;
 
-    public ModelRun(M model, DurableOperation operation) {
+    /// @param kinds returns a new instance of the kind for a member's agent.
+    public ModelRun(
+            M model, Function<ModelMember, OperationKind> kinds, DurableOperation operation) {
         this.model = model;
+        this.kinds = kinds;
         this.operation = operation;
-    }
-
-    /// Plans an operation of the model's kind, which must accept the parameters.
-    public static <M extends OperationModel> ModelRun<M> start(
-            M model, String id, JsonNode parameters) {
-        OperationKind kind = model.agents().values().iterator().next();
-        PlanResult plan = kind.plan(parameters, model.view());
-        assertThat(plan).isInstanceOf(PlanResult.Planned.class);
-        var steps = ((PlanResult.Planned) plan).steps();
-        return new ModelRun<>(
-                model,
-                DurableOperation.planned(
-                        id, kind.name(), "test", parameters, steps, Instant.EPOCH));
     }
 
     public M model() {
@@ -93,6 +80,18 @@ public final class ModelRun<M extends OperationModel> {
         mustExecute = false;
     }
 
+    void killRunnerOn(ModelMember member) {
+        if (member.equals(runner)) {
+            killRunner();
+        }
+    }
+
+    /// Lets the timeout of the current step expire.
+    public void timeOut() {
+        operation = OperationTransitions.afterTimeout(operation).operation();
+        killRunner();
+    }
+
     /// Requests a cancellation, and returns whether it was accepted.
     public boolean cancel() {
         operation = OperationTransitions.cancel(operation, "test");
@@ -113,9 +112,15 @@ public final class ModelRun<M extends OperationModel> {
     }
 
     private void move() throws InterruptedException {
+        act();
+        model.cluster().passTime();
+    }
+
+    /// Makes one move, without letting time pass.
+    void act() throws InterruptedException {
         OperationStep step = Objects.requireNonNull(operation.currentStep());
-        OperationKind kind = runner(step);
-        model.onCrashPoint(this::passCrashPoint);
+        OperationKind kind = chooseRunner(step);
+        model.cluster().onCrashPoint(this::passCrashPointOfAgent);
         try {
             if (kind == null) {
                 killRunner();
@@ -125,7 +130,7 @@ public final class ModelRun<M extends OperationModel> {
         } catch (RunnerDeath _) {
             killRunner();
         } finally {
-            model.onCrashPoint(() -> {});
+            model.cluster().onCrashPoint(() -> {});
         }
         model.afterMove(operation);
     }
@@ -159,14 +164,24 @@ public final class ModelRun<M extends OperationModel> {
         }
     }
 
+    /// In the middle of an execution, the agent dies together with the runner.
+    private void passCrashPointOfAgent() {
+        if (crashPoints + 1 == fatalCrashPoint) {
+            model.cluster().parts.forEach(part -> part.agentDied(Objects.requireNonNull(runner)));
+        }
+        passCrashPoint();
+    }
+
     /// Returns the kind of the first agent that may work on the step; null if none may.
-    private @Nullable OperationKind runner(OperationStep step) {
-        return model.agents().entrySet().stream()
-                .filter(agent -> operation.mayRunOn(agent.getKey()))
-                .map(Map.Entry::getValue)
-                .filter(kind -> action(kind, step).canRunHere(operation, step))
-                .findFirst()
-                .orElse(null);
+    private @Nullable OperationKind chooseRunner(OperationStep step) {
+        for (ModelMember agent : model.runners()) {
+            OperationKind kind = operation.mayRunOn(agent.name) ? kinds.apply(agent) : null;
+            if (kind != null && action(kind, step).canRunHere(operation, step)) {
+                runner = agent;
+                return kind;
+            }
+        }
+        return null;
     }
 
     private StepAction action(OperationKind kind, OperationStep step) {

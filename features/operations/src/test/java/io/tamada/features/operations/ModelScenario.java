@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.function.Supplier;
 
 /// Repeats an operation once for every point at which its runner can die: after each check and each
-/// execution, before an execution, and at the crash points of the [OperationModel].
+/// execution, before an execution, and at the crash points of the [ModelCluster].
 ///
 /// @param start returns a run that has made no move, with a new model. The model must behave in the
 ///     same way every time.

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.features.operations.model.OperationState;
 import io.tamada.features.operations.model.OperationStep;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The tests that every kind of operation must pass. The kind `X` has a subclass named
@@ -20,13 +21,19 @@ public abstract class OperationContract<M extends OperationModel> {
     protected abstract void assertUndone(ModelRun<M> run) throws InterruptedException;
 
     @Test
+    protected final void succeeds() throws InterruptedException {
+        new ModelScenario<>(this::start).undisturbed(this::assertSucceeded);
+    }
+
+    /// The operation is repeated for each point, so the time grows with the square of its length.
+    @Test
+    @Tag("slow")
     protected final void succeedsWhereverItsRunnerDies() throws InterruptedException {
-        var scenario = new ModelScenario<>(this::start);
-        scenario.undisturbed(this::assertSucceeded);
-        scenario.killRunnerEverywhere(this::assertEndedAfterCrash);
+        new ModelScenario<>(this::start).killRunnerEverywhere(this::assertEndedAfterCrash);
     }
 
     @Test
+    @Tag("slow")
     protected final void isUndoneOrCompletedWhereverItIsCancelled() throws InterruptedException {
         new ModelScenario<>(this::start)
                 .cancelEverywhere(

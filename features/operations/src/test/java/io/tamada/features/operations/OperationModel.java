@@ -1,25 +1,27 @@
 package io.tamada.features.operations;
 
-import io.tamada.core.cluster.ClusterView;
 import io.tamada.features.operations.model.DurableOperation;
-import io.tamada.features.operations.model.OperationKind;
-import java.util.Map;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/// A cluster in memory, against which [ModelRun] runs the real steps of one kind of operation.
-public interface OperationModel {
+/// Connects the real steps of a feature's operations to a [ModelCluster].
+public interface OperationModel extends ModelPart {
 
-    /// The state from which the operation is planned.
-    ClusterView view();
+    /// The cluster whose agents run the operations.
+    ModelCluster cluster();
 
-    /// Returns a new instance of the kind for every member whose agent is running. The first agent
-    /// that may work on a step is its runner.
-    Map<String, OperationKind> agents();
+    /// Returns the agents that can run the operations. The first one that may work on a step is its
+    /// runner.
+    default List<ModelMember> runners() {
+        return cluster().upMembers();
+    }
 
-    /// Called after every check and execution, also after one that was interrupted. The model lets
-    /// time pass here, and asserts its invariants.
+    /// Returns why the endpoint of the feature refuses a request before it is planned, or null.
+    default @Nullable String refusal() {
+        return null;
+    }
+
+    /// Called after every check and execution of an operation of this feature, also after one that
+    /// was interrupted. The model asserts the invariants of the operation here.
     default void afterMove(DurableOperation operation) {}
-
-    /// A model whose executions have several effects keeps the argument, and runs it between the
-    /// effects. The runner can then die in the middle of an execution.
-    default void onCrashPoint(Runnable crashPoint) {}
 }

@@ -9,7 +9,6 @@ import io.tamada.config.RotatedAccount;
 import io.tamada.config.RotatedPasswords;
 import io.tamada.config.Secret;
 import io.tamada.config.mapping.SettingsMapping;
-import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.MemberName;
 import io.tamada.features.api.AgentFixtures;
 import io.tamada.features.api.ClusterScene;
@@ -17,9 +16,12 @@ import io.tamada.features.api.FakeCluster;
 import io.tamada.features.api.FakeContext;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.api.LocalInstance;
+import io.tamada.features.operations.ModelCluster;
+import io.tamada.features.operations.ModelData;
+import io.tamada.features.operations.ModelMember;
+import io.tamada.features.operations.ModelRequest;
 import io.tamada.features.operations.OperationModel;
 import io.tamada.features.operations.model.DurableOperation;
-import io.tamada.features.operations.model.OperationKind;
 import io.tamada.postgres.server.InstanceProcesses;
 import io.tamada.postgres.server.Sessions;
 import io.tamada.postgres.settings.InstanceSettings;
@@ -30,15 +32,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Three members with real [PasswordKeeper]s, whose secret store, files and primary are in memory.
-/// After each move, one member applies the entry in the secret store, so the members lag.
+/// Gives the members of a [ModelCluster] real [PasswordKeeper]s, whose secret store and files are
+/// in memory. Whenever time passes, one member applies the entry in the secret store, so the
+/// members lag.
 final class PasswordModel implements OperationModel {
 
     static final Secret CONFIGURED = new Secret("configured");
+
+    private static final String SUPERUSER = "postgres";
+    private static final String REPLICATOR = "tamada_replicator";
 
     private static final AgentSettings SETTINGS =
             AgentFixtures.settings(
@@ -53,31 +58,33 @@ final class PasswordModel implements OperationModel {
           listen: 127.0.0.1:2
           authentication:
             superuser: {username: postgres, password: configured}
-            replication: {username: replicator, password: configured}
+            replication: {username: tamada_replicator, password: configured}
         """,
                     Path.of("/nonexistent"));
 
-    private final ClusterScene scene = new ClusterScene();
-    private final RotatedAccount account;
-    final FakeCluster cluster = new FakeCluster();
-    final List<PasswordNode> nodes = Stream.of("a", "b", "c").map(PasswordNode::new).toList();
-
-    /// The passwords of the roles on the primary, by the name of the role.
-    final Map<String, String> roles =
-            new HashMap<>(
-                    Map.of("postgres", CONFIGURED.reveal(), "replicator", CONFIGURED.reveal()));
+    final ModelCluster cluster;
+    final FakeCluster agents;
 
     /// Every password that a member has ever known.
     final Set<Secret> distributed = new HashSet<>();
 
     private @Nullable String secretStore;
-    private Runnable crashPoint = () -> {};
+    private final Map<ModelMember, PasswordNode> nodes = new HashMap<>();
+    private final Set<ModelMember> wereDown = new HashSet<>();
     private int moves;
 
-    PasswordModel(RotatedAccount account) {
-        this.account = account;
-        cluster.view = this::view;
-        cluster.handler = (member, _) -> FakeCluster.ok(node(member.name()).keeper.status());
+    PasswordModel(ModelCluster cluster) {
+        this.cluster = cluster;
+        agents =
+                cluster.connect(
+                        (member, _) ->
+                                FakeCluster.ok(node(cluster.member(member)).keeper.status()));
+        cluster.write(
+                data ->
+                        data.with(roleObject(SUPERUSER), CONFIGURED)
+                                .with(roleObject(REPLICATOR), CONFIGURED));
+        cluster.members().forEach(this::node);
+        cluster.install(this);
     }
 
     /// A member, with its file of rotated passwords and the settings that its agent has loaded.
@@ -87,8 +94,12 @@ final class PasswordModel implements OperationModel {
         private RotatedPasswords file = RotatedPasswords.NONE;
         private final FeatureContext context;
 
-        PasswordNode(String name) {
-            settings = SETTINGS.withName(new MemberName(name));
+        private final ModelMember member;
+
+        PasswordNode(ModelMember member) {
+            this.member = member;
+            member.passwords = this::withPasswords;
+            settings = SETTINGS.withName(new MemberName(member.name));
             InstanceSettings postgres =
                     SettingsMapping.postgres(() -> settings, Path.of("/nonexistent"));
             var server =
@@ -98,7 +109,7 @@ final class PasswordModel implements OperationModel {
                             new InstanceProcesses(postgres.dataDirectory()),
                             () -> {});
             context =
-                    new FakeContext(cluster, settings, scene) {
+                    new FakeContext(agents, settings, new ClusterScene()) {
                         @Override
                         public AgentSettings settings() {
                             return PasswordNode.this.settings;
@@ -113,44 +124,48 @@ final class PasswordModel implements OperationModel {
         }
 
         boolean isPrimary() {
-            return settings.name().equals(Objects.requireNonNull(view().leader()).name());
+            return member.equals(cluster.primary());
         }
 
-        Secret password() {
+        Secret password(RotatedAccount account) {
             return Objects.requireNonNull(account.password(settings));
         }
 
         /// Returns the password in use, and the next or the previous one.
-        List<Secret> known() {
+        List<Secret> known(RotatedAccount account) {
             Secret other = settings.rotated().other(account);
-            return other == null ? List.of(password()) : List.of(password(), other);
+            return other == null ? List.of(password(account)) : List.of(password(account), other);
         }
 
         private void loadSettings() {
-            RotatedPasswords.RotatedPassword copy = file.of(account);
-            if (copy == null) {
-                return;
+            settings = withPasswords(settings);
+        }
+
+        private AgentSettings withPasswords(AgentSettings configured) {
+            AgentSettings loaded = configured.withRotated(file);
+            for (var entry : file.byAccount().entrySet()) {
+                RotatedPasswords.RotatedPassword copy = entry.getValue();
+                assertThat(copy.overrides(CONFIGURED)).isTrue();
+                PostgresqlSettings postgresql = loaded.postgresql();
+                loaded =
+                        switch (entry.getKey()) {
+                            case REPLICATION ->
+                                    loaded.withPostgresql(
+                                            postgresql.withReplication(
+                                                    login(postgresql.replication(), copy)));
+                            case SUPERUSER ->
+                                    loaded.withPostgresql(
+                                            postgresql.withSuperuser(
+                                                    login(postgresql.superuser(), copy)));
+                            case API ->
+                                    loaded.withRest(
+                                            loaded.rest()
+                                                    .withAuthentication(
+                                                            new RestSettings.RestCredentials(
+                                                                    "agent", copy.password())));
+                        };
             }
-            assertThat(copy.overrides(CONFIGURED)).isTrue();
-            PostgresqlSettings postgresql = settings.postgresql();
-            AgentSettings loaded = settings.withRotated(file);
-            settings =
-                    switch (account) {
-                        case REPLICATION ->
-                                loaded.withPostgresql(
-                                        postgresql.withReplication(
-                                                login(postgresql.replication(), copy)));
-                        case SUPERUSER ->
-                                loaded.withPostgresql(
-                                        postgresql.withSuperuser(
-                                                login(postgresql.superuser(), copy)));
-                        case API ->
-                                loaded.withRest(
-                                        loaded.rest()
-                                                .withAuthentication(
-                                                        new RestSettings.RestCredentials(
-                                                                "agent", copy.password())));
-                    };
+            return loaded;
         }
     }
 
@@ -170,7 +185,7 @@ final class PasswordModel implements OperationModel {
         @Override
         void writeSecret(String text) {
             secretStore = text;
-            crashPoint.run();
+            cluster.passCrashPoint();
         }
 
         @Override
@@ -181,20 +196,21 @@ final class PasswordModel implements OperationModel {
         @Override
         void writeCopies(RotatedPasswords copies) {
             node.file = copies;
-            crashPoint.run();
+            cluster.passCrashPoint();
         }
 
         @Override
         void reload(RotatedPasswords local) {
             node.loadSettings();
-            crashPoint.run();
+            cluster.passCrashPoint();
         }
 
         @Override
         void alterRole(InstanceSettings.DatabaseRole login, InstanceSettings.DatabaseRole role) {
             assertThat(node.isPrimary()).isTrue();
-            roles.put(role.name(), Objects.requireNonNull(role.password()));
-            crashPoint.run();
+            var password = new Secret(Objects.requireNonNull(role.password()));
+            cluster.write(data -> data.with(roleObject(role.name()), password));
+            cluster.passCrashPoint();
         }
     }
 
@@ -204,74 +220,85 @@ final class PasswordModel implements OperationModel {
                 before.username(), copy.password(), before.tls(), null);
     }
 
-    private PasswordNode node(MemberName name) {
-        return nodes.stream().filter(it -> it.settings.name().equals(name)).findAny().orElseThrow();
+    private PasswordNode node(ModelMember member) {
+        return nodes.computeIfAbsent(member, PasswordNode::new);
     }
 
-    /// Restarts the agent of the leader, and makes another member the leader.
-    void failOver() {
-        restartLeader();
-        scene.elect("b");
+    /// Returns the members whose agents are running.
+    List<PasswordNode> nodes() {
+        return cluster.upMembers().stream().map(this::node).toList();
     }
 
-    private void restartLeader() {
-        PasswordNode leader = node(Objects.requireNonNull(view().leader()).name());
-        leader.loadSettings();
-        leader.keeper = new MemoryPasswordKeeper(leader);
+    ModelRequest<PasswordModel> request(RotatedAccount account) {
+        return new ModelRequest<>(
+                this,
+                agent -> {
+                    PasswordNode node = node(agent);
+                    return new RotationOperation(node.context, node.keeper, node::isPrimary);
+                },
+                RotationOperation.parameters(account));
     }
 
-    /// Lets every member apply the entry, as it does when an operation has ended.
-    void settle() {
-        nodes.forEach(this::synchronize);
+    private static String roleObject(String role) {
+        return "role/" + role;
     }
 
     /// Returns the password that the primary accepts; null for the REST API, which has no role.
-    @Nullable String rolePassword() {
+    @Nullable Secret rolePassword(RotatedAccount account) {
         return switch (account) {
-            case REPLICATION -> roles.get("replicator");
-            case SUPERUSER -> roles.get("postgres");
+            case REPLICATION -> cluster.data().find(roleObject(REPLICATOR), Secret.class);
+            case SUPERUSER -> cluster.data().find(roleObject(SUPERUSER), Secret.class);
             case API -> null;
         };
     }
 
     @Override
-    public ClusterView view() {
-        return scene.view;
+    public ModelCluster cluster() {
+        return cluster;
     }
 
     @Override
-    public Map<String, OperationKind> agents() {
-        Map<String, OperationKind> agents = new TreeMap<>();
-        for (PasswordNode node : nodes) {
-            agents.put(
-                    node.settings.name().value(),
-                    new RotationOperation(node.context, node.keeper, node::isPrimary));
-        }
-        return agents;
+    public void agentDied(ModelMember member) {
+        PasswordNode node = node(member);
+        node.loadSettings();
+        node.keeper = new MemoryPasswordKeeper(node);
     }
 
-    /// At a crash point of the model, the agent dies too, and loses what it has in memory.
     @Override
-    public void onCrashPoint(Runnable action) {
-        crashPoint =
-                () -> {
-                    try {
-                        action.run();
-                    } catch (Error death) {
-                        restartLeader();
-                        throw death;
-                    }
-                };
+    public void timelineBegun(ModelData data) {
+        nodes.values().forEach(node -> node.keeper.termChanged());
     }
 
     @Override
     public void afterMove(DurableOperation operation) {
-        synchronize(nodes.get(moves++ % nodes.size()));
-        assertThat(cluster.events).doesNotHaveDuplicates();
+        assertThat(agents.events).doesNotHaveDuplicates();
         if (operation.state().isFinished()) {
-            assertThat(operation.toString())
-                    .as("the public record")
-                    .doesNotContain(distributed.stream().map(Secret::reveal).toList());
+            assertThat(distributed)
+                    .as("passwords in the public record")
+                    .noneMatch(it -> operation.toString().contains(it.reveal()));
+        }
+    }
+
+    @Override
+    public void advance() {
+        List<PasswordNode> running = nodes();
+        synchronize(running.get(moves++ % running.size()));
+        // An agent that has been down reads the secret store before it does anything else.
+        running.stream().filter(it -> wereDown.remove(it.member)).forEach(this::synchronize);
+        cluster.members().stream().filter(it -> !it.isUp).forEach(wereDown::add);
+        for (PasswordNode member : running) {
+            assertThat(running)
+                    .as("every member accepts the requests of %s", member.member)
+                    .allMatch(
+                            other ->
+                                    other.known(RotatedAccount.API)
+                                            .contains(member.password(RotatedAccount.API)));
+            for (RotatedAccount account :
+                    List.of(RotatedAccount.REPLICATION, RotatedAccount.SUPERUSER)) {
+                assertThat(rolePassword(account))
+                        .as("the password of the role, which %s must know", member.member)
+                        .isIn(member.known(account));
+            }
         }
     }
 
@@ -281,19 +308,6 @@ final class PasswordModel implements OperationModel {
         } catch (InterruptedException unexpected) {
             throw new AssertionError(unexpected);
         }
-        distributed.addAll(node.known());
-        String role = rolePassword();
-        for (PasswordNode member : nodes) {
-            if (account == RotatedAccount.API) {
-                assertThat(nodes)
-                        .as("every member accepts the requests of %s", member.settings.name())
-                        .allMatch(other -> other.known().contains(member.password()));
-            } else {
-                assertThat(member.known())
-                        .as("%s knows the password of the role", member.settings.name())
-                        .extracting(Secret::reveal)
-                        .contains(role);
-            }
-        }
+        Stream.of(RotatedAccount.values()).map(node::known).forEach(distributed::addAll);
     }
 }

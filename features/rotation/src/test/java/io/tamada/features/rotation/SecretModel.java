@@ -5,33 +5,31 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.RotatedSecret;
 import io.tamada.config.Secret;
-import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.MemberName;
 import io.tamada.features.api.AgentFixtures;
 import io.tamada.features.api.ClusterScene;
 import io.tamada.features.api.FakeCluster;
 import io.tamada.features.api.FakeContext;
 import io.tamada.features.api.FeatureContext;
-import io.tamada.features.operations.ModelRun;
+import io.tamada.features.operations.ModelCluster;
+import io.tamada.features.operations.ModelMember;
+import io.tamada.features.operations.ModelRequest;
 import io.tamada.features.operations.OperationModel;
 import io.tamada.features.operations.model.DurableOperation;
-import io.tamada.features.operations.model.OperationKind;
 import io.tamada.node.EtcdTrust.TrustState;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Three nodes with managed etcd, and a secret store in memory. After each move, one node follows
-/// the entry in the secret store, so the nodes lag. A secret stands for the CA that is derived from
-/// it.
+/// Gives the members of a [ModelCluster] a managed etcd, and a secret store in memory. Whenever
+/// time passes, one node follows the entry in the secret store, so the nodes lag. A secret stands
+/// for the CA that is derived from it.
 final class SecretModel implements OperationModel {
 
-    static final Secret CONFIGURED = new Secret("the configured cluster secret");
+    static final Secret CONFIGURED = new Secret(ModelCluster.SECRET);
 
     private static final AgentSettings SETTINGS =
             AgentFixtures.settings(AgentFixtures.SETTINGS, Path.of("/nonexistent"));
@@ -39,31 +37,35 @@ final class SecretModel implements OperationModel {
     /// A node and its etcd member, which reads the CA certificates only when it starts.
     static final class SecretNode {
         final String name;
-        @Nullable RotatedSecret rotated;
+
         Set<Secret> etcdTrusts = Set.of(CONFIGURED);
         int etcdRestarts;
-        private boolean isEtcdDown;
+        private final ModelMember member;
 
-        SecretNode(String name) {
-            this.name = name;
+        SecretNode(ModelMember member) {
+            this.member = member;
+            this.name = member.name;
         }
 
         Secret current() {
+            RotatedSecret rotated = member.rotatedSecret;
             return rotated == null ? CONFIGURED : rotated.current();
         }
 
         Set<Secret> trusts() {
+            RotatedSecret rotated = member.rotatedSecret;
             return rotated == null ? Set.of(CONFIGURED) : Set.copyOf(rotated.trusted());
         }
 
         private TrustState etcdState() {
-            if (isEtcdDown) {
+            if (member.isEtcdDown) {
                 return TrustState.UNAVAILABLE;
             }
             return etcdTrusts.equals(trusts()) ? TrustState.CURRENT : TrustState.OUTDATED;
         }
 
         private ClusterSecretStatus status() {
+            RotatedSecret rotated = member.rotatedSecret;
             return new ClusterSecretStatus(
                     /* managed= */ true,
                     rotated == null ? 0 : rotated.generation(),
@@ -74,19 +76,20 @@ final class SecretModel implements OperationModel {
         }
 
         private void follow(SecretEntry entry) {
-            RotatedSecret copy = entry.copyFor(rotated, CONFIGURED);
+            RotatedSecret copy = entry.copyFor(member.rotatedSecret, CONFIGURED);
             if (copy != null) {
-                rotated = copy;
+                member.rotatedSecret = copy;
             }
             if (name.equals(entry.restarts()) && etcdState() == TrustState.OUTDATED) {
-                isEtcdDown = true;
+                member.isEtcdDown = true;
                 etcdRestarts++;
             }
         }
     }
 
-    final FakeCluster cluster = new FakeCluster();
-    final List<SecretNode> nodes = Stream.of("a", "b", "c").map(SecretNode::new).toList();
+    final ModelCluster cluster;
+    final FakeCluster agents;
+    final List<SecretNode> nodes;
 
     /// Every new secret that the secret store has ever contained.
     final Set<Secret> generated = new HashSet<>();
@@ -94,20 +97,23 @@ final class SecretModel implements OperationModel {
     @Nullable SecretEntry entry;
     int replacedDataKeys;
 
-    private final ClusterScene scene = new ClusterScene();
-    private Runnable crashPoint = () -> {};
     private int moves;
 
-    SecretModel() {
-        cluster.view = this::view;
-        cluster.handler =
-                (member, _) ->
-                        FakeCluster.ok(
-                                nodes.stream()
-                                        .filter(node -> node.name.equals(member.name().value()))
-                                        .findAny()
-                                        .orElseThrow()
-                                        .status());
+    SecretModel(ModelCluster cluster) {
+        this.cluster = cluster;
+        nodes = cluster.members().stream().map(SecretNode::new).toList();
+        agents =
+                cluster.connect(
+                        (member, _) -> FakeCluster.ok(node(cluster.member(member)).status()));
+        cluster.install(this);
+    }
+
+    /// A member that has joined later has the configured secret.
+    private SecretNode node(ModelMember member) {
+        return nodes.stream()
+                .filter(it -> it.member.equals(member))
+                .findAny()
+                .orElseGet(() -> new SecretNode(member));
     }
 
     private final class MemorySecretKeeper extends ClusterSecretKeeper {
@@ -121,7 +127,9 @@ final class SecretModel implements OperationModel {
         @Override
         LocalSecret local() {
             return new LocalSecret(
-                    node.current(), node.rotated, nodes.stream().map(it -> it.name).toList());
+                    node.current(),
+                    node.member.rotatedSecret,
+                    nodes.stream().map(it -> it.name).toList());
         }
 
         @Override
@@ -133,25 +141,36 @@ final class SecretModel implements OperationModel {
         void store(SecretEntry next) {
             entry = next;
             generated.add(new Secret(next.next()));
-            crashPoint.run();
+            cluster.passCrashPoint();
         }
 
         @Override
         void complete() {
             entry = null;
             replacedDataKeys++;
-            crashPoint.run();
+            cluster.passCrashPoint();
         }
     }
 
-    ModelRun<SecretModel> start(SecretRotationPlan plan) {
-        return ModelRun.start(this, plan.name(), plan.parameters());
+    ModelRequest<SecretModel> request(SecretRotationPlan plan) {
+        return new ModelRequest<>(
+                this,
+                agent -> {
+                    var context =
+                            new FakeContext(
+                                    agents,
+                                    SETTINGS.withName(new MemberName(agent.name)),
+                                    new ClusterScene());
+                    return new SecretRotation(
+                            context, new MemorySecretKeeper(context, node(agent)));
+                },
+                plan.parameters());
     }
 
     /// Creates the state in which the start of a rotation leaves the cluster.
     void announce() {
         SecretEntry announced =
-                SecretEntry.announced(0, CONFIGURED, "the next cluster secret", Instant.EPOCH);
+                SecretEntry.announced(0, CONFIGURED, "fedcba9876543210", Instant.EPOCH);
         entry = announced;
         generated.add(new Secret(announced.next()));
         for (SecretNode node : nodes) {
@@ -160,36 +179,21 @@ final class SecretModel implements OperationModel {
         }
     }
 
-    /// Lets the nodes finish what they do without an operation.
-    void settle() {
-        for (int i = 0; i < 2 * nodes.size(); i++) {
-            passTime();
-        }
-    }
-
     @Override
-    public ClusterView view() {
-        return scene.view;
+    public ModelCluster cluster() {
+        return cluster;
     }
 
     /// Any node can run the steps, so the runner changes with every move.
     @Override
-    public Map<String, OperationKind> agents() {
-        SecretNode node = nodes.get(moves % nodes.size());
-        var context = new FakeContext(cluster, SETTINGS.withName(new MemberName(node.name)), scene);
-        return Map.of(
-                node.name, new SecretRotation(context, new MemorySecretKeeper(context, node)));
-    }
-
-    @Override
-    public void onCrashPoint(Runnable action) {
-        crashPoint = action;
+    public List<ModelMember> runners() {
+        List<ModelMember> up = cluster.upMembers();
+        return List.of(up.get(moves % up.size()));
     }
 
     @Override
     public void afterMove(DurableOperation operation) {
-        passTime();
-        assertThat(cluster.events).doesNotHaveDuplicates();
+        assertThat(agents.events).doesNotHaveDuplicates();
         if (operation.state().isFinished()) {
             assertThat(generated)
                     .as("secrets in the public record")
@@ -197,15 +201,16 @@ final class SecretModel implements OperationModel {
         }
     }
 
-    private void passTime() {
+    @Override
+    public void advance() {
         SecretNode next = nodes.get(moves++ % nodes.size());
-        if (next.isEtcdDown) {
-            next.isEtcdDown = false;
+        if (next.member.isEtcdDown) {
+            next.member.isEtcdDown = false;
             next.etcdTrusts = next.trusts();
-        } else if (entry != null) {
+        } else if (entry != null && next.member.isUp) {
             next.follow(entry);
         }
-        assertThat(nodes.stream().filter(node -> node.isEtcdDown).count())
+        assertThat(nodes.stream().filter(node -> node.member.isEtcdDown).count())
                 .as("etcd members that are down")
                 .isLessThan(2);
         List<Secret> presented = nodes.stream().map(SecretNode::current).toList();

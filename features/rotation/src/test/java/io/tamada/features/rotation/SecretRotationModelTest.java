@@ -2,14 +2,13 @@ package io.tamada.features.rotation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.config.RotatedSecret.SecretPhase;
 import io.tamada.config.Secret;
 import io.tamada.core.cluster.EventKind;
+import io.tamada.features.operations.ModelCluster;
 import io.tamada.features.operations.ModelRun;
 import io.tamada.features.operations.OperationContract;
 import io.tamada.features.operations.model.OperationState;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -29,39 +28,35 @@ class SecretRotationModelTest extends OperationContract<SecretModel> {
 
     @Override
     protected ModelRun<SecretModel> start() {
-        var model = new SecretModel();
+        var model = new SecretModel(new ModelCluster("a", "b", "c"));
         if (plan != SecretRotationPlan.START) {
             model.announce();
         }
-        return model.start(plan);
+        return model.request(plan).start("1");
     }
 
     @Override
     protected void assertApplied(ModelRun<SecretModel> run) {
         SecretModel model = run.model();
-        switch (plan) {
-            case START -> assertAnnounced(model);
-            case FINISH -> assertCompleted(model, newSecret(model));
-            case CANCEL -> assertCompleted(model, PREVIOUS);
-        }
+        RotationCases.assertApplied(model, plan);
         assertThat(model.nodes).allMatch(node -> node.etcdRestarts == 1);
     }
 
     @Override
     protected void assertUndone(ModelRun<SecretModel> run) throws InterruptedException {
         SecretModel model = run.model();
-        model.settle();
-        assertThat(model.cluster.events).isEmpty();
+        model.cluster.settle();
+        assertThat(model.agents.events).isEmpty();
         if (plan != SecretRotationPlan.START) {
-            assertAnnounced(model);
+            RotationCases.assertAnnounced(model);
             return;
         }
         assertThat(model.nodes).allMatch(node -> node.trusts().equals(Set.of(PREVIOUS)));
         // The undo action restarts no etcd member. That is left to tamada rotate secret --cancel.
         if (model.entry != null) {
-            assertThat(model.start(SecretRotationPlan.CANCEL).finish().state())
+            assertThat(model.request(SecretRotationPlan.CANCEL).start("2").finish().state())
                     .isEqualTo(OperationState.SUCCEEDED);
-            assertCompleted(model, PREVIOUS);
+            RotationCases.assertCompleted(model, PREVIOUS);
         }
     }
 
@@ -69,35 +64,10 @@ class SecretRotationModelTest extends OperationContract<SecretModel> {
     void onlyTheFinishRecordsAnEvent() throws InterruptedException {
         ModelRun<SecretModel> run = start();
         run.finish();
-        assertThat(run.model().cluster.events)
+        assertThat(run.model().agents.events)
                 .isEqualTo(
                         plan == SecretRotationPlan.FINISH
                                 ? List.of(EventKind.SECRET_ROTATED)
                                 : List.of());
-    }
-
-    private static Secret newSecret(SecretModel model) {
-        assertThat(model.generated).hasSize(1);
-        return model.generated.iterator().next();
-    }
-
-    private static void assertAnnounced(SecretModel model) {
-        assertNodes(model, PREVIOUS, Set.of(PREVIOUS, newSecret(model)));
-        assertThat(Objects.requireNonNull(model.entry).phase()).isEqualTo(SecretPhase.ANNOUNCED);
-        assertThat(model.replacedDataKeys).isZero();
-    }
-
-    private static void assertCompleted(SecretModel model, Secret secret) {
-        assertNodes(model, secret, Set.of(secret));
-        assertThat(model.entry).isNull();
-        assertThat(model.replacedDataKeys).isOne();
-    }
-
-    private static void assertNodes(SecretModel model, Secret current, Set<Secret> trusted) {
-        for (SecretModel.SecretNode node : model.nodes) {
-            assertThat(node.current()).as("the secret of %s", node.name).isEqualTo(current);
-            assertThat(node.trusts()).as("the CAs of %s", node.name).isEqualTo(trusted);
-            assertThat(node.etcdTrusts).as("the CAs of etcd on %s", node.name).isEqualTo(trusted);
-        }
     }
 }

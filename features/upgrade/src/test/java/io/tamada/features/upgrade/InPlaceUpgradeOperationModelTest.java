@@ -24,7 +24,7 @@ class InPlaceUpgradeOperationModelTest extends OperationContract<UpgradeModel> {
     protected ModelRun<UpgradeModel> start() {
         var model = new UpgradeModel(nodes);
         model.settle();
-        return model.startUpgrade();
+        return model.upgrade().start("upgrade");
     }
 
     @Override
@@ -36,7 +36,7 @@ class InPlaceUpgradeOperationModelTest extends OperationContract<UpgradeModel> {
     protected void assertApplied(ModelRun<UpgradeModel> run) {
         UpgradeModel.assertEnded(run, NEW, NEW);
         assertThat(run.model().rehearsed).hasSize(nodes);
-        assertThat(run.model().nodes)
+        assertThat(run.model().nodes())
                 .filteredOn(node -> node.kept != null)
                 .singleElement()
                 .satisfies(
@@ -50,8 +50,12 @@ class InPlaceUpgradeOperationModelTest extends OperationContract<UpgradeModel> {
         UpgradeModel.assertEnded(run, OLD, OLD);
         assertThat(run.operation().result())
                 .containsAnyOf("Cancelled by", "pg_upgrade was interrupted");
-        assertThat(run.model().nodes)
-                .allMatch(node -> node.isRunning && node.upgraded == null && node.kept == null);
-        assertThat(run.model().cluster.events).isEmpty();
+        assertThat(run.model().nodes())
+                .allMatch(
+                        node ->
+                                node.member.isRunning
+                                        && node.upgraded == null
+                                        && node.kept == null);
+        assertThat(run.model().agents.events).isEmpty();
     }
 }

@@ -11,9 +11,10 @@ import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
 import io.tamada.features.api.ClusterAccess;
 import io.tamada.features.api.Diagnosis;
+import io.tamada.features.operations.ModelCluster;
+import io.tamada.features.operations.ModelData;
 import io.tamada.features.operations.model.StepCheck;
-import io.tamada.features.upgrade.UpgradeModel.ModelData;
-import io.tamada.features.upgrade.UpgradeModel.ModelNode;
+import io.tamada.features.upgrade.UpgradeModel.UpgradeNode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -24,7 +25,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// One agent of an [UpgradeModel]. An effect asserts the conditions under which it is safe.
-record ModelUpgradeEffects(UpgradeModel model, ModelNode self) implements UpgradeEffects {
+record ModelUpgradeEffects(UpgradeModel model, UpgradeNode self) implements UpgradeEffects {
 
     @Override
     public MemberName name() {
@@ -33,22 +34,22 @@ record ModelUpgradeEffects(UpgradeModel model, ModelNode self) implements Upgrad
 
     @Override
     public ClusterAccess cluster() {
-        return model.cluster.access(self.name.value());
+        return model.agents.access(self.name.value());
     }
 
     @Override
     public boolean isPrimaryLeader() {
-        return self.equals(model.primary());
+        return self.member.equals(model.cluster.primary());
     }
 
     @Override
     public @Nullable ControlData stoppedControl() {
-        ModelData data = self.data;
-        return self.isRunning || data == null
+        ModelData data = self.member.data;
+        return self.member.isRunning || data == null
                 ? null
                 : new ControlData(
-                        UpgradeModel.system(data.major()),
-                        self.equals(model.leader)
+                        ModelCluster.system(data.major()),
+                        self.member.isCleanPrimary
                                 ? ControlState.SHUT_DOWN
                                 : ControlState.SHUT_DOWN_IN_RECOVERY,
                         Timeline.FIRST,
@@ -60,8 +61,8 @@ record ModelUpgradeEffects(UpgradeModel model, ModelNode self) implements Upgrad
     @Override
     public SortedMap<String, MemberUpgradeReport> reports(List<Member> members) {
         SortedMap<String, MemberUpgradeReport> reports = new TreeMap<>();
-        for (ModelNode node : model.nodes) {
-            if (node.isUp && members.stream().anyMatch(it -> it.name().equals(node.name))) {
+        for (UpgradeNode node : model.nodes()) {
+            if (node.member.isUp && members.stream().anyMatch(it -> it.name().equals(node.name))) {
                 ControlData stopped = new ModelUpgradeEffects(model, node).stoppedControl();
                 reports.put(
                         node.name.value(),
@@ -71,13 +72,13 @@ record ModelUpgradeEffects(UpgradeModel model, ModelNode self) implements Upgrad
                                 null,
                                 null,
                                 1,
-                                node.data == null
+                                node.member.data == null
                                         ? null
-                                        : UpgradeModel.system(node.data.major()).value(),
+                                        : ModelCluster.system(node.member.data.major()).value(),
                                 stopped == null ? null : stopped.checkpoint().toString(),
                                 node.kept == null
                                         ? List.of()
-                                        : List.of(UpgradeModel.system(node.kept.major()).value()),
+                                        : List.of(ModelCluster.system(node.kept.major()).value()),
                                 !node.isEarlierRelease,
                                 0));
             }
@@ -87,21 +88,22 @@ record ModelUpgradeEffects(UpgradeModel model, ModelNode self) implements Upgrad
 
     @Override
     public Map<String, StepCheck> results() {
-        model.crashPoint.run();
+        model.cluster.passCrashPoint();
         return self.results;
     }
 
     @Override
     public void assess(String operation, int major) {
         self.owner = operation;
-        model.crashPoint.run();
+        model.cluster.passCrashPoint();
         Diagnosis diagnosis = rehearse();
         self.assessment =
                 new UpgradeAssessment(
-                        UpgradeModel.OLD,
+                        model.major(),
                         major,
                         !self.rejectsConfiguration,
-                        UpgradeRules.keepers(model.view(), reports(model.view().members()), 0),
+                        UpgradeRules.keepers(
+                                model.cluster.view(), reports(model.cluster.view().members()), 0),
                         diagnosis.findings());
     }
 
@@ -141,38 +143,39 @@ record ModelUpgradeEffects(UpgradeModel model, ModelNode self) implements Upgrad
     @Override
     public void pauseClients() {
         model.isPaused = true;
-        model.crashPoint.run();
+        model.cluster.passCrashPoint();
     }
 
     @Override
     public void archiveLastWal(int major, Duration timeout) throws IOException {
-        assertThat(self.isRunning).isFalse();
-        assertThat(self.has(major)).isTrue();
+        assertThat(self.member.isRunning).isFalse();
+        assertThat(self.member.has(major)).isTrue();
         awaitArchiver();
         model.isLastWalArchived = true;
-        model.crashPoint.run();
+        model.cluster.passCrashPoint();
     }
 
     @Override
     public void upgrade(String operation, UpgradeAssessment assessment) throws IOException {
         assertThat(model.stoppedBy).isEqualTo(operation);
-        assertThat(self.isRunning).isFalse();
-        ModelData former = Objects.requireNonNull(self.data);
+        assertThat(self.member.isRunning).isFalse();
+        ModelData former = Objects.requireNonNull(self.member.data);
         self.movedOut = former;
-        self.data = null;
-        model.crashPoint.run();
+        self.member.data = null;
+        model.cluster.passCrashPoint();
         if (model.pgUpgradeFails) {
             throw new IOException("pg_upgrade has failed");
         }
         self.isLinked = !assessment.keepers().isEmpty();
-        self.upgraded = new ModelData(assessment.to(), former.commits());
+        self.upgraded = former.upgradedTo(assessment.to());
     }
 
     @Override
     public UpgradeDirectory.@Nullable UpgradedData upgraded(String operation) {
         return hasFilesOf(operation) && self.upgraded != null
                 ? new UpgradeDirectory.UpgradedData(
-                        UpgradeModel.system(UpgradeModel.NEW), new Lsn(self.upgraded.commits()))
+                        ModelCluster.system(self.upgraded.major()),
+                        new Lsn(self.upgraded.commits()))
                 : null;
     }
 
@@ -185,13 +188,14 @@ record ModelUpgradeEffects(UpgradeModel model, ModelNode self) implements Upgrad
     public void removeFilesOf(String operation) {
         assertThat(model.change).as("an undo after the switch").isNull();
         self.upgraded = null;
-        model.crashPoint.run();
+        model.cluster.passCrashPoint();
         model.removeFiles(self);
     }
 
     @Override
     public boolean updateRepository() {
         assertThat(isPrimaryLeader()).isTrue();
+        model.cluster.upgradeRepositories();
         return true;
     }
 

@@ -23,7 +23,7 @@ class UpgradeCheckOperationModelTest extends OperationContract<UpgradeModel> {
     protected ModelRun<UpgradeModel> start() {
         var model = new UpgradeModel(3);
         model.node(3).rejectsConfiguration = !isPossible;
-        return model.startCheck();
+        return model.check().start("check");
     }
 
     @Override
@@ -44,6 +44,6 @@ class UpgradeCheckOperationModelTest extends OperationContract<UpgradeModel> {
     protected void assertUndone(ModelRun<UpgradeModel> run) {
         UpgradeModel.assertEnded(run, OLD, OLD);
         assertThat(run.model().wasStopped || run.model().isPaused).isFalse();
-        assertThat(run.model().cluster.events).isEmpty();
+        assertThat(run.model().agents.events).isEmpty();
     }
 }

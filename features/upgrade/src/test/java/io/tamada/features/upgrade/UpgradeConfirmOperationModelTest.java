@@ -25,21 +25,21 @@ class UpgradeConfirmOperationModelTest extends OperationContract<UpgradeModel> {
         UpgradeModel model = UpgradeModel.upgraded(3);
         assertThat(model.node(2).kept).isNotNull();
         if (isKeeperDown) {
-            model.lose(model.node(2));
+            model.cluster.lose(model.node(2).member);
         }
-        return model.startConfirmation();
+        return model.confirmation().start("confirmation");
     }
 
     @Override
     protected void assertApplied(ModelRun<UpgradeModel> run) {
         UpgradeModel model = run.model();
         if (isKeeperDown) {
-            model.node(2).isUp = true;
+            model.node(2).member.isUp = true;
             model.settle();
         }
-        assertThat(model.nodes).allMatch(node -> node.kept == null);
+        assertThat(model.nodes()).allMatch(node -> node.kept == null);
         UpgradeModel.assertEnded(run, NEW, NEW);
-        assertThat(UpgradeRollbackOperation.plan(model.view()))
+        assertThat(UpgradeRollbackOperation.plan(model.cluster.view()))
                 .isInstanceOf(PlanResult.NotPossible.class);
     }
 
@@ -48,7 +48,7 @@ class UpgradeConfirmOperationModelTest extends OperationContract<UpgradeModel> {
         UpgradeModel model = run.model();
         UpgradeModel.assertEnded(run, NEW, NEW);
         assertThat(model.hasWhole(model.node(2), OLD)).isTrue();
-        assertThat(UpgradeRollbackOperation.plan(model.view()))
+        assertThat(UpgradeRollbackOperation.plan(model.cluster.view()))
                 .isInstanceOf(PlanResult.Planned.class);
     }
 }

@@ -21,7 +21,7 @@ class UpgradeRollbackOperationModelTest extends OperationContract<UpgradeModel> 
 
     @Override
     protected ModelRun<UpgradeModel> start() {
-        return UpgradeModel.upgraded(nodes).startRollback();
+        return UpgradeModel.upgraded(nodes).rollback().start("rollback");
     }
 
     @Override
@@ -39,9 +39,9 @@ class UpgradeRollbackOperationModelTest extends OperationContract<UpgradeModel> 
     protected void assertUndone(ModelRun<UpgradeModel> run) {
         UpgradeModel model = run.model();
         UpgradeModel.assertEnded(run, NEW, NEW);
-        assertThat(model.nodes)
-                .allMatch(node -> node.isRunning)
+        assertThat(model.nodes())
+                .allMatch(node -> node.member.isRunning)
                 .anyMatch(node -> model.hasWhole(node, OLD));
-        assertThat(model.cluster.events).isEmpty();
+        assertThat(model.agents.events).isEmpty();
     }
 }

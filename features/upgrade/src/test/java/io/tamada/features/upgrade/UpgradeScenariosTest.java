@@ -11,6 +11,7 @@ import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationState;
 import java.util.Objects;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs the real steps of an upgrade in place and of its rollback against an [UpgradeModel].
@@ -22,7 +23,7 @@ class UpgradeScenariosTest {
                     var model = new UpgradeModel(nodes);
                     faults.accept(model);
                     model.settle();
-                    return model.startUpgrade();
+                    return model.upgrade().start("upgrade");
                 });
     }
 
@@ -31,7 +32,7 @@ class UpgradeScenariosTest {
                 () -> {
                     UpgradeModel model = UpgradeModel.upgraded(nodes);
                     faults.accept(model);
-                    return model.startRollback();
+                    return model.rollback().start("rollback");
                 });
     }
 
@@ -42,12 +43,13 @@ class UpgradeScenariosTest {
     }
 
     @Test
+    @Tag("slow")
     void theLossOfThePrimaryEndsTheUpgradeOrPointsToTheRollback() throws InterruptedException {
         upgrade(3, _ -> {})
                 .afterEveryCrash(
                         run -> {
                             UpgradeModel model = run.model();
-                            model.lose(model.node(1));
+                            model.cluster.lose(model.node(1).member);
                             DurableOperation operation = run.finish();
                             if (operation.state().isFinished()) {
                                 assertEnded(run, OLD, NEW);
@@ -57,19 +59,19 @@ class UpgradeScenariosTest {
                                     .contains(
                                             "db1 is down", "--abandon", "tamada upgrade rollback");
                             model.settle();
-                            ModelRun<UpgradeModel> rollback = model.startRollback();
+                            ModelRun<UpgradeModel> rollback = model.rollback().start("rollback");
                             assertThat(rollback.finish().state())
                                     .isEqualTo(OperationState.SUCCEEDED);
                             assertEnded(rollback, NEW, OLD);
-                            model.node(1).isUp = true;
+                            model.node(1).member.isUp = true;
                             model.settle();
-                            assertThat(model.standbys()).hasSize(2);
+                            assertThat(model.cluster.standbys()).hasSize(2);
                         });
     }
 
     @Test
     void anUpgradeThatLeavesNoStandbyHasFailed() throws InterruptedException {
-        upgrade(3, model -> model.nodes.forEach(node -> node.cannotBeCloned = true))
+        upgrade(3, model -> model.nodes().forEach(node -> node.member.cannotBeCloned = true))
                 .undisturbed(
                         run ->
                                 assertFailed(
@@ -78,14 +80,14 @@ class UpgradeScenariosTest {
                                         "It has no standby now, and cannot fail over. db2, db3 could not"));
         ModelRun<UpgradeModel> run = upgrade(2, _ -> {}).start().get();
         run.runUntil(_ -> run.model().change != null);
-        run.model().lose(run.model().node(2));
+        run.model().cluster.lose(run.model().node(2).member);
         run.finish();
         assertFailed(run, NEW, "It has no standby now");
     }
 
     @Test
     void oneMissingStandbyOfTwoIsNamed() throws InterruptedException {
-        upgrade(3, model -> model.node(3).cannotBeCloned = true)
+        upgrade(3, model -> model.node(3).member.cannotBeCloned = true)
                 .undisturbed(
                         run -> {
                             assertThat(run.operation().state()).isEqualTo(OperationState.SUCCEEDED);
@@ -94,6 +96,7 @@ class UpgradeScenariosTest {
     }
 
     @Test
+    @Tag("slow")
     void aFailedRehearsalStopsNothing() throws InterruptedException {
         for (int node = 1; node <= 3; node++) {
             int number = node;
@@ -124,6 +127,7 @@ class UpgradeScenariosTest {
     }
 
     @Test
+    @Tag("slow")
     void aFailingArchivePreventsAnUpgradeButNotARollback() throws InterruptedException {
         upgrade(2, _ -> {})
                 .afterEveryCrash(
@@ -143,6 +147,7 @@ class UpgradeScenariosTest {
     }
 
     @Test
+    @Tag("slow")
     void aFailureOfPgUpgradeIsUndone() throws InterruptedException {
         upgrade(2, model -> model.pgUpgradeFails = true)
                 .killRunnerEverywhere(run -> assertFailed(run, OLD, "pg_upgrade"));
@@ -150,10 +155,10 @@ class UpgradeScenariosTest {
 
     @Test
     void aStandbyThatLagsDoesNotKeepTheOldVersion() throws InterruptedException {
-        upgrade(3, model -> model.node(2).lags = true)
+        upgrade(3, model -> model.node(2).member.lags = true)
                 .undisturbed(
                         run -> assertThat(run.operation().result()).contains("db3 keeps the data"));
-        upgrade(2, model -> model.node(2).lags = true)
+        upgrade(2, model -> model.node(2).member.lags = true)
                 .undisturbed(run -> assertFailed(run, OLD, "No standby has replayed all WAL"));
     }
 }

@@ -18,6 +18,7 @@ import io.tamada.features.operations.OperationContract;
 import io.tamada.features.operations.model.OperationState;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,10 +31,10 @@ class BackupOperationModelTest extends OperationContract<BackupClusterModel> {
 
     @Override
     protected ModelRun<BackupClusterModel> start() {
-        var model = BackupClusterModel.of(directory, RepositoryWiring::backupOperation);
+        var model = BackupClusterModel.of(directory);
         model.addHistory();
         model.releaseOldBackups(6);
-        return model.start("first", REQUEST);
+        return model.request(RepositoryWiring::backupOperation, REQUEST).start("first");
     }
 
     @Override
@@ -61,7 +62,12 @@ class BackupOperationModelTest extends OperationContract<BackupClusterModel> {
             assertThat(run.model().events).isEmpty();
         }
 
-        assertThat(run.model().start("second", REQUEST).finish().state())
+        assertThat(
+                        run.model()
+                                .request(RepositoryWiring::backupOperation, REQUEST)
+                                .start("second")
+                                .finish()
+                                .state())
                 .isEqualTo(OperationState.SUCCEEDED);
 
         assertThat(repository.backups).hasSize(4 + taken.size()).containsAll(taken);
@@ -78,11 +84,12 @@ class BackupOperationModelTest extends OperationContract<BackupClusterModel> {
     }
 
     @Test
+    @Tag("slow")
     void isCompletedByTheNextLeader() throws InterruptedException {
         new ModelScenario<>(this::start)
                 .afterEveryCrash(
                         run -> {
-                            run.model().put("leader", "db2");
+                            run.model().cluster.switchOver("db2");
 
                             assertThat(run.finish().state()).isEqualTo(OperationState.SUCCEEDED);
                             assertApplied(run);

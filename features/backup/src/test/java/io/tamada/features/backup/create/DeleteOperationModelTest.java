@@ -20,10 +20,12 @@ class DeleteOperationModelTest extends OperationContract<BackupClusterModel>
 
     @Override
     public ModelRun<BackupClusterModel> start() {
-        var model = BackupClusterModel.of(directory, RepositoryWiring::deleteOperation);
+        var model = BackupClusterModel.of(directory);
         model.addHistory();
         model.releaseOldBackups(4);
-        return model.start("first", new DeleteOperation.DeleteRequest(OLD));
+        return model.request(
+                        RepositoryWiring::deleteOperation, new DeleteOperation.DeleteRequest(OLD))
+                .start("first");
     }
 
     @Override
@@ -41,7 +43,8 @@ class DeleteOperationModelTest extends OperationContract<BackupClusterModel>
     @Test
     void removesNothingForAnUnknownLabel() throws InterruptedException {
         var request = new DeleteOperation.DeleteRequest("20260101-000000F");
-        ModelRun<BackupClusterModel> run = start().model().start("second", request);
+        ModelRun<BackupClusterModel> run =
+                start().model().request(RepositoryWiring::deleteOperation, request).start("second");
 
         assertThat(run.finish().result()).endsWith("has no backup 20260101-000000F.");
         assertUndone(run);

@@ -23,10 +23,13 @@ class ExpireOperationModelTest extends OperationContract<BackupClusterModel>
 
     @Override
     public ModelRun<BackupClusterModel> start() {
-        var model = BackupClusterModel.of(directory, RepositoryWiring::expireOperation);
+        var model = BackupClusterModel.of(directory);
         model.addHistory();
         model.releaseOldBackups(6);
-        return model.start("first", new ExpireOperation.ExpireRequest(null, false, null));
+        return model.request(
+                        RepositoryWiring::expireOperation,
+                        new ExpireOperation.ExpireRequest(null, false, null))
+                .start("first");
     }
 
     @Override
@@ -45,7 +48,8 @@ class ExpireOperationModelTest extends OperationContract<BackupClusterModel>
     @Test
     void removesNothingInADryRun() throws InterruptedException {
         var request = new ExpireOperation.ExpireRequest(null, true, null);
-        ModelRun<BackupClusterModel> run = start().model().start("second", request);
+        ModelRun<BackupClusterModel> run =
+                start().model().request(RepositoryWiring::expireOperation, request).start("second");
 
         assertThat(run.finish().notes())
                 .containsEntry(ExpireOperation.REMOVAL, REMOVAL)

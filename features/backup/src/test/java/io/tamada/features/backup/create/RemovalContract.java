@@ -14,6 +14,7 @@ import io.tamada.features.operations.ModelRun;
 import io.tamada.features.operations.ModelScenario;
 import io.tamada.features.operations.model.OperationState;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -48,6 +49,7 @@ interface RemovalContract {
     }
 
     @Test
+    @Tag("slow")
     default void succeedsInAFullRepositoryWhereverItsRunnerDies() throws InterruptedException {
         new ModelScenario<>(
                         () -> {

@@ -8,20 +8,25 @@ import io.tamada.core.cluster.EventKind;
 import io.tamada.core.cluster.RestoreBarrier;
 import io.tamada.core.member.Member;
 import io.tamada.core.wal.Timeline;
+import io.tamada.dcs.codec.ClusterConfigCodec;
+import io.tamada.dcs.kv.Bytes;
+import io.tamada.features.backup.BackupClusterModel;
 import io.tamada.features.backup.FakeRepository;
 import io.tamada.features.backup.MemoryDirectory;
 import io.tamada.features.backup.catalog.Catalog;
 import io.tamada.features.backup.catalog.CatalogSketch;
 import io.tamada.features.backup.catalog.RepositoryNumber;
+import io.tamada.features.operations.ModelMember;
 import io.tamada.features.operations.ModelRun;
 import io.tamada.features.operations.ModelScenario;
 import io.tamada.features.operations.OperationContract;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationState;
 import io.tamada.features.operations.model.PlanResult;
-import io.tamada.rest.api.ApiJson;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,8 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class InPlaceRestoreOperationModelTest extends OperationContract<RestoreModel> {
 
-    private static final InPlaceRestoreRequest REQUEST =
-            new InPlaceRestoreRequest("2027-01-31T14:30:00Z", null, null, null);
+    private static final InPlaceRestoreRequest REQUEST = RestoreModel.REQUEST;
 
     private final ModelScenario<RestoreModel> scenario = new ModelScenario<>(this::start);
 
@@ -39,7 +43,7 @@ class InPlaceRestoreOperationModelTest extends OperationContract<RestoreModel> {
 
     @Override
     protected ModelRun<RestoreModel> start() {
-        return start(new RestoreModel(directory), "first");
+        return start(model(), "first");
     }
 
     @Override
@@ -49,11 +53,11 @@ class InPlaceRestoreOperationModelTest extends OperationContract<RestoreModel> {
         FakeRepository.StoredBackup taken = repository.backups.getLast();
         assertThat(repository.backupsOf(run.operation())).containsExactly(taken);
         assertThat(taken.segment().timeline())
-                .isEqualTo(run.model().view().restore().minimumTimeline().id());
+                .isEqualTo(run.model().cluster.view().restore().minimumTimeline().id());
         assertThat(repository.directories())
                 .isEqualTo(repository.labels())
                 .allSatisfy(repository::assertRestorable);
-        assertThat(run.model().db1.hasFiles("first")).isFalse();
+        assertThat(run.model().site(db1(run.model())).hasFiles("first")).isFalse();
         assertThat(run.model().events)
                 .doesNotHaveDuplicates()
                 .doesNotContain(EventKind.RESTORE_FAILED, EventKind.BACKUP_FAILED);
@@ -63,30 +67,41 @@ class InPlaceRestoreOperationModelTest extends OperationContract<RestoreModel> {
     protected void assertUndone(ModelRun<RestoreModel> run) {
         assertSettled(run, false);
         assertThat(run.model().repository.directories()).hasSize(5);
-        assertThat(run.model().db1.hasFiles("first")).isFalse();
+        assertThat(run.model().site(db1(run.model())).hasFiles("first")).isFalse();
         assertThat(run.model().events)
                 .doesNotHaveDuplicates()
                 .isSubsetOf(EventKind.RESTORE_STARTED, EventKind.RESTORE_FAILED);
     }
 
     private static ModelRun<RestoreModel> start(RestoreModel model, String id) {
-        return ModelRun.start(model, id, ApiJson.MAPPER.valueToTree(REQUEST));
+        return model.request().start(id);
+    }
+
+    private RestoreModel model() {
+        var backups = BackupClusterModel.of(directory);
+        backups.addHistory();
+        return new RestoreModel(backups);
+    }
+
+    private static ClusterConfig config(String fields) {
+        String json =
+                "{%s\"tamada\":{\"backup\":{\"repository\":\"/mnt/backup\"}}}".formatted(fields);
+        return Objects.requireNonNull(ClusterConfigCodec.decode(Bytes.utf8(json), _ -> {}));
+    }
+
+    private static ModelMember db1(RestoreModel model) {
+        return model.cluster.member("db1");
     }
 
     private static void assertSettled(ModelRun<RestoreModel> run, boolean isRestored) {
         RestoreModel model = run.model();
         DurableOperation operation = run.operation();
-        model.runLoops();
-        model.runLoops();
+        model.cluster.settle();
         assertThat(operation.state().isFinished()).as(operation.toString()).isTrue();
         assertThat(operation.state() == OperationState.SUCCEEDED)
                 .as(operation.toString())
                 .isEqualTo(isRestored);
-        assertThat(model.view().restore().stoppedBy()).isNull();
-        assertThat(model.running())
-                .allMatch(node -> node.isRunning && node.hasRestoredData == isRestored)
-                .filteredOn(node -> node.isPrimary)
-                .hasSize(1);
+        model.assertServing(isRestored);
     }
 
     @Test
@@ -117,25 +132,28 @@ class InPlaceRestoreOperationModelTest extends OperationContract<RestoreModel> {
     }
 
     @Test
+    @Tag("slow")
     void completesOrIsUndoneIfTheLeaderComesBack() throws InterruptedException {
         scenario.afterEveryCrash(
                 run -> {
-                    run.model().killLeader(false);
+                    run.model().cluster.crash(db1(run.model()));
                     assertSettled(run, run.finish().isPastPointOfNoReturn());
                 });
     }
 
     @Test
+    @Tag("slow")
     void neverReturnsToTheFormerDataAfterThePointOfNoReturn() throws InterruptedException {
         scenario.afterEveryCrash(
                 run -> {
                     RestoreModel model = run.model();
                     boolean isTooLate = run.operation().isPastPointOfNoReturn();
-                    model.killLeader(true);
+                    model.cluster.lose(db1(model));
                     run.finish();
                     if (isTooLate) {
-                        assertThat(model.db2.isPrimary && !model.db2.hasRestoredData).isFalse();
-                        model.db1.isUp = true;
+                        ModelMember primary = model.cluster.primary();
+                        assertThat(primary != null && !model.hasRestoredData(primary)).isFalse();
+                        db1(model).isUp = true;
                         run.finish();
                     }
                     assertSettled(run, isTooLate);
@@ -144,16 +162,16 @@ class InPlaceRestoreOperationModelTest extends OperationContract<RestoreModel> {
 
     @Test
     void canBeRepeatedOnAStandbyIfTheRestoredLeaderIsLost() throws InterruptedException {
-        var cluster = new RestoreModel(directory);
-        ModelRun<RestoreModel> first = start(cluster, "first");
+        var model = model();
+        ModelRun<RestoreModel> first = start(model, "first");
         first.runUntil(DurableOperation::isPastPointOfNoReturn);
-        cluster.killLeader(true);
+        model.cluster.lose(db1(model));
         assertThat(first.finish().problem()).contains("db1 is down", "--abandon");
 
-        ModelRun<RestoreModel> second = start(cluster, "second");
+        ModelRun<RestoreModel> second = start(model, "second");
         second.finish();
         assertSettled(second, true);
-        assertThat(cluster.view().restore().minimumTimeline().id()).isEqualTo(3);
+        assertThat(model.cluster.view().restore().minimumTimeline().id()).isEqualTo(3);
     }
 
     @ParameterizedTest
@@ -164,36 +182,35 @@ class InPlaceRestoreOperationModelTest extends OperationContract<RestoreModel> {
         "promotion, has been promoted"
     })
     void isUndoneAfterAFailure(String fault, String reason) throws InterruptedException {
-        var cluster = new RestoreModel(directory);
-        cluster.isBackupDamaged = fault.equals("backup");
-        cluster.isArchiveFailing = fault.equals("archive");
-        ModelRun<RestoreModel> run = start(cluster, "first");
+        var model = model();
+        model.isBackupDamaged = fault.equals("backup");
+        model.isArchiveFailing = fault.equals("archive");
+        ModelRun<RestoreModel> run = start(model, "first");
         run.move(6);
         if (fault.equals("pause")) {
-            cluster.config = RestoreModel.config("\"pause\":true,");
+            model.cluster.configure("{'pause': true}");
         } else if (fault.equals("promotion")) {
-            cluster.put("timeline", "3");
+            model.cluster.put("timeline", "3");
         }
         run.finish();
         assertSettled(run, false);
         assertThat(run.operation().result()).contains(reason);
-        assertThat(cluster.view().restore()).isEqualTo(RestoreBarrier.NONE);
-        assertThat(cluster.events)
+        assertThat(model.cluster.view().restore()).isEqualTo(RestoreBarrier.NONE);
+        assertThat(model.events)
                 .containsExactly(EventKind.RESTORE_STARTED, EventKind.RESTORE_FAILED);
     }
 
     @Test
     void refusesWhatItCannotDoSafely() {
-        var cluster = new RestoreModel(directory);
-        ClusterView view = cluster.view();
+        var model = model();
+        ClusterView view = model.cluster.view();
         Member patroni = view.members().getLast().withIdentity(null);
         assertThat(
                         List.of(
                                 view.withConfig(ClusterConfig.DEFAULTS),
-                                view.withConfig(RestoreModel.config("\"pause\":true,")),
+                                view.withConfig(config("\"pause\":true,")),
                                 view.withConfig(
-                                        RestoreModel.config(
-                                                "\"standby_cluster\":{\"host\":\"source\"},")),
+                                        config("\"standby_cluster\":{\"host\":\"source\"},")),
                                 view.withLeader(null),
                                 view.withMembers(List.of(view.members().getFirst(), patroni))))
                 .allMatch(
@@ -214,18 +231,18 @@ class InPlaceRestoreOperationModelTest extends OperationContract<RestoreModel> {
 
     @Test
     void choosesATimelineThatNeitherEtcdNorTheArchiveKnows() {
-        var cluster = new RestoreModel(directory);
+        var model = model();
         Catalog catalog = new CatalogSketch().wal(1, 1, 2).failover(1, 4, 2).build();
-        assertThat(InPlaceRules.unusedTimeline(cluster.view(), catalog).id()).isEqualTo(5);
-        cluster.put("timeline", "7");
-        assertThat(InPlaceRules.unusedTimeline(cluster.view(), catalog).id()).isEqualTo(8);
+        assertThat(InPlaceRules.unusedTimeline(model.cluster.view(), catalog).id()).isEqualTo(5);
+        model.cluster.put("timeline", "7");
+        assertThat(InPlaceRules.unusedTimeline(model.cluster.view(), catalog).id()).isEqualTo(8);
     }
 
     @Test
     void ignoresTheBarrierOfAnotherCluster() {
-        var cluster = new RestoreModel(directory);
-        cluster.put(
+        var model = model();
+        model.cluster.put(
                 "tamada/restore", "{\"system\":\"7450000000000000002\",\"minimum_timeline\":9}");
-        assertThat(cluster.view().restore().excludes(Timeline.FIRST)).isFalse();
+        assertThat(model.cluster.view().restore().excludes(Timeline.FIRST)).isFalse();
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.features.backup.BackupClusterModel;
 import io.tamada.features.backup.FakeRepository;
 import io.tamada.features.backup.MemoryDirectory;
+import io.tamada.features.backup.RepositoryWiring;
 import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.create.BackupRequest;
 import io.tamada.features.backup.create.TakeBackupStep;
@@ -27,17 +28,16 @@ class SecondOperationModelTest extends OperationContract<BackupClusterModel> {
 
     @Override
     protected ModelRun<BackupClusterModel> start() {
-        var model =
-                BackupClusterModel.of(
-                        directory, wiring -> new SecondOperation(wiring.backupOperation()));
-        model.repositoryNumber = RepositoryNumber.SECOND;
+        var model = BackupClusterModel.of(directory, RepositoryNumber.SECOND);
         model.addHistory();
         model.releaseOldBackups(6);
         model.repositoryAt("/mnt/first").failing =
                 command -> {
                     throw new AssertionError("The first repository was used by " + command);
                 };
-        return model.start("first", new BackupRequest(false, false, null));
+        return model.request(
+                        RepositoryWiring::backupOperation, new BackupRequest(false, false, null))
+                .start("first");
     }
 
     @Override

@@ -3,7 +3,6 @@ package io.tamada.features.backup.proof;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.features.backup.BackupClusterModel;
-import io.tamada.features.backup.RepositoryWiring;
 import io.tamada.features.backup.catalog.CatalogSketch;
 import io.tamada.features.backup.catalog.RestorePlan;
 import io.tamada.features.backup.catalog.WalMarker;
@@ -13,12 +12,15 @@ import io.tamada.features.backup.member.BackupRecords;
 import io.tamada.features.backup.report.ProofResult;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.scratch.ScratchDirectory;
+import io.tamada.features.operations.ModelCluster;
+import io.tamada.features.operations.ModelMember;
+import io.tamada.features.operations.ModelRequest;
+import io.tamada.features.operations.OperationModel;
+import io.tamada.features.operations.PairCase;
 import io.tamada.features.operations.model.DurableOperation;
-import io.tamada.features.operations.model.OperationKind;
 import io.tamada.rest.api.UnavailableException;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -27,8 +29,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Adds the markers, the temporary servers and the memory of the agents to the cluster.
-final class ProofModel extends BackupClusterModel {
+/// Adds the markers, the temporary servers and the memory of the agents to a backups.repository.
+public final class ProofModel implements OperationModel {
 
     static final String PASSED = "The data is intact.";
 
@@ -42,22 +44,63 @@ final class ProofModel extends BackupClusterModel {
     /// The directory of a restore that has not returned.
     private @Nullable ScratchDirectory interrupted;
 
-    ProofModel(Path directory) {
-        super(directory);
-        addHistory();
+    final BackupClusterModel backups;
+
+    public ProofModel(BackupClusterModel backups) {
+        this.backups = backups;
+        backups.cluster.install(this);
+    }
+
+    public ModelRequest<ProofModel> request() {
+        return ModelRequest.of(
+                this,
+                agent ->
+                        backups.forRepository(
+                                backups.wiring(agent.name)
+                                        .proofOperation(
+                                                sites.computeIfAbsent(
+                                                        agent.name, ModelProofSite::new))),
+                new ProofOperation.ProofRequest(false, null, null));
+    }
+
+    /// The backups are intact, so a recorded failure would be a false alarm.
+    public void assertNoFalseResult(DurableOperation operation) {
+        ProofResult result = find(ProofResult.RECORD, ProofResult.class);
+        if (PairCase.hasSucceeded(operation)) {
+            assertThat(restores).isNotEmpty();
+            assertThat(result).isNotNull();
+        }
+        assertThat(result == null || result.succeeded())
+                .as("the test restore of an intact backup: %s", result)
+                .isTrue();
+    }
+
+    @Override
+    public ModelCluster cluster() {
+        return backups.cluster;
+    }
+
+    @Override
+    public List<ModelMember> runners() {
+        return backups.runners();
+    }
+
+    @Override
+    public void agentDied(ModelMember member) {
+        sites.remove(member.name);
     }
 
     /// The agents forget their results, and their schedulers run for the first time.
     void restartAgents() throws InterruptedException {
         sites.clear();
         for (String member : List.of("db1", "db2")) {
-            wiring(member).proofScheduler(() -> false).tick();
+            backups.wiring(member).proofScheduler(() -> false).tick();
         }
     }
 
     <T> @Nullable T find(String record, Class<T> type) {
         try {
-            return new BackupRecords(cluster.access("db1"), repositoryNumber)
+            return new BackupRecords(backups.agents.access("db1"), backups.repositoryNumber)
                     .of(record, type)
                     .find();
         } catch (UnavailableException failure) {
@@ -66,13 +109,8 @@ final class ProofModel extends BackupClusterModel {
     }
 
     @Override
-    protected OperationKind kind(String member, RepositoryWiring wiring) {
-        return wiring.proofOperation(sites.computeIfAbsent(member, ModelProofSite::new));
-    }
-
-    @Override
     public void afterMove(DurableOperation operation) {
-        super.afterMove(operation);
+        backups.afterMove(operation);
         ProofResult result = find(ProofResult.RECORD, ProofResult.class);
         assertThat(result != null && result.succeeded() && restores.isEmpty())
                 .as("a success without a restore")
@@ -96,30 +134,30 @@ final class ProofModel extends BackupClusterModel {
 
         ModelProofSite(String member) {
             super(
-                    repositoryNumber,
-                    cluster.access(member),
-                    server(member),
-                    new ArchiverClient(cluster.access(member), repositoryNumber));
+                    backups.repositoryNumber,
+                    backups.agents.access(member),
+                    backups.server(member),
+                    new ArchiverClient(backups.agents.access(member), backups.repositoryNumber));
             this.member = member;
         }
 
         @Override
         WalMarker archiveMarker(String name, Duration timeout) {
-            assertThat(cluster.access(member).isPrimaryLeader())
+            assertThat(backups.agents.access(member).isPrimaryLeader())
                     .as("%s is the primary", member)
                     .isTrue();
-            WalSegment segment = switchWal();
-            passCrashPoint();
+            WalSegment segment = backups.switchWal();
+            backups.cluster.passCrashPoint();
             return new WalMarker(
                     name, segment, CatalogSketch.within(segment.number()), Instant.now());
         }
 
         @Override
         String restoreAndCheck(ProofRun run, RestorePlan plan) throws BackupException {
-            repository.assertRestorable(plan.backup().label());
+            backups.repository.assertRestorable(plan.backup().label());
             assertThat(run.directory.data().toFile().mkdir()).as("the directory is new").isTrue();
             interrupted = run.directory;
-            passCrashPoint();
+            backups.cluster.passCrashPoint();
             interrupted = null;
             if (isBackupDamaged) {
                 throw new BackupException("The backup is damaged.");

@@ -10,9 +10,9 @@ import io.tamada.features.operations.ModelRun;
 import io.tamada.features.operations.ModelScenario;
 import io.tamada.features.operations.OperationContract;
 import io.tamada.features.operations.model.OperationState;
-import io.tamada.rest.api.ApiJson;
 import java.nio.file.Path;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,9 +23,9 @@ class ProofOperationModelTest extends OperationContract<ProofModel> {
 
     @Override
     protected ModelRun<ProofModel> start() {
-        var request = new ProofOperation.ProofRequest(false, null, null);
-        return ModelRun.start(
-                new ProofModel(directory), "first", ApiJson.MAPPER.valueToTree(request));
+        var backups = BackupClusterModel.of(directory);
+        backups.addHistory();
+        return new ProofModel(backups).request().start("first");
     }
 
     @Override
@@ -51,10 +51,11 @@ class ProofOperationModelTest extends OperationContract<ProofModel> {
         ModelRun<ProofModel> run = start();
         run.finish();
 
-        assertThat(run.model().events).containsExactly(EventKind.PROOF_SUCCEEDED);
+        assertThat(run.model().backups.events).containsExactly(EventKind.PROOF_SUCCEEDED);
     }
 
     @Test
+    @Tag("slow")
     void repeatsTheWorkWhoseResultARestartedAgentHasLost() throws InterruptedException {
         new ModelScenario<>(this::start)
                 .afterEveryCrash(
@@ -68,6 +69,7 @@ class ProofOperationModelTest extends OperationContract<ProofModel> {
     }
 
     @Test
+    @Tag("slow")
     void recordsAFailureWhereverItsRunnerDies() throws InterruptedException {
         var scenario =
                 new ModelScenario<>(
@@ -78,7 +80,9 @@ class ProofOperationModelTest extends OperationContract<ProofModel> {
                         });
 
         scenario.undisturbed(
-                run -> assertThat(run.model().events).containsExactly(EventKind.PROOF_FAILED));
+                run ->
+                        assertThat(run.model().backups.events)
+                                .containsExactly(EventKind.PROOF_FAILED));
         scenario.killRunnerEverywhere(
                 run -> {
                     assertThat(run.operation().state()).isEqualTo(OperationState.FAILED);
@@ -105,7 +109,8 @@ class ProofOperationModelTest extends OperationContract<ProofModel> {
     }
 
     private static void assertEnded(ProofModel model, EventKind event) {
-        assertThat(model.events).isSubsetOf(event).hasSizeLessThan(2);
-        assertThat(model.localRepository("db2").directory().resolve("proof")).doesNotExist();
+        assertThat(model.backups.events).isSubsetOf(event).hasSizeLessThan(2);
+        assertThat(model.backups.localRepository("db2").directory().resolve("proof"))
+                .doesNotExist();
     }
 }

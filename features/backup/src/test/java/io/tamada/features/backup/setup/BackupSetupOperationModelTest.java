@@ -41,9 +41,9 @@ class BackupSetupOperationModelTest extends OperationContract<BackupClusterModel
 
     @Override
     protected ModelRun<BackupClusterModel> start() {
-        var model = BackupClusterModel.of(directory, RepositoryWiring::setupOperation);
-        model.put("config", OWN_COMMAND);
-        return model.start("first", REQUEST);
+        var model = BackupClusterModel.of(directory);
+        model.cluster.put("config", OWN_COMMAND);
+        return model.request(RepositoryWiring::setupOperation, REQUEST).start("first");
     }
 
     @Override
@@ -78,7 +78,10 @@ class BackupSetupOperationModelTest extends OperationContract<BackupClusterModel
         assertNoTemporaryFiles(model);
 
         if (hasBegun(run.operation(), CreateStanzaStep.ACTION)) {
-            DurableOperation second = model.start("second", REQUEST).finish();
+            DurableOperation second =
+                    model.request(RepositoryWiring::setupOperation, REQUEST)
+                            .start("second")
+                            .finish();
             assertThat(second.state()).as(second.result()).isEqualTo(OperationState.SUCCEEDED);
         } else {
             assertThat(model.repositoryAt(TARGET).files).isEmpty();
@@ -89,9 +92,10 @@ class BackupSetupOperationModelTest extends OperationContract<BackupClusterModel
     @ValueSource(strings = {CreateStanzaStep.ACTION, TakeBackupStep.ACTION})
     void returnsToThePreviousRepositoryIfAMoveIsCancelledAfter(String action)
             throws InterruptedException {
-        var model = BackupClusterModel.of(directory, RepositoryWiring::setupOperation);
+        var model = BackupClusterModel.of(directory);
         model.addHistory();
-        ModelRun<BackupClusterModel> run = model.start("move", REQUEST);
+        ModelRun<BackupClusterModel> run =
+                model.request(RepositoryWiring::setupOperation, REQUEST).start("move");
         run.runUntil(it -> hasBegun(it, action));
         run.move(1);
 

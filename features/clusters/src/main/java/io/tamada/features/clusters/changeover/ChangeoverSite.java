@@ -136,6 +136,9 @@ interface ChangeoverSite extends AutoCloseable {
     /// Whether this machine may have a node of the cluster.
     boolean mayHaveNodeOf(String cluster);
 
+    /// Whether this is the name of the host cluster, whose agents run the operation.
+    boolean isHost(String name);
+
     /// Whether any machine has the cluster.
     boolean hasCluster(String name) throws IOException;
 

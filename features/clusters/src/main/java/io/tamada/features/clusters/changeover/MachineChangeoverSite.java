@@ -38,6 +38,11 @@ final class MachineChangeoverSite implements ChangeoverSite {
     }
 
     @Override
+    public boolean isHost(String name) {
+        return host.isHost(name);
+    }
+
+    @Override
     public boolean hasCluster(String name) throws IOException {
         return host.hasCluster(name);
     }

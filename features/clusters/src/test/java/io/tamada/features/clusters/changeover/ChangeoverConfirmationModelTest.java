@@ -5,13 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.features.clusters.host.HostModel;
 import io.tamada.features.clusters.host.ModelHostedCluster;
+import io.tamada.features.operations.ModelCluster;
 import io.tamada.features.operations.ModelRun;
 import io.tamada.features.operations.OperationContract;
 import io.tamada.features.operations.model.OperationState;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,55 +29,12 @@ class ChangeoverConfirmationModelTest extends OperationContract<HostModel> {
     /// The backups of the replaced cluster, which the model forgets together with its last node.
     private List<ObjectNode> backups = List.of();
 
-    /// Whether the replaced cluster has its [LoginLock].
-    private boolean isLocked;
-
-    private final class ModelConfirmationSql extends ChangeoverConfirmation.ConfirmationSql {
-
-        private final HostModel model;
-
-        ModelConfirmationSql(HostModel model) {
-            this.model = model;
-        }
-
-        @Override
-        boolean hasOwnArchive(ChangeoverCluster cluster) {
-            return false;
-        }
-
-        @Override
-        List<String> databases(ChangeoverCluster cluster) {
-            return model.cluster(cluster.name()).databases().findValuesAsText("name");
-        }
-
-        @Override
-        void drop(ChangeoverCluster cluster, String database) {
-            model.effect(() -> model.cluster(cluster.name()).databases().remove(database));
-        }
-
-        @Override
-        boolean isLocked(ChangeoverCluster cluster) {
-            return isLocked;
-        }
-
-        @Override
-        void openForSuperusers(ChangeoverCluster cluster) {
-            model.effect(() -> isLocked = false);
-        }
-    }
+    private @Nullable ModelConfirmationSql sql;
 
     private ModelRun<HostModel> confirm(String name) {
-        var self = new AtomicReference<HostModel>();
-        var model =
-                new HostModel(
-                        directory,
-                        (host, local) ->
-                                new ChangeoverConfirmation(
-                                        host,
-                                        local,
-                                        new ModelConfirmationSql(
-                                                Objects.requireNonNull(self.get()))));
-        self.set(model);
+        var model = new HostModel(directory);
+        var statements = new ModelConfirmationSql(model);
+        sql = statements;
         ModelHostedCluster replaced =
                 name.equals(HostModel.HOST) ? model.cluster(name) : model.add(name);
         ModelHostedCluster replacement =
@@ -92,34 +50,40 @@ class ChangeoverConfirmationModelTest extends OperationContract<HostModel> {
         }
         replacement.takeBackup();
         backups = replaced.backups;
-        isLocked = true;
+
         model.observer =
                 () -> {
                     // ChangeoverUpkeep restores the lock of a replaced cluster at any time.
-                    isLocked |= !replaced.config.at("/tamada/changeover/servers").isEmpty();
+                    statements.isLocked |=
+                            !replaced.config().at("/tamada/changeover/servers").isEmpty();
                     assertThat(replacement.databases()).hasSize(3);
                     if (model.hasNodes(name) && replaced.databases().size() > 1) {
-                        assertThat(isLocked).as("the outdated databases are locked").isTrue();
-                        assertThat(replaced.config.at("/tamada/changeover/target").asText())
+                        assertThat(statements.isLocked)
+                                .as("the outdated databases are locked")
+                                .isTrue();
+                        assertThat(replaced.config().at("/tamada/changeover/target").asText())
                                 .isEqualTo(NEW);
-                        assertThat(replacement.config.at("/tamada/changeover/source").asText())
+                        assertThat(replacement.config().at("/tamada/changeover/source").asText())
                                 .isEqualTo(name);
                     }
                 };
-        return model.start("{'replaced': '%s', 'replacement': 'orders-18'}".formatted(name));
+        return model.start(
+                (host, local) -> new ChangeoverConfirmation(host, local, statements),
+                "{'replaced': '%s', 'replacement': 'orders-18'}".formatted(name));
     }
 
     private static void assertReplacementIsIndependent(HostModel model) {
         model.assertRunning(NEW);
-        assertThat(model.cluster(NEW).config.path("tamada"))
-                .isEqualTo(HostModel.json("{'databases': ['sales']}"));
+        assertThat(model.cluster(NEW).config().path("tamada"))
+                .isEqualTo(ModelCluster.json("{'databases': ['sales']}"));
     }
 
     private static void assertRollbackIsPossible(HostModel model, String replaced) {
         assertThat(model.cluster(replaced).databases()).hasSize(3);
-        assertThat(model.cluster(replaced).config.at("/tamada/databases")).hasSize(1);
-        assertThat(model.cluster(NEW).config.path("tamada"))
-                .isEqualTo(HostModel.json("{'changeover': {'source': '%s'}}".formatted(replaced)));
+        assertThat(model.cluster(replaced).config().at("/tamada/databases")).hasSize(1);
+        assertThat(model.cluster(NEW).config().path("tamada"))
+                .isEqualTo(
+                        ModelCluster.json("{'changeover': {'source': '%s'}}".formatted(replaced)));
     }
 
     @Override
@@ -145,12 +109,12 @@ class ChangeoverConfirmationModelTest extends OperationContract<HostModel> {
             throws InterruptedException {
         ModelRun<HostModel> run = start();
         ModelHostedCluster replacement = run.model().cluster(NEW);
-        run.runUntil(_ -> !replacement.config.at("/tamada/databases").isEmpty());
+        run.runUntil(_ -> !replacement.config().at("/tamada/databases").isEmpty());
         var _ = replacement.configure("{'tamada': {'databases': ['sales', 'stock']}}");
 
         assertThat(run.cancel()).isTrue();
         assertThat(run.finish().state()).isEqualTo(OperationState.CANCELLED);
-        assertThat(replacement.config.at("/tamada/databases")).hasSize(2);
+        assertThat(replacement.config().at("/tamada/databases")).hasSize(2);
     }
 
     @Nested
@@ -167,12 +131,12 @@ class ChangeoverConfirmationModelTest extends OperationContract<HostModel> {
             assertThat(host.databases().findValuesAsText("name")).containsExactly("postgres");
             assertThat(host.catalogTransfer())
                     .isEqualTo(
-                            HostModel.json(
+                            ModelCluster.json(
                                     "{'from': 'shop', 'from_host': true, 'to': 'orders-18', 'forget': true}"));
-            assertThat(host.config.path("tamada").fieldNames())
+            assertThat(host.config().path("tamada").fieldNames())
                     .toIterable()
                     .containsExactly("backup");
-            assertThat(isLocked).as("the host is locked").isFalse();
+            assertThat(Objects.requireNonNull(sql).isLocked).as("the host is locked").isFalse();
             assertReplacementIsIndependent(run.model());
         }
 

@@ -2,58 +2,34 @@ package io.tamada.features.clusters.changeover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.core.net.HostPort;
-import io.tamada.features.api.link.ChangeoverSettings;
+import io.tamada.features.operations.ModelCluster;
 import io.tamada.features.operations.ModelRun;
 import io.tamada.features.operations.ModelScenario;
 import io.tamada.features.operations.OperationContract;
 import io.tamada.features.operations.model.OperationState;
-import io.tamada.rest.api.ApiJson;
-import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Interrupts a changeover at every point. [ChangeoverModel] checks the invariants.
 class ChangeoverOperationModelTest extends OperationContract<ChangeoverModel> {
 
-    static ModelRun<ChangeoverModel> changeover(ChangeoverModel model) {
-        return ModelRun.start(model, "run", ApiJson.parse("{\"cluster\": \"main\", \"to\": 17}"));
+    static ChangeoverModel model() {
+        return new ChangeoverModel(new ModelCluster("db1", "db2"));
     }
 
     @Override
     protected ModelRun<ChangeoverModel> start() {
-        return changeover(new ChangeoverModel());
-    }
-
-    static void assertServes(
-            ChangeoverModel.ModelParty serving, ChangeoverModel.ModelParty replaced) {
-        assertThat(serving.admitsApplications()).isTrue();
-        assertThat(serving.settings)
-                .isEqualTo(new ChangeoverSettings(replaced.name(), null, List.of()));
-        assertThat(replaced.admitsApplications()).isFalse();
-        assertThat(replaced.settings.servers())
-                .extracting(HostPort::host)
-                .containsExactly(serving.name());
-        assertThat(List.of(serving, replaced))
-                .allMatch(
-                        it ->
-                                it.catalog.equals(serving.name())
-                                        && !it.isReplicating
-                                        && !it.blocksDdl);
+        return model().changeover().start("run");
     }
 
     @Override
     protected void assertApplied(ModelRun<ChangeoverModel> run) {
-        assertServes(run.model().fresh, run.model().old);
+        ChangeoverCases.assertServes(run.model().fresh, run.model().old);
     }
 
     @Override
     protected void assertUndone(ModelRun<ChangeoverModel> run) {
-        ChangeoverModel.ModelParty old = run.model().old;
-        assertThat(old.admitsApplications()).isTrue();
-        assertThat(old.settings).isEqualTo(new ChangeoverSettings(null, null, List.of()));
-        assertThat(old.isReplicating).isFalse();
-        assertThat(old.blocksDdl).isFalse();
-        assertThat(run.model().fresh.exists).isFalse();
+        ChangeoverCases.assertUndone(run.model());
     }
 
     private void assertMovedOrUndone(ModelRun<ChangeoverModel> run) {
@@ -65,12 +41,13 @@ class ChangeoverOperationModelTest extends OperationContract<ChangeoverModel> {
     }
 
     @Test
+    @Tag("slow")
     void aDifferenceWhileTheClientsWaitUndoesTheChangeover() throws InterruptedException {
         new ModelScenario<>(
                         () -> {
-                            var model = new ChangeoverModel();
+                            var model = model();
                             model.differs = true;
-                            return changeover(model);
+                            return model.changeover().start("run");
                         })
                 .killRunnerEverywhere(
                         run -> {
@@ -80,6 +57,7 @@ class ChangeoverOperationModelTest extends OperationContract<ChangeoverModel> {
     }
 
     @Test
+    @Tag("slow")
     void aPromotionDuringTheReplicationUndoesTheChangeover() throws InterruptedException {
         new ModelScenario<>(this::start)
                 .afterEveryCrash(
@@ -88,7 +66,7 @@ class ChangeoverOperationModelTest extends OperationContract<ChangeoverModel> {
                                     run.operation().notes().containsKey("timelines")
                                             && run.operation().currentIndex()
                                                     < run.operation().steps().size() - 2;
-                            run.model().old.timeline++;
+                            run.model().old.cluster.switchOver("db2");
                             assertThat(run.finish().state())
                                     .isEqualTo(
                                             isFatal

@@ -7,12 +7,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.command.DedicatedFiles;
 import io.tamada.command.PortBlock;
 import io.tamada.config.NewCluster;
-import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.EventKind;
 import io.tamada.dcs.secret.SecretCipher;
 import io.tamada.dcs.secret.SecretStoreException;
 import io.tamada.features.api.ClusterAccess;
-import io.tamada.features.api.ClusterScene;
 import io.tamada.features.api.EtcdRecord;
 import io.tamada.features.api.FakeCluster;
 import io.tamada.features.api.SecretStores;
@@ -21,18 +20,23 @@ import io.tamada.features.clusters.inventory.ClusterOrigin;
 import io.tamada.features.clusters.inventory.DedicatedCluster;
 import io.tamada.features.clusters.lifecycle.LocalClusters;
 import io.tamada.features.clusters.shared.FollowerSlots;
+import io.tamada.features.clusters.shared.HostedClusters;
 import io.tamada.features.clusters.shared.ResourcePlan;
+import io.tamada.features.operations.ModelCluster;
+import io.tamada.features.operations.ModelMember;
+import io.tamada.features.operations.ModelRequest;
 import io.tamada.features.operations.ModelRun;
 import io.tamada.features.operations.OperationModel;
-import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationKind;
 import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,15 +51,15 @@ import org.junit.jupiter.api.extension.AnnotatedElementContext;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.io.TempDirFactory;
 
-/// The host cluster `shop` on three machines, with its dedicated clusters. The inventory, the
-/// secret store, the files and [LocalClusters] are real. The nodes and the programs are in memory.
+/// Makes a [ModelCluster] the host `shop` of dedicated clusters, which are model clusters too. The
+/// inventory, the secret store, the files and [LocalClusters] are real. The programs are in memory.
 ///
 /// One machine reads the inventory after each move, and the nodes apply a change some moves later,
 /// so a step that does not wait for its result fails the test.
 public final class HostModel implements OperationModel {
 
     public static final String HOST = "shop";
-    public static final String HOST_SECRET = "0123456789abcdef";
+    public static final String HOST_SECRET = ModelCluster.SECRET;
     public static final String OPERATION_ID = "run";
 
     /// The machines of a cluster that has two nodes. The preferred runner, `db3`, is not one of
@@ -63,6 +67,7 @@ public final class HostModel implements OperationModel {
     public static final List<String> NODES = List.of("db1", "db2");
 
     private static final String UNRELATED_SECRET = "unrelated";
+    private static final String SECRET_STORE = secretStore();
 
     /// Prefers a file system in memory, because the agents flush every file that they write.
     public static final class MemoryTempDirFactory implements TempDirFactory {
@@ -82,44 +87,74 @@ public final class HostModel implements OperationModel {
     /// Runs after every effect and every move. A test adds its own invariants here.
     public Runnable observer = () -> {};
 
-    final FakeCluster agents = new FakeCluster();
+    final FakeCluster agents;
     final Map<String, ModelHostedCluster> clusters = new TreeMap<>();
     private final SequencedMap<String, ModelHostMachine> machines = new LinkedHashMap<>();
-    private final BiFunction<HostMachine, LocalClusters, OperationKind> kind;
+    private final ModelCluster host;
+    private final Path root;
     private final List<DelayedChange> delayed = new ArrayList<>();
-    private Runnable crashPoint = () -> {};
+    private ClusterConfig recordedConfig = ClusterConfig.DEFAULTS;
     private boolean wasInterrupted;
     private int moves;
     private long decodedRevision;
     private ClusterInventory inventory = ClusterInventory.EMPTY;
     private List<String> secretNames = List.of();
 
+    /// Creates a host cluster on three machines.
+    ///
     /// @param directory the model creates a directory of its own in this one.
-    public HostModel(Path directory, BiFunction<HostMachine, LocalClusters, OperationKind> kind) {
-        this.kind = kind;
-        List<String> names = List.of("db3", "db1", "db2");
-        ClusterView view =
-                new ClusterScene()
-                        .view.withMembers(
-                                names.stream()
-                                        .map(
-                                                it ->
-                                                        ClusterScene.standby(it)
-                                                                .withApiUrl(
-                                                                        "http://" + it + ":8008"))
-                                        .toList());
-        agents.view = () -> view;
-        agents.etcd.put(FakeCluster.KEYS.secrets, secretStore());
-        unchecked(
-                () -> {
-                    Path root = Files.createTempDirectory(directory, "host");
-                    for (String name : names) {
-                        machines.put(name, ModelHostMachine.create(this, root.resolve(name)));
-                    }
-                });
-        clusters.put(
-                HOST, ModelHostedCluster.running(this, HOST, names.stream().sorted().toList()));
-        agents.etcd.aroundWrite = () -> effect(() -> {});
+    public HostModel(Path directory) {
+        this(new ModelCluster("db1", "db2", "db3"), directory);
+    }
+
+    private HostModel(ModelCluster host, Path directory) {
+        this.host = host;
+        agents =
+                host.connect(
+                        (_, request) -> {
+                            throw new AssertionError(request);
+                        });
+        agents.etcd.put(FakeCluster.KEYS.secrets, SECRET_STORE);
+        try {
+            root = Files.createTempDirectory(directory, "host");
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+        clusters.put(HOST, new ModelHostedCluster(this, HOST, host));
+        host.members().forEach(member -> machine(member.name));
+        host.services.add(new ModelClusterHost());
+        host.install(this);
+    }
+
+    /// Returns the model that is installed in the cluster, and installs one if there is none.
+    public static HostModel in(ModelCluster host) {
+        return host.part(HostModel.class, _ -> new HostModel(host, host.directory));
+    }
+
+    /// What the other features of the host's agent learn about the dedicated clusters.
+    private final class ModelClusterHost implements HostedClusters.ClusterHost, HostedClusters {
+        @Override
+        public HostedClusters hostedClusters() {
+            return this;
+        }
+
+        @Override
+        public boolean isDedicated() {
+            return false;
+        }
+
+        @Override
+        public List<HostedCluster> list() {
+            return inventory().clusters().stream()
+                    .filter(DedicatedCluster::created)
+                    .map(it -> new HostedCluster(it.name(), it.followed(), null))
+                    .toList();
+        }
+
+        @Override
+        public JsonNode send(String cluster, RelayedRequest request) {
+            return new ClusterRelay(machine(runners().getFirst().name)).send(cluster, request);
+        }
     }
 
     /// Returns a secret store whose key derivation has one iteration instead of 600,000. A store
@@ -175,7 +210,7 @@ public final class HostModel implements OperationModel {
                         name,
                         name,
                         /* created= */ true,
-                        17,
+                        host.major(),
                         ResourcePlan.BUILT_IN.getFirst(),
                         30_000 + clusters.size() * PortBlock.SIZE,
                         NewCluster.SyncPreset.QUORUM,
@@ -184,7 +219,9 @@ public final class HostModel implements OperationModel {
                         List.of(),
                         "",
                         origin);
-        clusters.put(name, ModelHostedCluster.running(this, name, NODES));
+        clusters.put(
+                name,
+                new ModelHostedCluster(this, name, new ModelCluster(NODES.toArray(String[]::new))));
         unchecked(
                 () -> {
                     SecretStores.ofAgent(machine("db3").context())
@@ -197,22 +234,34 @@ public final class HostModel implements OperationModel {
         return cluster(name);
     }
 
-    /// Plans the operation.
-    ///
     /// @param parameters JSON, in which single quotes stand for double quotes.
-    public ModelRun<HostModel> start(String parameters) {
-        unchecked(
-                () -> {
-                    for (ModelHostMachine machine : machines.values()) {
-                        machine.recordConfigurations();
-                    }
-                });
-        return ModelRun.start(this, OPERATION_ID, json(parameters));
+    public ModelRequest<HostModel> request(
+            BiFunction<HostMachine, LocalClusters, OperationKind> kind, String parameters) {
+        recordConfigurations();
+        return new ModelRequest<>(
+                this,
+                agent -> kind.apply(machine(agent.name), machine(agent.name).local),
+                ModelCluster.json(parameters));
     }
 
-    /// Parses a JSON object in which single quotes stand for double quotes.
-    public static ObjectNode json(String text) {
-        return (ObjectNode) ApiJson.parse(text.replace('\'', '"'));
+    public ModelRun<HostModel> start(
+            BiFunction<HostMachine, LocalClusters, OperationKind> kind, String parameters) {
+        return request(kind, parameters).start(OPERATION_ID);
+    }
+
+    private void recordConfigurations() {
+        recordedConfig = host.config();
+        for (ModelHostMachine machine : machines.values()) {
+            unchecked(machine::recordConfigurations);
+        }
+    }
+
+    /// Whether a cluster that was given the credentials of the host still shares them.
+    public boolean sharesCredentials(String id) throws SecretStoreException {
+        ModelHostMachine machine = machine(runners().getFirst().name);
+        return SourceIdentity.of(
+                        machine.nodeAt(machine.file()).agent(), machine.context().settings())
+                .isStored(SecretStores.ofAgent(machine.context()), id);
     }
 
     public ModelHostedCluster cluster(String name) {
@@ -225,7 +274,16 @@ public final class HostModel implements OperationModel {
     }
 
     ModelHostMachine machine(String name) {
-        return Objects.requireNonNull(machines.get(name), name);
+        if (!machines.containsKey(name)) {
+            unchecked(() -> machines.put(name, ModelHostMachine.create(this, root.resolve(name))));
+            recordedConfig = ClusterConfig.DEFAULTS;
+        }
+        return Objects.requireNonNull(machines.get(name));
+    }
+
+    /// Whether the agent of the host cluster runs on this machine.
+    boolean isUp(String machine) {
+        return host.has(machine) && host.member(machine).isUp;
     }
 
     public ClusterInventory inventory() {
@@ -282,7 +340,7 @@ public final class HostModel implements OperationModel {
         observer.run();
         boolean before = wasInterrupted;
         wasInterrupted = true;
-        crashPoint.run();
+        host.passCrashPoint();
         wasInterrupted = before;
     }
 
@@ -291,31 +349,56 @@ public final class HostModel implements OperationModel {
     }
 
     @Override
-    public ClusterView view() {
-        return agents.view.get();
+    public ModelCluster cluster() {
+        return host;
     }
 
     @Override
-    public Map<String, OperationKind> agents() {
-        Map<String, OperationKind> kinds = new LinkedHashMap<>();
-        machines.forEach((name, machine) -> kinds.put(name, kind.apply(machine, machine.local)));
-        return kinds;
+    public List<ModelMember> runners() {
+        return host.upMembers().stream()
+                .sorted(Comparator.comparing(it -> NODES.contains(it.name)))
+                .toList();
     }
 
     @Override
-    public void onCrashPoint(Runnable point) {
-        crashPoint = point;
+    public void aroundEtcdWrite() {
+        effect(() -> {});
     }
 
     @Override
-    public void afterMove(DurableOperation operation) {
+    public void advance() {
+        loseRemovedMachines();
         assertInvariants();
         moves++;
         List<DelayedChange> due = delayed.stream().filter(it -> it.move() <= moves).toList();
         delayed.removeAll(due);
         due.forEach(it -> it.change().run());
-        unchecked(List.copyOf(machines.values()).get(moves % machines.size())::reconcile);
+        dedicated().forEach(ModelCluster::passTime);
+        List<ModelMember> up = runners();
+        up.forEach(
+                member -> unchecked(() -> machine(member.name).recordSecret(member.rotatedSecret)));
+        if (!recordedConfig.equals(host.config())) {
+            recordConfigurations();
+        }
+        unchecked(machine(up.get(moves % up.size()).name)::reconcile);
         observer.run();
+    }
+
+    private List<ModelCluster> dedicated() {
+        return clusters.values().stream()
+                .map(it -> it.servers)
+                .filter(it -> !it.equals(host))
+                .toList();
+    }
+
+    /// A machine that has left the host cluster is deleted with all its nodes.
+    private void loseRemovedMachines() {
+        machines.keySet().removeIf(name -> !host.has(name));
+        for (ModelCluster cluster : dedicated()) {
+            cluster.members().stream()
+                    .filter(it -> !host.has(it.name))
+                    .forEach(it -> cluster.remove(it.name));
+        }
     }
 
     private void assertInvariants() {
@@ -325,13 +408,13 @@ public final class HostModel implements OperationModel {
                 assertThat(secrets).contains(DedicatedCluster.secretName(record.id()));
             }
             if (record.created()) {
-                assertThat(cluster(record.name()).running)
+                assertThat(cluster(record.name()).running())
                         .as("the running nodes of a complete cluster")
                         .containsAll(record.nodes());
             }
             if (record.origin() != null
                     && hasNodes(record.name())
-                    && cluster(record.name()).isInRecovery) {
+                    && cluster(record.name()).isInRecovery()) {
                 assertThat(cluster(Objects.requireNonNull(record.origin()).source()).slots)
                         .as("the slots of the source of a follower")
                         .contains(record.slot());
@@ -343,7 +426,7 @@ public final class HostModel implements OperationModel {
     public void assertRunning(String name) {
         DedicatedCluster record = recordOf(name);
         assertThat(record.created()).isTrue();
-        assertThat(cluster(name).running).containsExactlyInAnyOrderElementsOf(record.nodes());
+        assertThat(cluster(name).running()).containsExactlyInAnyOrderElementsOf(record.nodes());
         for (ModelHostMachine machine : machines.values()) {
             assertThat(machine.local.problems()).isEmpty();
             assertThat(Files.exists(machine.files(name).data()))
@@ -374,7 +457,7 @@ public final class HostModel implements OperationModel {
             assertThat(machine.isCopying).as("a program still copies the data").isFalse();
         }
         for (ModelHostedCluster cluster : clusters.values()) {
-            assertThat(cluster.config.path("slots").has(FollowerSlots.nameOf(name, id)))
+            assertThat(cluster.config().path("slots").has(FollowerSlots.nameOf(name, id)))
                     .as("the slot is configured")
                     .isFalse();
         }

@@ -10,6 +10,7 @@ import io.tamada.command.DedicatedFiles;
 import io.tamada.command.MemberApi;
 import io.tamada.command.ServiceRequest;
 import io.tamada.config.AgentSettings;
+import io.tamada.config.RotatedSecret;
 import io.tamada.config.Secret;
 import io.tamada.config.mapping.SettingsMapping;
 import io.tamada.core.cluster.ClusterConfig;
@@ -27,6 +28,7 @@ import io.tamada.features.clusters.inventory.ClusterOrigin;
 import io.tamada.features.clusters.inventory.DedicatedCluster;
 import io.tamada.features.clusters.lifecycle.LocalClusters;
 import io.tamada.features.clusters.shared.HostedClusters;
+import io.tamada.features.operations.ModelCluster;
 import io.tamada.features.operations.model.ResourceClaims;
 import io.tamada.postgres.offline.OfflineServer;
 import io.tamada.postgres.settings.InstanceSettings;
@@ -70,7 +72,7 @@ final class ModelHostMachine extends HostMachine {
                 superuser: {username: postgres}
                 replication: {username: tamada_replicator}
             """
-                            .formatted(HostModel.HOST_SECRET),
+                            .formatted(ModelCluster.SECRET),
                     Path.of("/nonexistent"));
 
     final LocalClusters local = new LocalClusters(this);
@@ -79,6 +81,7 @@ final class ModelHostMachine extends HostMachine {
     boolean isCopying;
 
     private final HostModel model;
+    private @Nullable RotatedSecret recordedSecret;
 
     private ModelHostMachine(HostModel model, FeatureContext context, Path file) {
         super(context, file);
@@ -124,7 +127,8 @@ final class ModelHostMachine extends HostMachine {
                 Path state =
                         InstanceSettings.stateDirectoryOf(
                                 nodeAt(config).agent().postgresql().dataDirectory());
-                String json = model.cluster(cluster).config.toString();
+                Files.createDirectories(state);
+                String json = model.cluster(cluster).servers.config().json();
                 Files.writeString(
                         state.resolve("cluster.json"),
                         ApiJson.text(Map.of("scope", cluster, "member", name(), "config", json)));
@@ -149,7 +153,7 @@ final class ModelHostMachine extends HostMachine {
 
     @Override
     public int version() {
-        return 17;
+        return model.cluster().major();
     }
 
     private static String clusterOf(Path config) {
@@ -161,8 +165,25 @@ final class ModelHostMachine extends HostMachine {
         String cluster = clusterOf(config);
         return new ModelNodeAccess(
                 isHost(cluster)
-                        ? context().settings()
+                        ? hostNodeSettings()
                         : settings(cluster, name(), files(cluster).data()));
+    }
+
+    /// Returns the settings of the host's node with its present credentials. Its files are apart
+    /// from those of the agent, whose secret store keeps the configured secret.
+    private AgentSettings hostNodeSettings() {
+        AgentSettings settings = settings(HostModel.HOST, name(), file().resolveSibling("node"));
+        return model.cluster().has(name())
+                ? model.cluster().member(name()).passwords.apply(settings)
+                : settings;
+    }
+
+    /// Writes the node's copy of a rotation of the cluster secret, if that has changed.
+    void recordSecret(@Nullable RotatedSecret secret) throws IOException {
+        if (secret != null && !secret.equals(recordedSecret)) {
+            secret.write(hostNodeSettings().postgresql().dataDirectory());
+            recordedSecret = secret;
+        }
     }
 
     @Override
@@ -176,7 +197,8 @@ final class ModelHostMachine extends HostMachine {
             return;
         }
         ModelHostedCluster cluster =
-                model.clusters.computeIfAbsent(name, _ -> new ModelHostedCluster(model, name));
+                model.clusters.computeIfAbsent(
+                        name, _ -> new ModelHostedCluster(model, name, new ModelCluster()));
         if (node.hosts().isEmpty()) {
             ClusterOrigin origin = model.recordOf(name).origin();
             if (origin != null && origin.kind().copiesData()) {
@@ -186,20 +208,20 @@ final class ModelHostMachine extends HostMachine {
                     assertThat(cluster.contents.path(ROLE_SECRET).asText())
                             .isEqualTo(node.secret().reveal());
                 }
-                cluster.initialize(name(), read(files.data().resolve("patroni.dynamic.json")));
+                cluster.initialize(read(files.data().resolve("patroni.dynamic.json")));
             } else {
                 cluster.initialize(
-                        name(), ApiJson.MAPPER.valueToTree(node.cluster().bootstrap().get("dcs")));
+                        ApiJson.MAPPER.valueToTree(node.cluster().bootstrap().get("dcs")));
             }
         }
         Files.writeString(files.unitConfig(), "# " + DedicatedFiles.MARK);
-        cluster.startNode(name(), node.secret().reveal());
+        cluster.startNode(name(), node.secret().reveal(), node.hosts().isEmpty());
     }
 
     private static ObjectNode read(Path file) {
         assertThat(file).exists();
         try {
-            return HostModel.json(Files.readString(file));
+            return ModelCluster.json(Files.readString(file));
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
@@ -218,7 +240,7 @@ final class ModelHostMachine extends HostMachine {
         if (slot != null) {
             assertThat(sourceOf(data).slots).contains(slot);
         }
-        copy(sourceOf(data).contents, data);
+        copy(sourceOf(data).baseBackup(), data);
     }
 
     private static @Nullable String option(List<String> command, String prefix) {
@@ -300,7 +322,9 @@ final class ModelHostMachine extends HostMachine {
     private Object respond(String cluster, String method, String path, JsonNode body)
             throws IOException {
         String[] words = path.split("[/?]", -1);
-        if (path.startsWith(HostReport.PATH)) {
+        if (isHost(cluster) && !model.isUp(name())) {
+            throw new IOException("connection refused");
+        } else if (path.startsWith(HostReport.PATH)) {
             String port = option(List.of(path.split("&", -1)), "port=");
             return new HostReport(
                     null,
@@ -394,7 +418,8 @@ final class ModelHostMachine extends HostMachine {
         }
 
         @Override
-        public boolean finds(ClusterMember member, String query, String... parameters) {
+        public boolean finds(ClusterMember member, String query, String... parameters)
+                throws IOException {
             return model.cluster(agent.scope()).finds(member.name(), query, List.of(parameters));
         }
     }

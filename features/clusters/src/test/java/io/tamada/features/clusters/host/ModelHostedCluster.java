@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.features.operations.DependencyStatus;
+import io.tamada.features.operations.ModelCluster;
+import io.tamada.features.operations.ModelMember;
 import io.tamada.features.operations.command.OperationDocument;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationState;
@@ -12,7 +15,6 @@ import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.ResourceClaims;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.ProblemException;
-import io.tamada.rest.control.ConfigPatch;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,13 +23,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The nodes of one cluster of a [HostModel], with their REST API, their servers and their
-/// commands.
+/// Gives a [ModelCluster] on the machines of a [HostModel] its REST API, its catalog of databases
+/// and its commands.
 public final class ModelHostedCluster {
 
     /// The field of [#contents] that exists while a subscription is enabled.
@@ -35,16 +37,18 @@ public final class ModelHostedCluster {
 
     static final String DISABLING = "SET subenabled = false, subslotname = NULL";
 
+    /// The field of [#contents] with the major version of a copy.
+    private static final String MAJOR = "major";
+
     private static final String WORKERS = "max_logical_replication_workers";
 
-    /// The number of moves after which a node has started, or has applied its configuration.
-    private static final int NODE_DELAY = 3;
+    /// The number of moves after which the primary has created or dropped a slot.
+    private static final int SLOT_DELAY = 3;
 
     /// The number of moves after which an operation finishes whose command has been killed.
     private static final int OPERATION_DELAY = 8;
 
-    /// The dynamic configuration.
-    public final ObjectNode config = ApiJson.MAPPER.createObjectNode();
+    public final ModelCluster servers;
 
     /// The replication slots that exist on the primary.
     public final Set<String> slots = new HashSet<>();
@@ -61,7 +65,6 @@ public final class ModelHostedCluster {
     /// The members that were restarted, in that order.
     public final List<String> restarts = new ArrayList<>();
 
-    public boolean isInRecovery;
     public boolean isDown;
 
     /// The end of the WAL that the leader has written or received.
@@ -71,66 +74,97 @@ public final class ModelHostedCluster {
     public Predicate<String> refuses = _ -> false;
 
     /// Returns why an active operation of this cluster conflicts with the claims, or null.
-    public Function<ResourceClaims, @Nullable String> conflicts = _ -> null;
+    public Function<ResourceClaims, @Nullable String> conflicts;
 
     /// What a base backup copies.
-    final ObjectNode contents = HostModel.json("{'databases': {}}");
+    final ObjectNode contents = ModelCluster.json("{'databases': {}}");
 
-    final Set<String> running = new TreeSet<>();
-    private final Set<String> nodes = new TreeSet<>();
     private final Set<String> withoutWorkers = new HashSet<>();
     private final List<DurableOperation> operations = new ArrayList<>();
     private final HostModel model;
     private final String name;
-    private String leader = "";
+    private ClusterConfig parsed = ClusterConfig.DEFAULTS;
+    private ObjectNode config = ApiJson.MAPPER.createObjectNode();
     private Runnable finishLatest = () -> {};
 
-    ModelHostedCluster(HostModel model, String name) {
+    ModelHostedCluster(HostModel model, String name, ModelCluster servers) {
         this.model = model;
         this.name = name;
+        this.servers = servers;
+        conflicts = servers.operations::conflict;
     }
 
-    static ModelHostedCluster running(HostModel model, String name, List<String> machines) {
-        var cluster = new ModelHostedCluster(model, name);
-        cluster.initialize(machines.getFirst(), HostModel.json("{'ttl': 30}"));
-        cluster.nodes.addAll(machines);
-        cluster.running.addAll(machines);
-        return cluster;
+    /// Returns the dynamic configuration, which the caller must not change.
+    public ObjectNode config() {
+        if (!parsed.equals(servers.config())) {
+            parsed = servers.config();
+            config = servers.configJson();
+        }
+        return config;
     }
 
-    void initialize(String machine, ObjectNode initialConfig) {
-        assertThat(leader).as("the node that has initialized %s already", name).isEmpty();
-        leader = machine;
-        config.setAll(initialConfig);
+    public boolean isInRecovery() {
+        return servers.isInRecovery;
+    }
+
+    private List<String> nodes() {
+        return servers.upMembers().stream().map(it -> it.name).sorted().toList();
+    }
+
+    List<String> running() {
+        return nodes().stream().filter(it -> servers.member(it).isRunning).toList();
+    }
+
+    void initialize(ObjectNode initialConfig) {
+        assertThat(servers.leader()).as("the node that has initialized %s already", name).isNull();
+        servers.put("config", initialConfig.toString());
         applyConfig();
     }
 
-    void startNode(String machine, String secret) {
-        assertThat(nodes).doesNotContain(machine);
-        nodes.add(machine);
+    /// @param isFirst whether the node has the data. Any other node clones it.
+    void startNode(String machine, String secret, boolean isFirst) {
         secrets.add(secret);
-        model.later(NODE_DELAY, () -> running.add(machine));
+        ModelMember member = servers.add(machine);
+        servers.restart(member);
+        if (isFirst) {
+            member.data = servers.data();
+            member.failsToStart =
+                    contents.path(MAJOR).asInt(model.recordOf(name).version())
+                            != model.recordOf(name).version();
+            servers.setLeader(member);
+        }
     }
 
     void removeNode(String machine) {
-        nodes.remove(machine);
-        running.remove(machine);
-        if (nodes.isEmpty()) {
+        servers.remove(machine);
+        if (servers.members().isEmpty()) {
             model.clusters.remove(name);
         }
     }
 
+    /// Returns what a base backup of the primary copies.
+    ObjectNode baseBackup() throws IOException {
+        if (servers.runningLeader() == null) {
+            throw new IOException("connection refused");
+        }
+        return contents.deepCopy().put(MAJOR, servers.major());
+    }
+
     /// Merges a patch into the dynamic configuration, and applies it at once.
     public ModelHostedCluster configure(String patch) {
-        boolean _ = ConfigPatch.apply(config, HostModel.json(patch));
+        servers.configure(patch);
         applyConfig();
         return this;
     }
 
     private void applyConfig() {
-        isInRecovery = config.has("standby_cluster");
+        servers.isInRecovery = servers.config().standbyCluster();
+        applySlots();
+    }
+
+    private void applySlots() {
         slots.clear();
-        config.path("slots").forEachEntry((slot, _) -> slots.add(slot));
+        config().path("slots").forEachEntry((slot, _) -> slots.add(slot));
     }
 
     public ModelHostedCluster withRepository() {
@@ -151,7 +185,7 @@ public final class ModelHostedCluster {
 
     /// Whether any server would start a subscription as the primary.
     public boolean hasWorkers() {
-        return !withoutWorkers.containsAll(nodes);
+        return !withoutWorkers.containsAll(nodes());
     }
 
     public boolean hasWorkersEverywhere() {
@@ -169,31 +203,32 @@ public final class ModelHostedCluster {
     }
 
     Object respond(String machine, String method, String path, JsonNode body) throws IOException {
+        // A node of a new cluster responds only when the cluster is running.
         if (isDown
-                || !nodes.contains(machine)
-                || !running.contains(machine)
-                || !running.contains(leader)) {
+                || !nodes().contains(machine)
+                || (!name.equals(HostModel.HOST)
+                        && (!running().contains(machine) || servers.runningLeader() == null))) {
             throw new IOException("connection refused");
         } else if (refuses.test(method + " " + path)) {
             throw new ProblemException(409, "refused", "The request is refused.");
         } else if (path.startsWith("/v1/databases")) {
+            if (servers.runningLeader() == null) {
+                throw ProblemException.unavailable("The cluster has no primary.");
+            }
             return respondAboutDatabases(
                     method, path.replaceFirst("\\?.*", "").split("/", -1), body);
         } else if (method.equals("PATCH") && path.matches("/config(\\?leader=.+)?")) {
-            model.later(NODE_DELAY, this::applyConfig);
-            model.effect(
-                    () -> {
-                        boolean _ = ConfigPatch.apply(config, (ObjectNode) body);
-                    });
-            return config.deepCopy();
+            model.later(SLOT_DELAY, this::applySlots);
+            model.effect(() -> servers.configure((ObjectNode) body));
+            return servers.configJson();
         }
         return switch (path) {
-            case "/config" -> config.deepCopy();
-            case "/cluster" -> Map.of("members", nodes.stream().map(this::member).toList());
+            case "/config" -> servers.configJson();
+            case "/cluster" -> Map.of("members", nodes().stream().map(this::member).toList());
             case "/v1/backups" -> Map.of("backups", backups);
             case OperationDocument.PATH ->
                     new OperationDocument.OperationList(
-                            operations.stream()
+                            Stream.concat(servers.operations.list().stream(), operations.stream())
                                     .map(it -> OperationDocument.of(it, null, List.of()))
                                     .toList());
             case "/patroni" ->
@@ -201,25 +236,24 @@ public final class ModelHostedCluster {
                             "timeline",
                             1,
                             "xlog",
-                            Map.of(isInRecovery ? "replayed_location" : "location", walPosition));
+                            Map.of(isInRecovery() ? "replayed_location" : "location", walPosition));
             case DependencyStatus.PATH, "/pooler", "/pooler/read-only" -> Map.of();
             default -> throw new AssertionError("Unexpected request: " + method + " " + path);
         };
     }
 
     private ObjectNode member(String machine) {
-        boolean isFollower = config.has("standby_cluster");
-        boolean isPrimary = machine.equals(leader) && !isFollower;
+        boolean isFollower = servers.config().standbyCluster();
+        boolean isLeader = servers.member(machine).equals(servers.runningLeader());
+        boolean isPrimary = isLeader && !isFollower;
         String standby = isFollower ? "replica" : "quorum_standby";
         return ApiJson.MAPPER
                 .createObjectNode()
                 .put("name", machine)
-                .put(
-                        "role",
-                        isPrimary ? "leader" : machine.equals(leader) ? "standby_leader" : standby)
+                .put("role", isPrimary ? "leader" : isLeader ? "standby_leader" : standby)
                 .put(
                         "state",
-                        !running.contains(machine)
+                        !running().contains(machine)
                                 ? "starting"
                                 : isPrimary ? "running" : "streaming")
                 .put("api_url", "http://" + machine)
@@ -234,7 +268,7 @@ public final class ModelHostedCluster {
                     ? Map.of("databases", databases().valueStream().toList())
                     : databases().required(path[3]).deepCopy();
         }
-        assertThat(isInRecovery).as("a follower is read-only").isFalse();
+        assertThat(isInRecovery()).as("a follower is read-only").isFalse();
         switch (path.length == 3 ? "create" : path[4]) {
             case "create" -> {
                 String database = body.path("name").asText();
@@ -270,9 +304,11 @@ public final class ModelHostedCluster {
         return contents.path("transfer");
     }
 
-    boolean finds(String member, String query, List<String> parameters) {
-        if (query.contains(DISABLING)) {
-            assertThat(isInRecovery).as("a follower is read-only").isFalse();
+    boolean finds(String member, String query, List<String> parameters) throws IOException {
+        if (!running().contains(member)) {
+            throw new IOException("connection refused");
+        } else if (query.contains(DISABLING)) {
+            assertThat(isInRecovery()).as("a follower is read-only").isFalse();
             model.effect(() -> contents.remove(SUBSCRIPTION));
             return true;
         } else if (query.contains("pg_subscription WHERE subenabled")) {
@@ -280,7 +316,7 @@ public final class ModelHostedCluster {
         } else if (query.contains("pg_replication_slots")) {
             return slots.contains(parameters.getFirst());
         } else if (query.contains("NOT pg_catalog.pg_is_in_recovery()")) {
-            return !isInRecovery;
+            return !isInRecovery();
         } else if (query.contains(WORKERS)) {
             return withoutWorkers.contains(member) == query.endsWith(" = '0'");
         }
@@ -296,7 +332,7 @@ public final class ModelHostedCluster {
                             Map.of("note", last.replace("--note=", "")),
                             this::takeBackup);
             case "rotate" -> {
-                assertThat(isInRecovery).as("a follower is read-only").isFalse();
+                assertThat(isInRecovery()).as("a follower is read-only").isFalse();
                 runOperation("rotate-password", Map.of("account", last), () -> rotations.add(last));
             }
             case "restart" ->
@@ -305,7 +341,7 @@ public final class ModelHostedCluster {
                             Map.of(),
                             () ->
                                     arguments.stream()
-                                            .filter(nodes::contains)
+                                            .filter(nodes()::contains)
                                             .forEach(this::restart));
             default -> throw new AssertionError("Unexpected command: " + arguments);
         }
@@ -313,7 +349,7 @@ public final class ModelHostedCluster {
 
     private void restart(String member) {
         restarts.add(member);
-        if (config.at("/postgresql/parameters/" + WORKERS).asText().equals("0")) {
+        if (config().at("/postgresql/parameters/" + WORKERS).asText().equals("0")) {
             withoutWorkers.add(member);
         } else {
             withoutWorkers.remove(member);

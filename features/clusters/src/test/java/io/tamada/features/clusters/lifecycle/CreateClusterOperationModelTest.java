@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.core.cluster.EventKind;
 import io.tamada.features.clusters.host.HostModel;
 import io.tamada.features.clusters.host.ModelHostedCluster;
+import io.tamada.features.operations.ModelCluster;
 import io.tamada.features.operations.ModelRun;
 import io.tamada.features.operations.OperationContract;
 import io.tamada.features.operations.model.OperationState;
@@ -21,14 +22,15 @@ class CreateClusterOperationModelTest extends OperationContract<HostModel> {
     @TempDir(factory = HostModel.MemoryTempDirFactory.class)
     private Path directory;
 
-    private HostModel model(CreationKind kind) {
-        return new HostModel(
-                directory, (host, local) -> new CreateClusterOperation(kind, host, local));
+    private static ModelRun<HostModel> create(
+            HostModel model, CreationKind kind, String parameters) {
+        return model.start(LifecycleCases.creation(kind), parameters);
     }
 
     @Override
     protected ModelRun<HostModel> start() {
-        return model(CreationKind.CREATE).start("{'name': 'orders', 'nodes': 2}");
+        return create(
+                new HostModel(directory), CreationKind.CREATE, "{'name': 'orders', 'nodes': 2}");
     }
 
     @Override
@@ -52,8 +54,9 @@ class CreateClusterOperationModelTest extends OperationContract<HostModel> {
 
     @Test
     void anExistingClusterOfTheSameNameIsLeftAlone() throws InterruptedException {
-        HostModel model = model(CreationKind.CREATE);
-        ModelRun<HostModel> run = model.start("{'name': 'orders', 'nodes': 2}");
+        HostModel model = new HostModel(directory);
+        ModelRun<HostModel> run =
+                create(model, CreationKind.CREATE, "{'name': 'orders', 'nodes': 2}");
         run.move(1);
         var _ = model.add(NAME);
 
@@ -67,9 +70,10 @@ class CreateClusterOperationModelTest extends OperationContract<HostModel> {
 
         @Override
         protected ModelRun<HostModel> start() {
-            HostModel model = model(CreationKind.FOLLOW);
+            HostModel model = new HostModel(directory);
             var _ = model.cluster(HostModel.HOST).database("sales");
-            return model.start("{'name': 'orders', 'nodes': 2, 'source': 'shop'}");
+            return create(
+                    model, CreationKind.FOLLOW, "{'name': 'orders', 'nodes': 2, 'source': 'shop'}");
         }
 
         @Override
@@ -77,12 +81,12 @@ class CreateClusterOperationModelTest extends OperationContract<HostModel> {
             assertCreated(run.model());
             ModelHostedCluster source = run.model().cluster(HostModel.HOST);
             ModelHostedCluster follower = run.model().cluster(NAME);
-            assertThat(follower.isInRecovery).isTrue();
+            assertThat(follower.isInRecovery()).isTrue();
             assertThat(follower.databases()).isEqualTo(source.databases());
             assertThat(follower.secrets).containsExactly(HostModel.HOST_SECRET);
             assertThat(source.slots)
                     .containsExactly(
-                            follower.config.at("/standby_cluster/primary_slot_name").asText());
+                            follower.config().at("/standby_cluster/primary_slot_name").asText());
         }
 
         @Override
@@ -98,9 +102,9 @@ class CreateClusterOperationModelTest extends OperationContract<HostModel> {
                 "{'logins': [{'application': 'web'}, {'application': 'jobs'}]}";
 
         private HostModel modelWithSource() {
-            HostModel model = model(CreationKind.FORK);
+            HostModel model = new HostModel(directory);
             ModelHostedCluster source = model.add("live");
-            source.database("sales").setAll(HostModel.json(LOGINS));
+            source.database("sales").setAll(ModelCluster.json(LOGINS));
             source.subscribe();
             model.observer =
                     () -> {
@@ -116,14 +120,17 @@ class CreateClusterOperationModelTest extends OperationContract<HostModel> {
 
         @Override
         protected ModelRun<HostModel> start() {
-            return modelWithSource().start("{'name': 'orders', 'nodes': 2, 'source': 'live'}");
+            return create(
+                    modelWithSource(),
+                    CreationKind.FORK,
+                    "{'name': 'orders', 'nodes': 2, 'source': 'live'}");
         }
 
         @Override
         protected void assertApplied(ModelRun<HostModel> run) {
             assertCreated(run.model());
             ModelHostedCluster fork = run.model().cluster(NAME);
-            assertThat(fork.isInRecovery).isFalse();
+            assertThat(fork.isInRecovery()).isFalse();
             assertThat(fork.secrets).doesNotContain(HostModel.HOST_SECRET);
             assertThat(fork.databases().required("sales").path("logins")).isEmpty();
             assertThat(fork.rotations).containsOnly("sales");
@@ -150,7 +157,10 @@ class CreateClusterOperationModelTest extends OperationContract<HostModel> {
             model.cluster("live").withRepository().takeBackup();
             var _ = model.cluster("live").database("later");
             ModelRun<HostModel> run =
-                    model.start("{'name': 'orders', 'nodes': 2, 'source': 'live', 'at': 'latest'}");
+                    create(
+                            model,
+                            CreationKind.FORK,
+                            "{'name': 'orders', 'nodes': 2, 'source': 'live', 'at': 'latest'}");
 
             assertThat(run.finish().state())
                     .as(run.operation().result())

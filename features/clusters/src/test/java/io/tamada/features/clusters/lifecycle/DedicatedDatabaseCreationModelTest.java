@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.cluster.EventKind;
 import io.tamada.features.clusters.host.HostModel;
+import io.tamada.features.operations.ModelCluster;
 import io.tamada.features.operations.ModelRun;
 import io.tamada.features.operations.OperationContract;
 import io.tamada.features.operations.model.OperationState;
@@ -20,14 +21,9 @@ class DedicatedDatabaseCreationModelTest extends OperationContract<HostModel> {
 
     @Override
     protected ModelRun<HostModel> start() {
-        return new HostModel(
-                        directory,
-                        (host, local) ->
-                                new DedicatedDatabaseCreation(
-                                        host,
-                                        new CreateClusterOperation(
-                                                CreationKind.CREATE, host, local)))
+        return new HostModel(directory)
                 .start(
+                        LifecycleCases::databaseCreation,
                         "{'name': 'orders', 'nodes': 2, 'database': 'sales', 'owner': 'ann', 'extensions': ['citext']}");
     }
 
@@ -36,7 +32,7 @@ class DedicatedDatabaseCreationModelTest extends OperationContract<HostModel> {
         run.model().assertRunning(NAME);
         assertThat(run.model().cluster(NAME).databases())
                 .containsExactly(
-                        HostModel.json(
+                        ModelCluster.json(
                                 "{'name': 'sales', 'state': 'ready', 'owner': 'ann', 'extensions': ['citext'], 'dedicated': true}"));
         assertThat(run.model().cluster(HostModel.HOST).databases()).isEmpty();
         run.model().assertRecordedOnce(EventKind.CLUSTER_CREATED);

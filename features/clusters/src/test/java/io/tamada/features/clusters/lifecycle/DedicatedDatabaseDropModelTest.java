@@ -27,12 +27,7 @@ class DedicatedDatabaseDropModelTest extends OperationContract<HostModel> {
 
     @Override
     protected ModelRun<HostModel> start() {
-        var model =
-                new HostModel(
-                        directory,
-                        (host, local) ->
-                                new DedicatedDatabaseDrop(
-                                        host, new DestroyClusterOperation(host, local)));
+        var model = new HostModel(directory);
         ModelHostedCluster cluster = model.add(NAME).withRepository();
         var _ = cluster.database("sales");
         backups = cluster.backups;
@@ -47,7 +42,7 @@ class DedicatedDatabaseDropModelTest extends OperationContract<HostModel> {
                         assertThat(cluster.backups).as("the final backup").isNotEmpty();
                     }
                 };
-        return model.start("{'name': 'orders', 'database': 'sales'}");
+        return model.start(LifecycleCases::databaseDrop, "{'name': 'orders', 'database': 'sales'}");
     }
 
     private static @Nullable String removalOperation(ModelHostedCluster cluster) {

@@ -11,6 +11,7 @@ import io.tamada.features.operations.OperationContract;
 import io.tamada.features.operations.model.OperationState;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,7 +26,7 @@ class DestroyClusterOperationModelTest extends OperationContract<HostModel> {
     private List<ObjectNode> backups = List.of();
 
     private HostModel model() {
-        return new HostModel(directory, DestroyClusterOperation::new);
+        return new HostModel(directory);
     }
 
     @Override
@@ -38,7 +39,7 @@ class DestroyClusterOperationModelTest extends OperationContract<HostModel> {
                         assertThat(backups).as("the final backup").isNotEmpty();
                     }
                 };
-        return model.start("{'name': 'orders'}");
+        return model.start(DestroyClusterOperation::new, "{'name': 'orders'}");
     }
 
     @Override
@@ -55,12 +56,13 @@ class DestroyClusterOperationModelTest extends OperationContract<HostModel> {
     }
 
     @Test
+    @Tag("slow")
     void aFollowerLosesItsSlotWhereverTheRunnerDies() throws InterruptedException {
         new ModelScenario<>(
                         () -> {
                             HostModel model = model();
                             var _ = model.addFollower(NAME, HostModel.HOST);
-                            return model.start("{'name': 'orders'}");
+                            return model.start(DestroyClusterOperation::new, "{'name': 'orders'}");
                         })
                 .killRunnerEverywhere(run -> run.model().assertGone(NAME, NAME));
     }
@@ -70,7 +72,8 @@ class DestroyClusterOperationModelTest extends OperationContract<HostModel> {
         HostModel model = model();
         var _ = model.add(NAME);
         var _ = model.addFollower("reports", NAME);
-        ModelRun<HostModel> run = model.start("{'name': 'orders', 'no_backup': true}");
+        ModelRun<HostModel> run =
+                model.start(DestroyClusterOperation::new, "{'name': 'orders', 'no_backup': true}");
 
         assertThat(run.finish().result()).contains("is the source of reports");
         assertUndone(run);

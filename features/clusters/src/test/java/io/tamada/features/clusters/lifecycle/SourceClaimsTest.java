@@ -50,11 +50,11 @@ class SourceClaimsTest {
     private Path directory;
 
     private ModelRun<HostModel> start(CreationKind kind, String parameters) {
-        var model =
-                new HostModel(
-                        directory, (host, local) -> new CreateClusterOperation(kind, host, local));
+        var model = new HostModel(directory);
         model.add("live").withRepository().takeBackup();
-        return model.start("{'name': 'copy', 'nodes': 2, %s}".formatted(parameters));
+        return model.start(
+                LifecycleCases.creation(kind),
+                "{'name': 'copy', 'nodes': 2, %s}".formatted(parameters));
     }
 
     private static void beginInSource(ModelRun<HostModel> run, String kind) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.features.clusters.host.HostModel;
 import io.tamada.features.clusters.host.ModelHostedCluster;
+import io.tamada.features.operations.ModelCluster;
 import io.tamada.features.operations.ModelRun;
 import io.tamada.features.operations.OperationContract;
 import io.tamada.features.operations.model.OperationState;
@@ -34,8 +35,8 @@ class UnfollowOperationModelTest extends OperationContract<HostModel> {
     }
 
     private ModelRun<HostModel> start(String parameters) {
-        var model = new HostModel(directory, UnfollowOperation::new);
-        model.add(SOURCE).database("sales").setAll(HostModel.json(ATTACHMENTS));
+        var model = new HostModel(directory);
+        model.add(SOURCE).database("sales").setAll(ModelCluster.json(ATTACHMENTS));
         ModelHostedCluster follower =
                 model.addFollower(NAME, SOURCE)
                         .configure(
@@ -44,16 +45,16 @@ class UnfollowOperationModelTest extends OperationContract<HostModel> {
         model.observer =
                 () -> {
                     assertThat(
-                                    !follower.isInRecovery
+                                    !follower.isInRecovery()
                                             && follower.hasSubscription()
                                             && follower.hasWorkers())
                             .as("the cluster consumes the changes that are meant for its source")
                             .isFalse();
-                    if (follower.isInRecovery) {
+                    if (follower.isInRecovery()) {
                         assertThat(applicationsInSource(model)).contains("charts");
                     }
                 };
-        return model.start(parameters);
+        return model.start(UnfollowOperation::new, parameters);
     }
 
     private static List<String> applicationsInSource(HostModel model) {
@@ -64,14 +65,14 @@ class UnfollowOperationModelTest extends OperationContract<HostModel> {
     protected void assertApplied(ModelRun<HostModel> run) {
         HostModel model = run.model();
         assertIndependent(model);
-        assertThat(model.cluster(SOURCE).config.path("slots")).isEmpty();
+        assertThat(model.cluster(SOURCE).config().path("slots")).isEmpty();
         assertThat(model.inventory().releasedSlots()).isEmpty();
         assertThat(applicationsInSource(model)).containsExactly("audit");
     }
 
     private static void assertIndependent(HostModel model) {
         ModelHostedCluster cluster = model.cluster(NAME);
-        assertThat(cluster.isInRecovery).isFalse();
+        assertThat(cluster.isInRecovery()).isFalse();
         assertThat(model.recordOf(NAME).followed()).isNull();
         assertThat(cluster.hasSubscription()).isFalse();
         assertThat(cluster.rotations).containsExactly("replication", "superuser", "api");
@@ -82,7 +83,7 @@ class UnfollowOperationModelTest extends OperationContract<HostModel> {
     @Override
     protected void assertUndone(ModelRun<HostModel> run) {
         ModelHostedCluster follower = run.model().cluster(NAME);
-        assertThat(follower.config.has("standby_cluster")).isTrue();
+        assertThat(follower.config().has("standby_cluster")).isTrue();
         assertThat(run.model().recordOf(NAME).followed()).isEqualTo(SOURCE);
         assertThat(follower.hasSubscription()).isTrue();
         assertThat(follower.rotations).isEmpty();
@@ -91,7 +92,7 @@ class UnfollowOperationModelTest extends OperationContract<HostModel> {
 
     private static void assertWorkersAreRestored(ModelHostedCluster cluster) {
         assertThat(
-                        cluster.config
+                        cluster.config()
                                 .at("/postgresql/parameters/max_logical_replication_workers")
                                 .asInt())
                 .isEqualTo(6);

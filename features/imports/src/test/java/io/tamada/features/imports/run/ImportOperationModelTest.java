@@ -3,14 +3,15 @@ package io.tamada.features.imports.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.features.imports.model.ImportMethod;
+import io.tamada.features.imports.model.SamplePlans;
+import io.tamada.features.operations.ModelCluster;
 import io.tamada.features.operations.ModelRun;
 import io.tamada.features.operations.ModelScenario;
 import io.tamada.features.operations.OperationContract;
 import io.tamada.features.operations.model.OperationState;
-import io.tamada.rest.api.ApiJson;
-import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -27,34 +28,23 @@ class ImportOperationModelTest extends OperationContract<ImportModel> {
 
     @Override
     protected ModelRun<ImportModel> start() {
-        var model = new ImportModel(method);
-        return ModelRun.start(model, "1", ApiJson.MAPPER.valueToTree(model.plan));
+        return new ImportModel(new ModelCluster("a", "b"), SamplePlans.of(method))
+                .request()
+                .start("1");
     }
 
     @Override
     protected void assertApplied(ModelRun<ImportModel> run) {
-        ImportModel model = run.model();
-        assertThat(model.target).isEqualTo(ImportSite.CopyStage.OPEN);
-        assertThat(model.isBlocked).isEqualTo(method != ImportMethod.FILE);
-        assertThat(List.of(model.hasSlot, model.hasMarks, model.hasLogin, model.isSubscribed))
-                .containsOnly(false);
+        ImportCases.assertImported(run.model());
     }
 
-    /// The feature deletes the login of an operation that has executed nothing.
     @Override
     protected void assertUndone(ModelRun<ImportModel> run) {
-        ImportModel model = run.model();
-        assertThat(model.target).isNull();
-        assertThat(
-                        List.of(
-                                model.hasSlot,
-                                model.hasSchema,
-                                model.isBlocked,
-                                model.hasLogin && run.operation().steps().getFirst().executed()))
-                .containsOnly(false);
+        ImportCases.assertRemoved(run.model(), run.operation());
     }
 
     @Test
+    @Tag("slow")
     void aFailoverAtAnyPointEndsWithAllRowsOrWithNothing() throws InterruptedException {
         new ModelScenario<>(this::start)
                 .afterEveryCrash(
@@ -71,6 +61,7 @@ class ImportOperationModelTest extends OperationContract<ImportModel> {
     }
 
     @Test
+    @Tag("slow")
     void anInterruptedFinishThatNobodyRepeatsLeavesTheSourceWritable() throws InterruptedException {
         Assumptions.assumeTrue(method == ImportMethod.LOGICAL);
         new ModelScenario<>(this::start)
@@ -99,7 +90,7 @@ class ImportOperationModelTest extends OperationContract<ImportModel> {
         assertThat(run.cancel()).isTrue();
         assertThat(Objects.requireNonNull(run.finish().currentStep()).message())
                 .contains(run.model().plan.cleanup());
-        assertThat(run.model().target).isNull();
+        assertThat(run.model().target()).isNull();
         run.model().isReachable = true;
         assertThat(run.finish().state()).isEqualTo(OperationState.CANCELLED);
         assertUndone(run);

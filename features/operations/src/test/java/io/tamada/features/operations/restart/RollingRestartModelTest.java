@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.features.operations.ModelRun;
 import io.tamada.features.operations.OperationContract;
-import io.tamada.rest.control.JsonBody;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -13,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @CsvSource(
         delimiter = '|',
         value = {"a b c | restart b, restart c, switchover a b", "a | restart a"})
-class RollingRestartModelTest extends OperationContract<ModelCluster> {
+class RollingRestartModelTest extends OperationContract<RestartModel> {
 
     private final String members;
     private final List<String> commands;
@@ -24,22 +23,22 @@ class RollingRestartModelTest extends OperationContract<ModelCluster> {
     }
 
     @Override
-    protected ModelRun<ModelCluster> start() {
-        return ModelRun.start(new ModelCluster(members.split(" ", -1)), "1", JsonBody.empty());
+    protected ModelRun<RestartModel> start() {
+        return new RestartModel(members.split(" ", -1)).request("{}").start("1");
     }
 
     @Override
-    protected void assertApplied(ModelRun<ModelCluster> run) {
+    protected void assertApplied(ModelRun<RestartModel> run) {
         assertThat(run.model().commands).isEqualTo(commands);
-        assertThat(run.model().servers.values())
+        assertThat(run.model().cluster.members())
                 .allMatch(server -> server.starts == 1 && server.recovery == 0);
         assertThat(run.operation().result()).startsWith("Restarted ").doesNotContain("not");
     }
 
     /// A restart cannot be reversed. The model asserts that none follows the cancellation.
     @Override
-    protected void assertUndone(ModelRun<ModelCluster> run) {
+    protected void assertUndone(ModelRun<RestartModel> run) {
         assertThat(commands).containsAll(run.model().commands);
-        assertThat(run.model().servers.values()).allMatch(server -> server.starts <= 1);
+        assertThat(run.model().cluster.members()).allMatch(server -> server.starts <= 1);
     }
 }

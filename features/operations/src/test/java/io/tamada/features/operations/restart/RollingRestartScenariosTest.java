@@ -2,7 +2,6 @@ package io.tamada.features.operations.restart;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.FailoverRequest;
 import io.tamada.core.cluster.StopOptions;
 import io.tamada.core.cluster.SyncState;
@@ -12,8 +11,8 @@ import io.tamada.core.member.CollationVersions;
 import io.tamada.core.member.MemberState;
 import io.tamada.core.member.MemberTags;
 import io.tamada.core.member.PendingRestart;
-import io.tamada.dcs.codec.ClusterConfigCodec;
-import io.tamada.dcs.kv.Bytes;
+import io.tamada.dcs.codec.RequestCodec;
+import io.tamada.dcs.codec.SyncCodec;
 import io.tamada.features.api.FakeCluster;
 import io.tamada.features.operations.ModelRun;
 import io.tamada.features.operations.model.DurableOperation;
@@ -38,21 +37,20 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 class RollingRestartScenariosTest {
 
-    private ModelCluster cluster = new ModelCluster("a", "b", "c");
+    private RestartModel model = new RestartModel("a", "b", "c");
 
     private PlanResult plan(String parameters) {
         return RollingRestartPlanner.plan(
-                Objects.requireNonNull(JsonBody.parse(parameters)), cluster.view());
+                Objects.requireNonNull(JsonBody.parse(parameters)), model.cluster.view());
     }
 
     private DurableOperation start(String parameters) {
-        return ModelRun.start(cluster, "1", Objects.requireNonNull(JsonBody.parse(parameters)))
-                .operation();
+        return model.request(parameters).start("1").operation();
     }
 
     private DurableOperation runUntil(DurableOperation begun, Predicate<DurableOperation> stop)
             throws InterruptedException {
-        return new ModelRun<>(cluster, begun).runUntil(stop);
+        return new ModelRun<>(model, model::kind, begun).runUntil(stop);
     }
 
     private DurableOperation run(DurableOperation operation) throws InterruptedException {
@@ -62,8 +60,8 @@ class RollingRestartScenariosTest {
     private void assertSucceeds(DurableOperation operation, String... commands)
             throws InterruptedException {
         assertThat(run(operation).state()).isEqualTo(OperationState.SUCCEEDED);
-        assertThat(cluster.commands).containsExactly(commands);
-        assertThat(cluster.servers.values()).allMatch(server -> server.recovery == 0);
+        assertThat(model.commands).containsExactly(commands);
+        assertThat(model.cluster.members()).allMatch(server -> server.recovery == 0);
     }
 
     private static String message(DurableOperation operation) {
@@ -71,15 +69,18 @@ class RollingRestartScenariosTest {
     }
 
     private void synchronous(SynchronousMode mode, String... standbys) {
-        cluster.configure(
-                config ->
-                        config.withSynchronous(new ClusterConfig.SyncSettings(mode, true, 1, -1)));
-        cluster.scene.view = cluster.view().withSync(new SyncState("a", List.of(standbys), 0));
+        model.cluster.configure(
+                "{'synchronous_mode': %s, 'synchronous_mode_strict': true}"
+                        .formatted(mode == SynchronousMode.ON ? "true" : "'quorum'"));
+        model.cluster.put(
+                "sync", SyncCodec.encode(new SyncState("a", List.of(standbys), 0)).text());
     }
 
     private void pendingMaxConnections(String name, String from, String to) {
         var changes = new TreeMap<>(Map.of("max_connections", new PendingRestart.Change(from, to)));
-        cluster.scene.change(name, member -> member.withRestart(PendingRestart.of(changes)));
+        model.cluster
+                .member(name)
+                .describe(member -> member.withRestart(PendingRestart.of(changes)));
     }
 
     @Test
@@ -87,11 +88,13 @@ class RollingRestartScenariosTest {
         Map.of("a", "2.36", "b", "2.41", "c", "2.36")
                 .forEach(
                         (name, libc) ->
-                                cluster.scene.change(
-                                        name,
-                                        it ->
-                                                it.withCollations(
-                                                        new CollationVersions(libc, null))));
+                                model.cluster
+                                        .member(name)
+                                        .describe(
+                                                it ->
+                                                        it.withCollations(
+                                                                new CollationVersions(
+                                                                        libc, null))));
 
         assertSucceeds(start("{}"), "restart b", "restart c", "switchover a c");
     }
@@ -112,15 +115,15 @@ class RollingRestartScenariosTest {
 
     @Test
     void aSingleNodeIsRestartedInPlace() throws Exception {
-        cluster = new ModelCluster("a");
+        model = new RestartModel("a");
         assertThat(plan("{}").toString()).contains("no standby can take over");
         assertSucceeds(start("{\"timeout\": \"90s\"}"), "restart a");
-        assertThat(cluster.bodies.getFirst()).contains("\"timeout\":\"90s\"");
+        assertThat(model.bodies.getFirst()).contains("\"timeout\":\"90s\"");
     }
 
     @Test
     void twoNodesInStrictModeGetAWarning() throws Exception {
-        cluster = new ModelCluster("a", "b");
+        model = new RestartModel("a", "b");
         synchronous(SynchronousMode.ON, "b");
         assertThat(plan("{}").toString()).contains("commits wait");
         assertSucceeds(start("{}"), "restart b", "switchover a b");
@@ -132,7 +135,7 @@ class RollingRestartScenariosTest {
         assertThat(plan("{}").toString()).doesNotContain("commits wait");
 
         var tags = new MemberTags(new TreeMap<>(Map.of("replicatefrom", "b")));
-        cluster.scene.change("c", member -> member.withTags(tags));
+        model.cluster.member("c").describe(member -> member.withTags(tags));
 
         assertThat(plan("{}").toString()).contains("commits wait");
     }
@@ -151,69 +154,65 @@ class RollingRestartScenariosTest {
 
     @Test
     void standbysThatNeverLeadAreRestartedButNotPromoted() throws Exception {
-        cluster.tag("b", "nofailover");
-        cluster.tag("c", "nofailover");
+        model.tag("b", "nofailover");
+        model.tag("c", "nofailover");
         assertSucceeds(start("{}"), "restart b", "restart c", "restart a");
     }
 
     @Test
     void anUnreachableStandbyDoesNotTurnTheSwitchoverIntoARestartInPlace() throws Exception {
-        cluster = new ModelCluster("a", "b");
+        model = new RestartModel("a", "b");
         DurableOperation operation = start("{\"members\": [\"a\"]}");
-        cluster.scene.disconnect("b");
-        cluster.server("b").unreachable = true;
+        model.cluster.member("b").describe(member -> member.withReplicationState(null));
+        model.faults("b").unreachable = true;
 
         DurableOperation waiting = run(operation);
 
-        assertThat(cluster.commands).isEmpty();
+        assertThat(model.commands).isEmpty();
         assertThat(message(waiting)).contains("a standby that can take over from a");
-        cluster.server("b").unreachable = false;
+        model.faults("b").unreachable = false;
         assertSucceeds(waiting, "switchover a b");
     }
 
     @Test
     void theLastRunningServerIsNotRestartedUnlessThePlanHasWarned() throws Exception {
-        cluster = new ModelCluster("a", "b");
+        model = new RestartModel("a", "b");
         DurableOperation operation = runUntil(start("{}"), now -> now.currentIndex() == 2);
-        cluster.remove("b");
+        model.cluster.remove("b");
 
         DurableOperation waiting = run(operation);
 
-        assertThat(cluster.commands).containsExactly("restart b");
+        assertThat(model.commands).containsExactly("restart b");
         assertThat(message(waiting)).contains("a standby that can take over from a");
     }
 
     @Test
     void theLeaderIsRestartedInPlaceIfItsOnlyStandbyIsDelayed() throws Exception {
-        cluster = new ModelCluster("a", "b");
-        cluster.server("b").delayed = true;
+        model = new RestartModel("a", "b");
+        model.faults("b").delayed = true;
         assertSucceeds(start("{}"), "restart b", "restart a");
     }
 
     @Test
     void aDelayedStandbyIsNeitherAwaitedNorPromoted() throws Exception {
-        cluster.server("b").delayed = true;
+        model.faults("b").delayed = true;
         assertSucceeds(start("{}"), "restart b", "restart c", "switchover a c");
     }
 
     @Test
     void aDelayedPatroniStandbyIsRecognizedByItsTagsAndGetsNoUnknownField() throws Exception {
-        cluster.server("b").delayed = true;
-        cluster.tag("b", "nofailover", "noloadbalance");
-        cluster.scene.change("b", member -> member.withIdentity(null));
+        model.faults("b").delayed = true;
+        model.tag("b", "nofailover", "noloadbalance");
+        model.cluster.member("b").describe(member -> member.withIdentity(null));
         assertSucceeds(
                 start("{\"skip_start_check\": true}"), "restart b", "restart c", "switchover a c");
     }
 
     @Test
     void aStandbyLeaderIsRestartedAfterItsSwitchover() throws Exception {
-        cluster.configure(
-                _ ->
-                        Objects.requireNonNull(
-                                ClusterConfigCodec.decode(
-                                        Bytes.utf8("{\"standby_cluster\": {\"host\": \"remote\"}}"),
-                                        _ -> {})));
-        cluster.promote("a");
+        model.cluster.configure("{'standby_cluster': {'host': 'remote'}}");
+        model.cluster.isInRecovery = true;
+
         assertSucceeds(start("{}"), "restart b", "restart c", "switchover a b", "restart a");
     }
 
@@ -237,8 +236,8 @@ class RollingRestartScenariosTest {
     @Test
     void aMemberThatBecomesTheLeaderIsNotStoppedWithoutASwitchover() throws Exception {
         DurableOperation operation = runUntil(start("{}"), now -> now.currentIndex() == 2);
-        cluster.promote("c");
-        cluster.remove("a");
+        model.cluster.switchOver("c");
+        model.cluster.remove("a");
 
         DurableOperation finished = run(operation);
 
@@ -250,38 +249,39 @@ class RollingRestartScenariosTest {
     @Test
     void aLeaderThatHasCrashedIsNotRestartedAgain() throws Exception {
         DurableOperation operation = runUntil(start("{}"), now -> now.currentIndex() == 2);
-        cluster.server("a").starts++;
+        model.cluster.member("a").starts++;
         assertSucceeds(operation, "restart b", "restart c");
     }
 
     @Test
     void aPauseRefusesTheStartAndHoldsARunningOperation() throws Exception {
         DurableOperation operation = runUntil(start("{}"), now -> now.currentIndex() == 2);
-        cluster.configure(config -> config.withPause(true));
+        model.cluster.configure("{'pause': true}");
 
         assertThat(plan("{}").toString()).contains("NotPossible", "tamada cluster resume");
         assertThat(message(run(operation))).contains("paused");
-        assertThat(cluster.commands).containsExactly("restart b");
+        assertThat(model.commands).containsExactly("restart b");
     }
 
     @Test
     void aRestartThatWasRequestedElsewhereFinishesFirst() throws Exception {
-        cluster.server("b").rule = RuleId.RESTART_PREPARES.code();
+        model.faults("b").rule = RuleId.RESTART_PREPARES.code();
 
         DurableOperation waiting = run(start("{\"members\": [\"c\"]}"));
 
-        assertThat(cluster.commands).isEmpty();
+        assertThat(model.commands).isEmpty();
         assertThat(message(waiting)).contains("the restart of b");
-        cluster.server("b").rule = "";
-        cluster.server("b").recovery = 20;
+        model.faults("b").rule = "";
+        model.cluster.restart(model.cluster.member("b"));
+        model.cluster.member("b").recovery = 20;
         DurableOperation starting = runUntil(waiting, now -> message(now).contains("on b"));
         assertThat(message(starting)).contains("PostgreSQL on b (starting)");
-        assertThat(cluster.commands).isEmpty();
+        assertThat(model.commands).isEmpty();
     }
 
     @Test
     void anUnhealthyMemberMustBeLeftOut() throws Exception {
-        cluster.scene.change("c", member -> member.withState(MemberState.STOPPED));
+        model.cluster.member("c").describe(member -> member.withState(MemberState.STOPPED));
 
         assertThat(plan("{}").toString())
                 .contains("NotPossible", "c is not healthy: its server is stopped");
@@ -290,28 +290,28 @@ class RollingRestartScenariosTest {
                 .singleElement()
                 .asString()
                 .contains("c is not healthy", "does not wait for it");
-        cluster.server("c").unreachable = true;
+        model.faults("c").unreachable = true;
         assertSucceeds(start(others), "restart b", "switchover a b");
     }
 
     @Test
     void nothingIsRestartedIfAServerWouldNotStartAgain() throws Exception {
-        cluster.server("a").startProblem = "unknown library";
+        model.faults("a").startProblem = "unknown library";
 
         assertThat(run(start("{}")).result())
                 .contains("PostgreSQL on a would not start again: unknown library");
-        assertThat(cluster.commands).isEmpty();
+        assertThat(model.commands).isEmpty();
     }
 
     @Test
     void aStandbyThatDoesNotComeBackEndsTheOperation() throws Exception {
-        cluster.server("b").startFails = true;
+        model.cluster.member("b").failsToStart = true;
 
         DurableOperation failed = run(start("{}"));
 
         assertThat(failed.state()).isEqualTo(OperationState.FAILED);
         assertThat(failed.result()).contains("start failed", "tamada why b");
-        assertThat(cluster.commands).containsExactly("restart b");
+        assertThat(model.commands).containsExactly("restart b");
     }
 
     @ParameterizedTest
@@ -322,11 +322,11 @@ class RollingRestartScenariosTest {
                 "{\"members\": [\"a\"], \"wait\": \"1min\"} | 1"
             })
     void aRefusedSwitchoverFailsWithItsReason(String parameters, int attempts) throws Exception {
-        cluster.refusal = "a transaction is too long";
+        model.refusal = "a transaction is too long";
 
         assertThat(run(start(parameters)).result())
                 .contains("returned 503: a transaction is too long");
-        assertThat(cluster.bodies).hasSize(attempts);
+        assertThat(model.bodies).hasSize(attempts);
     }
 
     @Test
@@ -340,12 +340,11 @@ class RollingRestartScenariosTest {
         var waits =
                 new FailoverRequest.FailoverOptions(
                         new StopOptions(Duration.ofMinutes(1), false), false, null);
-        cluster.scene.view =
-                cluster.view().withFailover(new FailoverRequest("a", "b", null, null, 1, waits));
+        model.cluster.put("failover", RequestCodec.encode("a", "b", null, waits).text());
 
         assertThat(run(OperationTransitions.cancel(requested, "bob")).state())
                 .isEqualTo(OperationState.CANCELLED);
-        assertThat(cluster.commands).containsExactly("withdraw");
+        assertThat(model.commands).containsExactly("withdraw");
     }
 
     @Test

@@ -23,22 +23,22 @@ class PromoteOperationModelTest extends OperationContract<RegionsModel> {
 
     @Override
     protected ModelRun<RegionsModel> start() {
-        var model =
-                new RegionsModel(region -> new PromoteOperation(region, InstantSource.system()));
+        var model = new RegionsModel();
         model.isForced = true;
         model.east.isReachable = false;
-        model.east.timeline = 3;
-        return model.start("first");
+        model.east.cluster.receive(model.east.cluster.data().onTimeline(3));
+        return model.request(region -> new PromoteOperation(region, InstantSource.system()))
+                .start("first");
     }
 
     @Override
     protected void assertApplied(ModelRun<RegionsModel> run) {
         RegionsModel model = run.model();
-        assertThat(model.west.isWritable).isTrue();
-        assertThat(model.west.timeline).isEqualTo(52);
-        assertThat(model.west.cluster.events).containsOnlyOnce(EventKind.PROMOTION_FORCED);
+        assertThat(model.west.isWritable()).isTrue();
+        assertThat(model.west.cluster.timeline()).isEqualTo(52);
+        assertThat(model.west.agents.events).containsOnlyOnce(EventKind.PROMOTION_FORCED);
         reconnect(model);
-        assertThat(model.east.isWritable).isFalse();
+        assertThat(model.east.isWritable()).isFalse();
         assertThat(model.east.config().role()).isEqualTo(RegionRole.SUPERSEDED);
         assertThat(model.east.config().hasUpstream()).as("its commits are kept").isFalse();
 
@@ -51,8 +51,8 @@ class PromoteOperationModelTest extends OperationContract<RegionsModel> {
     protected void assertUndone(ModelRun<RegionsModel> run) {
         RegionsModel model = run.model();
         reconnect(model);
-        assertThat(model.east.isWritable).isTrue();
-        assertThat(model.west.isWritable).isFalse();
+        assertThat(model.east.isWritable()).isTrue();
+        assertThat(model.west.isWritable()).isFalse();
         assertThat(model.west.config().hasUpstream()).isTrue();
     }
 
@@ -115,7 +115,7 @@ class PromoteOperationModelTest extends OperationContract<RegionsModel> {
         ModelRun<RegionsModel> run = start();
         RegionsModel model = run.model();
         model.east.isReachable = true;
-        model.east.hasLeader = false;
+        model.east.loseServer();
         run.runUntil(it -> it.currentIndex() == 1);
         model.west.region.request(
                 new HandoverRequest(HandoverRequest.HandoverAction.CANCEL, "link", 1, "op", "ann"));
@@ -130,7 +130,7 @@ class PromoteOperationModelTest extends OperationContract<RegionsModel> {
     void thePlanAlwaysWarnsOfTheLoss() {
         RegionsModel model = start().model();
         var _ = model.west.keeper.pass();
-        ClusterView view = model.view();
+        ClusterView view = model.cluster().view();
         RegionStatus status = model.west.keeper.status(Objects.requireNonNull(view.config()));
 
         assertThat(PromoteOperation.plan(view, status, Instant.EPOCH).toString())

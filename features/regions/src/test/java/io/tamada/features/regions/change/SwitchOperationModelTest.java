@@ -5,12 +5,16 @@ import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.tamada.features.api.link.RegionRole;
+import io.tamada.features.operations.ModelCluster;
+import io.tamada.features.operations.ModelOperations;
+import io.tamada.features.operations.ModelRequest;
 import io.tamada.features.operations.ModelRun;
 import io.tamada.features.operations.ModelScenario;
 import io.tamada.features.operations.OperationContract;
+import io.tamada.features.operations.OperationModel;
+import io.tamada.features.operations.SampleKind;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationState;
-import io.tamada.features.operations.model.OperationTransitions;
 import io.tamada.features.regions.link.HandoverRequest;
 import io.tamada.features.regions.link.RegionConfig;
 import io.tamada.features.regions.link.RegionRules;
@@ -18,14 +22,16 @@ import io.tamada.features.regions.link.RegionsModel;
 import io.tamada.rest.api.UnavailableException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SwitchOperationModelTest extends OperationContract<RegionsModel> {
 
     @Override
     protected ModelRun<RegionsModel> start() {
-        return new RegionsModel(SwitchOperation::new).start("first");
+        return new RegionsModel().request(SwitchOperation::new).start("first");
     }
 
     @Override
@@ -48,16 +54,17 @@ class SwitchOperationModelTest extends OperationContract<RegionsModel> {
             RegionsModel.ModelRegion primary,
             RegionsModel.ModelRegion standby) {
         for (HandoverRequest request : List.copyOf(model.requests)) {
-            var _ = catchThrowable(() -> model.east.region.answer(request));
+            var _ = catchThrowable(() -> model.east.leaderRegion().answer(request));
             model.settle();
         }
-        assertThat(primary.isWritable).isTrue();
+        assertThat(primary.isWritable()).isTrue();
         assertThat(primary.config().role()).isEqualTo(RegionRole.PRIMARY);
         assertThat(standby.config().role()).isEqualTo(RegionRole.STANDBY);
         assertThat(model.lostCommits).isZero();
     }
 
     @Test
+    @Tag("slow")
     void endsWithOnePrimaryWhereverTheNetworkFails() throws InterruptedException {
         for (boolean isOneWay : List.of(true, false)) {
             new ModelScenario<>(this::start)
@@ -89,7 +96,7 @@ class SwitchOperationModelTest extends OperationContract<RegionsModel> {
     void isUndoneIfAnotherMemberLeadsTheDemotedRegion() throws InterruptedException {
         ModelRun<RegionsModel> run = start();
         run.runUntil(it -> it.currentIndex() == 2);
-        run.model().east.member = "db2";
+        run.model().east.cluster.switchOver("db2");
         assertThat(run.finish().result()).contains("may lack the last commits");
         assertUndone(run);
     }
@@ -97,13 +104,21 @@ class SwitchOperationModelTest extends OperationContract<RegionsModel> {
     @Test
     void stopsNoWritesWhileTheOtherRegionRunsAnOperation() throws InterruptedException {
         ModelRun<RegionsModel> run = start();
-        run.model().east.operations = List.of("rolling-restart");
-        assertThat(run.finish().result()).contains("rolling-restart");
-        assertThat(run.model().east.timeline).isOne();
+        ModelCluster east = run.model().east.cluster;
+        var other = new SampleKind();
+        other.isEligible = () -> false;
+        assertThat(
+                        east.operations.submit(
+                                ModelRequest.<OperationModel>of(() -> east, _ -> other, Map.of()),
+                                claims -> claims))
+                .isInstanceOf(ModelOperations.Submission.Started.class);
+        assertThat(run.finish().result()).contains(SampleKind.NAME);
+        assertThat(run.model().east.cluster.timeline()).isOne();
         assertUndone(run);
     }
 
     @Test
+    @Tag("slow")
     void yieldsToAForcedPromotionOfTheDemotedRegion() throws InterruptedException {
         new ModelScenario<>(this::start)
                 .afterEveryCrash(
@@ -117,8 +132,8 @@ class SwitchOperationModelTest extends OperationContract<RegionsModel> {
                                 run.finish();
                                 assertThatNoException().isThrownBy(model.west.region::exchange);
                                 model.settle();
-                                assertThat(model.east.isWritable).isTrue();
-                                assertThat(model.west.isWritable).isFalse();
+                                assertThat(model.east.isWritable()).isTrue();
+                                assertThat(model.west.isWritable()).isFalse();
                             }
                         });
     }
@@ -127,7 +142,8 @@ class SwitchOperationModelTest extends OperationContract<RegionsModel> {
     void doesNotReportSuccessIfAMemberWithoutTheLastRecordIsPromoted() throws InterruptedException {
         ModelRun<RegionsModel> run = start();
         run.runUntil(_ -> !run.model().west.config().isReadOnly());
-        run.model().west.position--;
+        ModelCluster west = run.model().west.cluster;
+        west.receive(west.data().withCommits(west.data().commits() - 1));
         assertThat(run.finish().state()).isEqualTo(OperationState.FAILED);
         assertThat(run.operation().result()).contains("lacks the WAL after");
     }
@@ -136,14 +152,12 @@ class SwitchOperationModelTest extends OperationContract<RegionsModel> {
     void endsWithAdviceIfTheDemotedRegionHasLostItsPrimary() throws InterruptedException {
         ModelRun<RegionsModel> run = start();
         run.runUntil(it -> it.currentIndex() == 2);
-        run.model().east.hasLeader = false;
+        run.model().east.loseServer();
         for (String expected :
                 List.of("to report the end of its WAL", "Waiting for a primary in east")) {
             DurableOperation waiting = run.finish();
             assertThat(Objects.requireNonNull(waiting.currentStep()).message()).contains(expected);
-            run =
-                    new ModelRun<>(
-                            run.model(), OperationTransitions.afterTimeout(waiting).operation());
+            run.timeOut();
         }
 
         assertThat(run.finish().state()).isEqualTo(OperationState.FAILED);

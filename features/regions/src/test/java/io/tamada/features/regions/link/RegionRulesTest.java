@@ -11,7 +11,6 @@ import io.tamada.dcs.kv.Bytes;
 import io.tamada.features.api.Diagnosis;
 import io.tamada.features.api.link.RegionLink;
 import io.tamada.features.api.link.RegionRole;
-import io.tamada.features.regions.change.SwitchOperation;
 import io.tamada.platform.http.WebRequests;
 import io.tamada.rest.api.UnavailableException;
 import java.lang.reflect.RecordComponent;
@@ -28,7 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class RegionRulesTest {
 
-    private final RegionsModel model = new RegionsModel(SwitchOperation::new);
+    private final RegionsModel model = new RegionsModel();
     private final RegionsModel.ModelRegion east = model.east;
     private final RegionsModel.ModelRegion west = model.west;
 
@@ -109,7 +108,7 @@ class RegionRulesTest {
 
     /// Opens the question as the HA loop does after a start, and runs one pass of the keeper.
     private RegionFacts boot(RegionsModel.ModelRegion region) {
-        region.isWritable = false;
+        region.cluster.isInRecovery = true;
         region.inquiry.etcdWasRead(
                 model.now(), ClusterConfig.DEFAULTS.timing(ClusterConfig.MemberKinds.TAMADA_ONLY));
         var _ = region.keeper.pass();
@@ -203,7 +202,7 @@ class RegionRulesTest {
 
     @Test
     void aRegionThatRespondsWithoutItsStateIsNotTreatedAsLost() {
-        east.cluster.handler = (_, _) -> new WebRequests.WebResult.Responded(503, "{}");
+        east.agents.handler = (_, _) -> new WebRequests.WebResult.Responded(503, "{}");
         assertThat(boot(east)).isInstanceOf(RegionFacts.Undecided.class);
         assertThat(diagnosis(east)).contains("tamada doctor in west").doesNotContain("lost");
     }

@@ -3,16 +3,22 @@ package io.tamada.features.regions.link;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.cluster.RemoteSource;
 import io.tamada.core.region.RegionInquiry;
 import io.tamada.core.time.Monotonic;
-import io.tamada.core.wal.Timeline;
 import io.tamada.features.api.FakeCluster;
 import io.tamada.features.api.link.RegionLink;
+import io.tamada.features.operations.ModelCluster;
+import io.tamada.features.operations.ModelData;
+import io.tamada.features.operations.ModelMember;
+import io.tamada.features.operations.ModelPart;
+import io.tamada.features.operations.ModelRequest;
 import io.tamada.features.operations.ModelRun;
 import io.tamada.features.operations.OperationModel;
-import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationKind;
+import io.tamada.features.operations.model.ResourceClaims;
+import io.tamada.platform.dependency.ClusterResource;
+import io.tamada.platform.dependency.Dependencies;
 import io.tamada.platform.http.PeerRequest;
 import io.tamada.platform.http.WebRequests;
 import io.tamada.rest.api.ApiJson;
@@ -28,49 +34,83 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Two regions of one member each, which run the real rules and requests. A server applies its
-/// configuration with a delay, and a writable one keeps committing.
+/// Links two [ModelCluster]s as regions, which run the real rules and requests. `east` is the
+/// primary region at first, and the operations run in `west`.
 public final class RegionsModel implements OperationModel {
 
-    /// One region, and its server.
-    public final class ModelRegion implements RegionHost {
-        public final FakeCluster cluster = new FakeCluster();
+    /// One region.
+    public final class ModelRegion implements RegionHost, ModelPart {
+        public final ModelCluster cluster;
+        public final FakeCluster agents;
         public final RegionInquiry inquiry = new RegionInquiry(() -> {});
+
+        /// The link and the keeper of the first member.
         public final LocalRegion region;
         public final RegionKeeper keeper;
-        public final String name;
 
-        public String member = "db1";
-        public boolean isWritable;
+        public final String name;
         public boolean isReachable = true;
-        public long position = 100;
-        public int timeline = 1;
-        public List<String> operations = List.of();
 
         /// Whether requests take effect although their responses are lost.
         public boolean losesResponses;
 
-        /// Whether the region has a leader whose server responds.
-        public boolean hasLeader = true;
-
         /// The response of `GET /history`.
         public List<List<Object>> history = List.of();
 
-        /// The moves until the server applies a new role, or reaches the end of its own WAL.
-        private int delay;
+        private final Map<ModelMember, LocalRegion> members = new HashMap<>();
 
+        /// The moves until a demoted server has reached the end of its own WAL.
         private int unreplayed;
+
+        private boolean wasInRecovery;
         private long forkedAt;
 
-        ModelRegion(String name) {
+        ModelRegion(String name, ModelCluster cluster) {
             this.name = name;
-            this.region =
-                    new LocalRegion(cluster.access("db1"), this, RegionsModel.this::now, inquiry);
-            this.keeper = new RegionKeeper(region, RegionsModel.this::now, inquiry);
-            cluster.etcd.put(FakeCluster.key("leader"), "db1");
-            cluster.etcd.put(
-                    FakeCluster.key("members/db1"), "{\"api_url\":\"https://%s\"}".formatted(name));
-            cluster.handler = (_, request) -> other().respond(request);
+            this.cluster = cluster;
+            // The requests go to the other region, whatever the state of this one's members.
+            agents = new FakeCluster(cluster.etcd);
+            agents.view = cluster::view;
+            agents.handler =
+                    (member, request) ->
+                            (member.apiUrl().endsWith(other().name) ? other() : this)
+                                    .respond(request);
+            region = regionOf(cluster.members().getFirst());
+            keeper = new RegionKeeper(region, RegionsModel.this::now, inquiry);
+            cluster.put("members/db1", "{\"api_url\":\"https://%s\"}".formatted(name));
+            cluster.install(this);
+        }
+
+        private LocalRegion regionOf(ModelMember member) {
+            return members.computeIfAbsent(
+                    member,
+                    _ ->
+                            new LocalRegion(
+                                    agents.access(member.name),
+                                    this,
+                                    RegionsModel.this::now,
+                                    inquiry));
+        }
+
+        /// Returns the link of the leader, or of any member if there is none.
+        public LocalRegion leaderRegion() {
+            return regionOf(
+                    Objects.requireNonNullElse(cluster.leader(), cluster.upMembers().getFirst()));
+        }
+
+        public boolean isWritable() {
+            return cluster.primary() != null;
+        }
+
+        /// Stops the server of the leader, which keeps its lock, for good.
+        public void loseServer() {
+            ModelMember leader = Objects.requireNonNull(cluster.leader());
+            leader.failsToStart = true;
+            cluster.stop(leader);
+        }
+
+        private long position() {
+            return 100 + cluster.data().commits();
         }
 
         private ModelRegion other() {
@@ -78,11 +118,11 @@ public final class RegionsModel implements OperationModel {
         }
 
         public RegionConfig config() {
-            return RegionConfig.parse(Objects.requireNonNull(cluster.stored().config()).json());
+            return RegionConfig.parse(cluster.config().json());
         }
 
         public void store(RegionConfig config) {
-            cluster.etcd.put(FakeCluster.key("config"), config.json().toString());
+            cluster.put("config", config.json().toString());
         }
 
         private WebRequests.WebResult respond(PeerRequest request) {
@@ -92,7 +132,7 @@ public final class RegionsModel implements OperationModel {
             if (request.method().equals("GET")) {
                 return "/history".equals(request.path())
                         ? FakeCluster.ok(history)
-                        : new WebRequests.WebResult.Responded(isWritable ? 200 : 503, "{}");
+                        : new WebRequests.WebResult.Responded(isWritable() ? 200 : 503, "{}");
             }
             JsonNode body = ApiJson.parse(Objects.requireNonNull(request.body()));
             try {
@@ -100,11 +140,13 @@ public final class RegionsModel implements OperationModel {
                 if (HandoverRequest.PATH.equals(request.path())) {
                     var handover = ApiJson.MAPPER.convertValue(body, HandoverRequest.class);
                     requests.add(handover);
-                    state = region.answer(handover);
+                    state = leaderRegion().answer(handover);
                 } else {
-                    state = region.answer(ApiJson.MAPPER.convertValue(body, RegionState.class));
+                    state =
+                            leaderRegion()
+                                    .answer(ApiJson.MAPPER.convertValue(body, RegionState.class));
                 }
-                crashPoint.run();
+                west.cluster.passCrashPoint();
                 return losesResponses
                         ? new WebRequests.WebResult.NoResponse("timeout")
                         : FakeCluster.ok(state);
@@ -117,49 +159,50 @@ public final class RegionsModel implements OperationModel {
         }
 
         private boolean streams() {
-            return !isWritable && config().hasUpstream() && other().isReachable;
+            RemoteSource source = cluster.config().remote();
+            return cluster.isInRecovery
+                    && source != null
+                    && source.host() != null
+                    && other().isReachable;
         }
 
-        private void advance() {
-            if (!hasLeader) {
-                isWritable = false;
-                return;
-            } else if (isWritable != config().isReadOnly()) {
-                delay = 0;
-            } else if (++delay > 2) {
-                isWritable = !isWritable;
-                if (isWritable) {
-                    Timeline claimed = cluster.stored().claimedTimeline();
-                    timeline = Math.max(timeline, claimed == null ? 0 : claimed.id()) + 1;
-                    forkedAt = position;
-                    lostCommits += Math.max(0, other().position - position);
-                } else {
-                    unreplayed = 3;
-                }
+        @Override
+        public boolean admitsClients() {
+            return isReachable;
+        }
+
+        @Override
+        public void timelineBegun(ModelData data) {
+            forkedAt = position();
+            if (wasInRecovery) {
+                lostCommits += Math.max(0, other().position() - position());
             }
-            if (isWritable && isReachable) {
-                position++;
-            } else if (streams() && ++moves % 8 == 0) {
-                position = other().position;
-                timeline = other().timeline;
+        }
+
+        @Override
+        public void advance() {
+            unreplayed = cluster.isInRecovery && !wasInRecovery ? 2 : Math.max(0, unreplayed - 1);
+            wasInRecovery = cluster.isInRecovery;
+            if (cluster.runningLeader() != null && streams() && ++moves % 8 == 0) {
+                cluster.receive(other().cluster.data());
             }
-            unreplayed = Math.max(0, unreplayed - 1);
         }
 
         @Override
         public @Nullable LeaderServer leaderServer() {
-            return !hasLeader
+            ModelMember leader = cluster.runningLeader();
+            return leader == null
                     ? null
                     : new LeaderServer(
-                            member,
+                            leader.name,
                             "https://" + name,
                             name,
                             5432,
-                            isWritable,
-                            timeline,
-                            position - 10L * unreplayed,
+                            isWritable(),
+                            cluster.timeline(),
+                            position() - 10L * unreplayed,
                             streams(),
-                            !isWritable && !streams() && unreplayed == 0,
+                            !isWritable() && !streams() && unreplayed == 0,
                             null,
                             forkedAt,
                             "",
@@ -183,12 +226,15 @@ public final class RegionsModel implements OperationModel {
 
         @Override
         public List<String> activeOperations() {
-            return operations;
+            return cluster.operations.active(claims -> !claims.isRoutine()).stream()
+                    .map(it -> "%s (%s)".formatted(it.operation().id(), it.operation().kind()))
+                    .toList();
         }
 
         @Override
         public void cancelRoutineWork() {
             cancellations++;
+            cluster.operations.active(ResourceClaims::isRoutine).forEach(ModelRun::cancel);
         }
 
         @Override
@@ -204,8 +250,8 @@ public final class RegionsModel implements OperationModel {
 
     private Monotonic now = new Monotonic(0);
 
-    public final ModelRegion east = new ModelRegion("east");
-    public final ModelRegion west = new ModelRegion("west");
+    public final ModelRegion east;
+    public final ModelRegion west;
     public final List<HandoverRequest> requests = new ArrayList<>();
     public final Map<String, String> imported = new HashMap<>();
 
@@ -216,66 +262,95 @@ public final class RegionsModel implements OperationModel {
     public int checkpoints;
     public int cancellations;
 
-    private final Function<LocalRegion, OperationKind> kind;
-    private Runnable crashPoint = () -> {};
+    private final ModelCluster tested;
+    private final ModelCluster driven;
+    private @Nullable String refusal;
     private int moves;
 
-    /// `east` is the primary region, and the operation runs in `west`.
-    public RegionsModel(Function<LocalRegion, OperationKind> kind) {
-        this.kind = kind;
-        RegionConfig config =
-                RegionConfig.parse(
-                        "{\"ttl\":5,\"tamada\":{\"virtual_ip\":\"192.0.2.10/24\",\"backup\":{\"repository\":\"/backup\"}}}");
+    public RegionsModel() {
+        this(new ModelCluster("db1", "db2"), new ModelCluster("db1"));
+    }
+
+    private RegionsModel(ModelCluster primary, ModelCluster standby) {
+        this(withSampleSettings(primary), standby, /* isStandbyTested= */ true);
+    }
+
+    /// @param isStandbyTested whether the test lets time pass in the standby region or in the
+    ///     primary one. Time passes in the other region together with it.
+    private RegionsModel(ModelCluster primary, ModelCluster standby, boolean isStandbyTested) {
+        east = new ModelRegion("east", primary);
+        west = new ModelRegion("west", standby);
+        tested = isStandbyTested ? standby : primary;
+        driven = isStandbyTested ? primary : standby;
+        RegionConfig config = east.config();
         config.setLink(
                 new RegionLink(
                         "link", "east", "west", List.of("https://west"), 1, "east", "", false));
         config.limitSlot();
         east.store(config);
-        east.isWritable = true;
         west.store(config.forStandby(List.of("https://east"), "east", 5432));
+        standby.isInRecovery = true;
+        west.wasInRecovery = true;
+        tested.install(this);
     }
 
-    public ModelRun<RegionsModel> start(String id) {
-        return ModelRun.start(this, id, ApiJson.MAPPER.createObjectNode());
+    private static ModelCluster withSampleSettings(ModelCluster cluster) {
+        cluster.configure(
+                "{'ttl': 5, 'tamada': {'virtual_ip': '192.0.2.10/24', 'backup': {'repository': '/backup'}}}");
+        return cluster;
+    }
+
+    /// Links the cluster with a new one that has the same settings and data. If the cluster cannot
+    /// get a second region, the result refuses all operations.
+    public static RegionsModel link(ModelCluster cluster, boolean asStandby) {
+        String obstacle =
+                Dependencies.of(cluster.view())
+                        .conflict(ClusterResource.DATA, "A region cannot be added");
+        if (obstacle != null) {
+            var unrelated = new RegionsModel();
+            unrelated.refusal = obstacle;
+            return unrelated;
+        }
+        var other = new ModelCluster("db1");
+        for (String key : List.of("initialize", "tamada/upgrade")) {
+            cluster.copyKey(key, other);
+        }
+        other.configure(cluster.configJson());
+        other.receive(cluster.data());
+        return asStandby
+                ? new RegionsModel(other, cluster, true)
+                : new RegionsModel(cluster, other, false);
+    }
+
+    public ModelRequest<RegionsModel> request(Function<LocalRegion, OperationKind> kind) {
+        return ModelRequest.of(this, agent -> kind.apply(west.regionOf(agent)), Map.of());
     }
 
     /// Lets the servers apply their configurations.
     public void settle() {
-        for (int i = 0; i < 20; i++) {
-            advance();
-        }
+        tested.settle();
     }
 
     public Monotonic now() {
         return now;
     }
 
-    private void advance() {
+    @Override
+    public @Nullable String refusal() {
+        return refusal;
+    }
+
+    @Override
+    public ModelCluster cluster() {
+        return west.cluster;
+    }
+
+    @Override
+    public void advance() {
         now = now.plus(Duration.ofSeconds(2));
-        east.advance();
-        west.advance();
-        assertThat(east.isWritable && west.isWritable && !isForced)
+        driven.passTime();
+        assertThat(east.isWritable() && west.isWritable() && !isForced)
                 .as("two writable regions")
                 .isFalse();
-    }
-
-    @Override
-    public ClusterView view() {
-        return west.cluster.stored();
-    }
-
-    @Override
-    public Map<String, OperationKind> agents() {
-        return Map.of("db1", kind.apply(west.region));
-    }
-
-    @Override
-    public void afterMove(DurableOperation operation) {
-        advance();
-    }
-
-    @Override
-    public void onCrashPoint(Runnable point) {
-        crashPoint = point;
     }
 }

@@ -16,6 +16,7 @@ import io.tamada.features.topology.plan.ClusterShape;
 import io.tamada.features.topology.plan.NodeReport;
 import io.tamada.features.topology.plan.SettingsEdit;
 import io.tamada.node.NodeServices;
+import io.tamada.platform.dependency.ClusterResource;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.UnavailableException;
 import java.nio.file.Path;
@@ -58,6 +59,11 @@ public class TopologySite {
 
     List<DurableOperation> operationsOfKind(String kind) {
         return operations().listOfKind(kind);
+    }
+
+    /// Returns the ID of the operation that keeps a backup from starting, or null.
+    @Nullable String userOfRepository() {
+        return operations().operationReplacing(ClusterResource.REPOSITORY);
     }
 
     public void submit(String kind, JsonNode parameters, String actor) {

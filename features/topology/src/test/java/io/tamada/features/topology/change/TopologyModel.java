@@ -8,11 +8,8 @@ import io.tamada.command.JoinCommandSource;
 import io.tamada.command.JoinToken;
 import io.tamada.config.AgentSettings;
 import io.tamada.core.cluster.ClusterConfig;
-import io.tamada.core.cluster.ClusterView;
-import io.tamada.core.cluster.LeaderKey;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
-import io.tamada.core.member.MemberState;
 import io.tamada.core.membership.EtcdMember;
 import io.tamada.core.membership.EtcdMembership;
 import io.tamada.core.membership.NodeAddress;
@@ -31,20 +28,21 @@ import io.tamada.features.api.FakeContext;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.backup.shared.SharedRepository;
 import io.tamada.features.backup.shared.SharedRepository.SetupInvocation;
+import io.tamada.features.operations.ModelCluster;
+import io.tamada.features.operations.ModelMember;
+import io.tamada.features.operations.ModelRequest;
 import io.tamada.features.operations.OperationModel;
 import io.tamada.features.operations.model.DurableOperation;
-import io.tamada.features.operations.model.OperationKind;
 import io.tamada.features.operations.model.OperationState;
 import io.tamada.features.topology.plan.NodeReport;
 import io.tamada.features.topology.plan.TopologySettings;
+import io.tamada.platform.dependency.ClusterResource;
 import io.tamada.platform.http.PeerRequest;
 import io.tamada.platform.http.WebRequests;
-import io.tamada.platform.settings.SettingValues;
 import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.postgres.sql.SqlSession;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.UnavailableException;
-import io.tamada.rest.control.ConfigPatch;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -60,12 +58,12 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Machines with managed etcd, each of which has a provisioner. At first `db1` is the leader. After
-/// each move, the machines, the calls of the provisioner and the backup advance by one stage.
+/// Gives the members of a [ModelCluster] machines with managed etcd, each of which has a
+/// provisioner. Whenever time passes, the machines and the calls of the provisioner advance by one
+/// stage.
 final class TopologyModel implements OperationModel {
 
     private static final Duration TIMEOUT = ClusterAccess.ETCD_TIMEOUT;
@@ -80,59 +78,86 @@ final class TopologyModel implements OperationModel {
         CREATED,
         BOOTING,
         JOINING,
-        CLONING,
+
+        /// The node is a member of the cluster.
         SERVING,
         /// The node has been asked to leave, or was evicted.
         LEAVING,
         /// The machine is running, but its agent has exited.
         LEFT,
         STOPPED,
-        DELETED;
-
-        boolean hasAgent() {
-            return this == CLONING || this == SERVING || this == LEAVING;
-        }
+        DELETED
     }
 
-    final FakeCluster cluster = new FakeCluster();
+    final ModelCluster cluster;
+    final FakeCluster agents;
     final SortedMap<String, MachineStage> machines = new TreeMap<>();
-    final List<DurableOperation> backups = new ArrayList<>();
+
     final List<ProvisionerProcess> processes = new ArrayList<>();
 
     /// Every join token that the provisioner has received, with the name of its node.
     final List<JoinToken.JoinRequest> tokens = new ArrayList<>();
 
-    String leader = "db1";
     int switchovers;
 
-    /// The site of every node; null if they have none.
-    @Nullable String commonSite;
-
-    BiFunction<TopologySite, Provisioner, OperationKind> kinds = TopologyOperation::new;
-
     private final ClusterScene clock = new ClusterScene();
-    private final EtcdDepartures departures =
-            new EtcdDepartures(cluster.etcd, SETTINGS.namespace(), SETTINGS.scope());
+    private final EtcdDepartures departures;
 
     /// The nodes that have a record and an etcd member.
     private final SortedSet<String> joined = new TreeSet<>();
 
     private final Map<String, Provisioner> provisioners = new HashMap<>();
-    private final ObjectNode config;
-    private ClusterView stored = ClusterView.EMPTY;
-    private SettingValues values = ClusterConfigCodec.values(ClusterConfig.DEFAULTS);
-    private Runnable crashPoint = () -> {};
+    private boolean mayDelete;
 
-    TopologyModel(String config, String... nodes) {
-        this.config = (ObjectNode) ApiJson.parse(config);
-        for (String node : nodes) {
-            machines.put(node, MachineStage.SERVING);
-            joined.add(node);
+    /// The member that is or was last the leader, and therefore votes if only two nodes are left.
+    private String leader;
+
+    TopologyModel(ModelCluster cluster) {
+        this.cluster = cluster;
+        agents = cluster.connect(this::respond);
+        departures = new EtcdDepartures(cluster.etcd, SETTINGS.namespace(), SETTINGS.scope());
+        leader = Objects.requireNonNull(cluster.leader()).name;
+        for (ModelMember member : cluster.members()) {
+            machines.put(member.name, MachineStage.SERVING);
+            joined.add(member.name);
         }
-        cluster.view = this::view;
-        cluster.handler = this::respond;
-        cluster.etcd.aroundWrite = () -> crashPoint.run();
-        cluster.etcd.put(FakeCluster.KEYS.config, config);
+        cluster.operations.offer(
+                InstantBackup.KIND,
+                parameters ->
+                        new ModelRequest<OperationModel>(
+                                () -> cluster, _ -> new InstantBackup(), parameters));
+        cluster.install(this);
+    }
+
+    ModelRequest<TopologyModel> change(String parameters) {
+        return new ModelRequest<>(
+                this,
+                agent -> {
+                    TopologySite site = site(agent.name);
+                    return new TopologyOperation(
+                            site,
+                            provisioners.computeIfAbsent(
+                                    agent.name, _ -> new ModelProvisioner(site.context())));
+                },
+                ModelCluster.json(parameters));
+    }
+
+    /// Gives the members a site, and prefers `db2`, which is not a synchronous standby.
+    ModelRequest<TopologyModel> failback() {
+        cluster.configure("{'synchronous_mode': true, 'tamada': {'failback': {'node': 'db2'}}}");
+        cluster.members().forEach(member -> member.describe(it -> it.withSite("a")));
+        return ModelRequest.of(this, agent -> new FailbackOperation(site(agent.name)), Map.of());
+    }
+
+    /// Returns the backups that a change has started.
+    List<DurableOperation> backups() {
+        return cluster.operations.list().stream()
+                .filter(it -> it.parameters().path("note").asText().startsWith("checkpoint"))
+                .toList();
+    }
+
+    String leader() {
+        return leader;
     }
 
     /// An idempotent provisioner, which has its effect after one move and exits after the next.
@@ -141,7 +166,10 @@ final class TopologyModel implements OperationModel {
         private final BooleanSupplier effect;
         private @Nullable Boolean hasSucceeded;
 
-        ProvisionerProcess(BooleanSupplier effect) {
+        private final String parent;
+
+        ProvisionerProcess(String parent, BooleanSupplier effect) {
+            this.parent = parent;
             this.effect = effect;
         }
 
@@ -164,35 +192,39 @@ final class TopologyModel implements OperationModel {
     }
 
     private final class ModelProvisioner extends Provisioner {
+        private final String agent;
+
         ModelProvisioner(FeatureContext context) {
             super(context);
+            agent = context.settings().name().value();
         }
 
         @Override
         ProvisionerCall launch(String step, String verb, String node, String joinCommand) {
             ProvisionerProcess process;
             if (verb.equals(ADD)) {
-                assertThat(backups)
+                assertThat(backups())
                         .extracting(DurableOperation::state)
                         .containsExactly(OperationState.SUCCEEDED);
                 JoinToken token = JoinToken.parse(joinCommand.split("[= ]", -1)[1]);
                 JoinToken.JoinRequest request =
                         Objects.requireNonNull(token).request(SETTINGS.scope(), node);
                 tokens.add(request);
-                process = new ProvisionerProcess(() -> create(request));
+                process = new ProvisionerProcess(agent, () -> create(request));
             } else {
                 assertThat(joined).as("the cluster before %s", verb).doesNotContain(node);
                 MachineStage result =
                         verb.equals(STOP) ? MachineStage.STOPPED : MachineStage.DELETED;
                 process =
                         new ProvisionerProcess(
+                                agent,
                                 () -> {
                                     machines.replace(node, result);
                                     return true;
                                 });
             }
             processes.add(process);
-            crashPoint.run();
+            cluster.passCrashPoint();
             return new ProvisionerCall(
                     step, () -> process.exitCode, process::kill, Path.of("provisioner.log"));
         }
@@ -205,7 +237,7 @@ final class TopologyModel implements OperationModel {
 
         @Override
         EtcdMembership etcdMembership(boolean probes) {
-            crashPoint.run();
+            cluster.passCrashPoint();
             return membership();
         }
 
@@ -216,14 +248,23 @@ final class TopologyModel implements OperationModel {
 
         @Override
         List<DurableOperation> operationsOfKind(String kind) {
-            return backups.stream().filter(it -> it.kind().equals(kind)).toList();
+            return cluster.operations.list().stream().filter(it -> it.kind().equals(kind)).toList();
+        }
+
+        @Override
+        @Nullable String userOfRepository() {
+            return cluster
+                    .operations
+                    .active(claims -> claims.replaces().contains(ClusterResource.REPOSITORY))
+                    .stream()
+                    .map(it -> it.operation().id())
+                    .findFirst()
+                    .orElse(null);
         }
 
         @Override
         public void submit(String kind, JsonNode parameters, String actor) {
-            backups.add(
-                    DurableOperation.planned(
-                            "backup", kind, actor, parameters, List.of(), Instant.EPOCH));
+            cluster.operations.submit(kind, parameters);
         }
     }
 
@@ -261,8 +302,9 @@ final class TopologyModel implements OperationModel {
     }
 
     TopologySite site(String node) {
-        var context = new FakeContext(cluster, SETTINGS.withName(new MemberName(node)), clock);
+        var context = new FakeContext(agents, SETTINGS.withName(new MemberName(node)), clock);
         context.running.add(new ConfiguredRepository());
+        context.running.addAll(cluster.services);
         return new ModelTopologySite(context);
     }
 
@@ -310,26 +352,13 @@ final class TopologyModel implements OperationModel {
                             List.of(),
                             0);
             records.add(machines.get(node) == MachineStage.LEAVING ? record.leaving() : record);
-            if (agentNames().contains(node)) {
+            if (cluster.has(node)
+                    && cluster.member(node).isUp
+                    && !cluster.member(node).isEtcdDown) {
                 answering.add(numberOf(node));
             }
         }
         return new EtcdMembership(members, answering, records);
-    }
-
-    private List<String> agentNames() {
-        return machines.entrySet().stream()
-                .filter(it -> it.getValue().hasAgent())
-                .map(Map.Entry::getKey)
-                .toList();
-    }
-
-    private Member member(String node) {
-        Member standby = ClusterScene.standby(node).withSite(commonSite);
-        if (machines.get(node) == MachineStage.CLONING) {
-            return standby.withState(MemberState.STOPPED).withReplicationState(null);
-        }
-        return node.equals(leader) ? ClusterScene.primary(standby) : standby;
     }
 
     private WebRequests.WebResult respond(Member member, PeerRequest request) {
@@ -342,23 +371,29 @@ final class TopologyModel implements OperationModel {
             case "GET /pooler" -> {
                 return new WebRequests.WebResult.Responded(503, "");
             }
-            case "PATCH /config" -> {
-                var _ = ConfigPatch.apply(config, (ObjectNode) body);
-                cluster.etcd.put(FakeCluster.KEYS.config, config.toString());
-            }
+            case "PATCH /config" -> cluster.configure((ObjectNode) body);
             case "POST /switchover" -> {
                 assertThat(body.path("leader").asText()).isEqualTo(leader);
-                assertThat(config.path("synchronous_mode").asBoolean())
+                assertThat(cluster.configJson().path("synchronous_mode").asBoolean())
                         .as("no standby is synchronous")
                         .isFalse();
+                if (!isCandidate(body.path("candidate").asText())) {
+                    return new WebRequests.WebResult.Responded(
+                            412, "The candidate is not streaming.");
+                }
                 leader = body.path("candidate").asText();
+                cluster.switchOver(leader);
                 switchovers++;
             }
             case "POST " + LeaveStep.PATH -> machines.put(node, MachineStage.LEAVING);
             default -> throw new AssertionError(request);
         }
-        crashPoint.run();
+        cluster.passCrashPoint();
         return FakeCluster.ok(Map.of());
+    }
+
+    private boolean isCandidate(String node) {
+        return cluster.has(node) && cluster.isStreaming(cluster.member(node));
     }
 
     private NodeReport report(String node) {
@@ -366,75 +401,47 @@ final class TopologyModel implements OperationModel {
         return new NodeReport(
                 /* provisioner= */ true,
                 /* haproxyInstalled= */ true,
-                TopologySettings.runsProxy(values, node) ? proxy : null,
+                TopologySettings.runsProxy(ClusterConfigCodec.values(cluster.config()), node)
+                        ? proxy
+                        : null,
                 null,
                 /* certificatePending= */ false);
     }
 
     @Override
-    public ClusterView view() {
-        if (stored.revision() != cluster.etcd.revision()) {
-            stored = cluster.stored();
-            values = ClusterConfigCodec.values(Objects.requireNonNull(stored.config()));
-        }
-        return stored.withLeader(new LeaderKey(new MemberName(leader), 1, 1, 1))
-                .withMembers(agentNames().stream().map(this::member).toList());
+    public ModelCluster cluster() {
+        return cluster;
     }
 
     @Override
-    public Map<String, OperationKind> agents() {
-        Map<String, OperationKind> agents = new TreeMap<>();
-        for (String node : agentNames()) {
-            TopologySite site = site(node);
-            Provisioner provisioner =
-                    provisioners.computeIfAbsent(node, _ -> new ModelProvisioner(site.context()));
-            agents.put(node, kinds.apply(site, provisioner));
-        }
-        return agents;
+    public void aroundEtcdWrite() {
+        cluster.passCrashPoint();
     }
 
-    /// At a crash point of the model, the agent dies too, together with its child processes.
     @Override
-    public void onCrashPoint(Runnable action) {
-        crashPoint =
-                () -> {
-                    try {
-                        action.run();
-                    } catch (Error death) {
-                        provisioners.clear();
-                        processes.forEach(ProvisionerProcess::kill);
-                        throw death;
-                    }
-                };
+    public void agentDied(ModelMember member) {
+        provisioners.remove(member.name);
+        processes.stream()
+                .filter(it -> it.parent.equals(member.name))
+                .forEach(ProvisionerProcess::kill);
     }
 
     @Override
     public void afterMove(DurableOperation operation) {
-        passTime();
-        assertThat(cluster.events).doesNotHaveDuplicates();
-        assertThat(backups).hasSizeLessThan(2);
-        if (!operation.isPastPointOfNoReturn()) {
-            assertThat(machines).doesNotContainValue(MachineStage.DELETED);
-        }
+        mayDelete = operation.isPastPointOfNoReturn();
+        assertThat(agents.events).doesNotHaveDuplicates();
+        assertThat(backups()).hasSizeLessThan(2);
     }
 
-    /// Lets the machines finish what they do without an operation.
-    void settle() {
-        for (int i = 0; i < MachineStage.values().length; i++) {
-            passTime();
-        }
-    }
-
-    private void passTime() {
+    @Override
+    public void advance() {
         machines.replaceAll(this::nextStage);
         processes.forEach(ProvisionerProcess::advance);
-        backups.replaceAll(
-                backup ->
-                        backup.withNotes(Map.of("backup", "label"))
-                                .withState(
-                                        backup.notes().isEmpty()
-                                                ? OperationState.RUNNING
-                                                : OperationState.SUCCEEDED));
+        assertThat(mayDelete || !machines.containsValue(MachineStage.DELETED))
+                .as("no machine is deleted before the point of no return")
+                .isTrue();
+        ModelMember present = cluster.leader();
+        leader = present == null ? leader : present.name;
         assertThat(machines).as("the leader stays").containsEntry(leader, MachineStage.SERVING);
         EtcdMembership etcd = membership();
         assertThat(etcd.answeringVoters())
@@ -447,7 +454,8 @@ final class TopologyModel implements OperationModel {
         if (joined.contains(node) && (stage == MachineStage.LEAVING || isEvicted(node))) {
             joined.remove(node);
             var _ = departures.announce(name, TIMEOUT);
-            return stage.hasAgent() ? MachineStage.LEFT : stage;
+            cluster.remove(node);
+            return MachineStage.LEFT;
         }
         return switch (stage) {
             case CREATED -> MachineStage.BOOTING;
@@ -455,9 +463,10 @@ final class TopologyModel implements OperationModel {
             case JOINING -> {
                 joined.add(node);
                 var _ = departures.readmit(name, idOf(node).value(), TIMEOUT);
-                yield MachineStage.CLONING;
+                var _ = cluster.add(node);
+                yield MachineStage.SERVING;
             }
-            case CLONING -> MachineStage.SERVING;
+
             case SERVING, LEAVING, LEFT, STOPPED, DELETED -> stage;
         };
     }

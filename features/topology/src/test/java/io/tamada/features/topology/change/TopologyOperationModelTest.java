@@ -6,11 +6,11 @@ import static io.tamada.features.topology.change.TopologyModel.MachineStage.STOP
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.cluster.EventKind;
+import io.tamada.features.operations.ModelCluster;
 import io.tamada.features.operations.ModelRun;
 import io.tamada.features.operations.OperationContract;
 import io.tamada.features.topology.plan.Footprint;
 import io.tamada.features.topology.plan.TopologyRequest;
-import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.UnavailableException;
 import java.util.List;
 import java.util.Map;
@@ -31,20 +31,14 @@ class TopologyOperationModelTest extends OperationContract<TopologyModel> {
 
     @Override
     protected ModelRun<TopologyModel> start() {
-        return expands
-                ? ModelRun.start(
-                        new TopologyModel("{}", "db1"),
-                        "1",
-                        ApiJson.parse("{\"change\": \"replicas\", \"count\": 1}"))
-                : ModelRun.start(
-                        new TopologyModel(
-                                "{\"tamada\": {\"routing\": {\"enabled\": true}}}",
-                                "db1",
-                                "db2",
-                                "db3"),
-                        "1",
-                        ApiJson.parse(
-                                "{\"change\": \"shrink\", \"to_stage\": 0, \"keep\": \"db2\"}"));
+        if (expands) {
+            return new TopologyModel(new ModelCluster("db1"))
+                    .change("{'change': 'replicas', 'count': 1}")
+                    .start("1");
+        }
+        var cluster = new ModelCluster("db1", "db2", "db3");
+        cluster.configure("{'tamada': {'routing': {'enabled': true}}}");
+        return new TopologyModel(cluster).change(TopologyCases.SHRINK).start("1");
     }
 
     @Override
@@ -56,14 +50,14 @@ class TopologyOperationModelTest extends OperationContract<TopologyModel> {
                         expands
                                 ? Map.of("db1", SERVING, "db2", SERVING)
                                 : Map.of("db1", DELETED, "db2", SERVING, "db3", DELETED));
-        assertNothingIsPending(model);
+        TopologyCases.assertNothingIsPending(model);
         Footprint footprint = footprint(model);
         assertThat(footprint.nodes()).isEqualTo(expands ? List.of("db1", "db2") : List.of("db2"));
         assertThat(footprint.proxies()).isEqualTo(expands ? List.of("db1") : List.of());
         assertThat(footprint.config().automaticFailover()).isEqualTo(!expands);
         assertThat(model.switchovers).isEqualTo(expands ? 0 : 1);
-        assertThat(model.backups).hasSize(1);
-        assertThat(model.cluster.events).isSubsetOf(EventKind.TOPOLOGY_CHANGED);
+        assertThat(model.backups()).hasSize(1);
+        assertThat(model.agents.events).isSubsetOf(EventKind.TOPOLOGY_CHANGED);
         assertThat(run.operation().result())
                 .startsWith("The cluster is at stage " + (expands ? 2 : 0));
     }
@@ -72,8 +66,8 @@ class TopologyOperationModelTest extends OperationContract<TopologyModel> {
     @Override
     protected void assertUndone(ModelRun<TopologyModel> run) {
         TopologyModel model = run.model();
-        assertNothingIsPending(model);
-        model.settle();
+        TopologyCases.assertNothingIsPending(model);
+        model.cluster.settle();
         List<String> nodes = expands ? List.of("db1") : List.of("db1", "db2", "db3");
         Footprint footprint = footprint(model);
         assertThat(footprint.nodes()).isEqualTo(nodes);
@@ -91,24 +85,18 @@ class TopologyOperationModelTest extends OperationContract<TopologyModel> {
     void recordsTheChangeAndTheRollbackAsEvents() throws InterruptedException {
         ModelRun<TopologyModel> changed = start();
         changed.finish();
-        assertThat(changed.model().cluster.events).containsExactly(EventKind.TOPOLOGY_CHANGED);
+        assertThat(changed.model().agents.events).containsExactly(EventKind.TOPOLOGY_CHANGED);
 
         ModelRun<TopologyModel> cancelled = start();
         cancelled.runUntil(operation -> operation.currentIndex() == 2);
         assertThat(cancelled.cancel()).isTrue();
         cancelled.finish();
-        assertThat(cancelled.model().cluster.events)
-                .containsExactly(EventKind.TOPOLOGY_ROLLED_BACK);
-    }
-
-    private static void assertNothingIsPending(TopologyModel model) {
-        assertThat(model.processes).as("running provisioners").noneMatch(it -> it.exitCode == null);
-        assertThat(model.tokens).as("valid join tokens").noneMatch(model::redeem);
+        assertThat(cancelled.model().agents.events).containsExactly(EventKind.TOPOLOGY_ROLLED_BACK);
     }
 
     private static Footprint footprint(TopologyModel model) {
         try {
-            return model.site(model.leader).shape(/* probesEtcd= */ true).footprint();
+            return model.site(model.leader()).shape(/* probesEtcd= */ true).footprint();
         } catch (UnavailableException unexpected) {
             throw new AssertionError(unexpected);
         }
