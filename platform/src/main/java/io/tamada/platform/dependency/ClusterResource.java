@@ -39,6 +39,9 @@ public record ClusterResource(ResourceKind kind, String name) {
     public static final ClusterResource SECOND_REPOSITORY =
             new ClusterResource(ResourceKind.SECOND_REPOSITORY, "");
 
+    /// The databases that the cluster serves, which a changeover moves to another cluster.
+    public static final ClusterResource DATABASES = new ClusterResource(ResourceKind.DATABASES, "");
+
     public enum ResourceKind {
         DATA,
         ROLE,
@@ -54,7 +57,8 @@ public record ClusterResource(ResourceKind kind, String name) {
         REPOSITORY,
         SECOND_REPOSITORY,
         DATABASE,
-        DEDICATED_CLUSTER;
+        DEDICATED_CLUSTER,
+        DATABASES;
 
         /// Whether a [Dependency] can name such a resource. Only active operations claim the
         /// others.
@@ -68,7 +72,8 @@ public record ClusterResource(ResourceKind kind, String name) {
                         REPOSITORY,
                         SECOND_REPOSITORY,
                         DATABASE,
-                        DEDICATED_CLUSTER ->
+                        DEDICATED_CLUSTER,
+                        DATABASES ->
                         false;
             };
         }
@@ -127,6 +132,7 @@ public record ClusterResource(ResourceKind kind, String name) {
             case REPOSITORY -> "the backup repository";
             case SECOND_REPOSITORY -> "the second backup repository";
             case DATABASE -> "the database " + name;
+            case DATABASES -> "the databases of the cluster";
             case DEDICATED_CLUSTER -> "the cluster " + name;
         };
     }

@@ -180,6 +180,19 @@ public record RegionLink(
                         .formatted(link.other());
     }
 
+    /// Returns why work that needs a primary must not begin because a switch is demoting this
+    /// region, or null. The primary keeps running for a moment after the switch has checked for
+    /// active operations.
+    public static @Nullable String whyDemoted(@Nullable ClusterConfig config) {
+        RegionLink link = of(config);
+        return config != null
+                        && link != null
+                        && link.role(config.standbyCluster()) == RegionRole.STEPPING_DOWN
+                ? "A switch is moving the primary to the region %s. Run the command there when the switch has finished."
+                        .formatted(link.other())
+                : null;
+    }
+
     /// Whether this region has the right to accept writes in this term.
     public boolean mayAcceptWrites() {
         return primary.equals(name);

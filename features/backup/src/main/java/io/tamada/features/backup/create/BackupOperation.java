@@ -2,6 +2,7 @@ package io.tamada.features.backup.create;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.ClusterView;
+import io.tamada.features.api.link.RegionLink;
 import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.settings.BackupSettings;
 import io.tamada.features.operations.model.DurableOperation;
@@ -24,17 +25,24 @@ public record BackupOperation(RepositoryNumber number, TakeBackupStep takeBackup
     public static PlanResult plan(
             BackupRequest request, RepositoryNumber number, ClusterView cluster) {
         String problem = request.problem();
+        String demotion = RegionLink.whyDemoted(cluster.config());
+
         if (problem != null) {
             return new PlanResult.InvalidParameters(problem);
         } else if (BackupSettings.of(cluster.config()).repository() == null) {
             return new PlanResult.NotPossible(number.notConfigured());
+        } else if (demotion != null) {
+            return new PlanResult.NotPossible(demotion);
         } else if (cluster.leaderMember() == null) {
             return new PlanResult.NotPossible(
                     "A backup is taken of the primary, but the cluster has no leader.");
         }
         return new PlanResult.Planned(
                 List.of(TakeBackupStep.planned("Take a backup"), ExpireStep.planned()),
-                ResourceClaims.replacing(ClusterResource.REPOSITORY).asRoutine(),
+                // A repository rejects the new version until the upgrade has told it about that.
+                ResourceClaims.replacing(ClusterResource.REPOSITORY)
+                        .needing(ClusterResource.MAJOR_VERSION)
+                        .asRoutine(),
                 List.of());
     }
 

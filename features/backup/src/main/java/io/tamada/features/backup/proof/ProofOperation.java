@@ -2,6 +2,7 @@ package io.tamada.features.backup.proof;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.ClusterView;
+import io.tamada.features.api.link.RegionLink;
 import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.recovery.RecoveryChoices;
 import io.tamada.features.backup.settings.BackupSettings;
@@ -62,8 +63,11 @@ public final class ProofOperation implements OperationKind {
     }
 
     public static PlanResult plan(RepositoryNumber number, ClusterView cluster) {
+        String demotion = RegionLink.whyDemoted(cluster.config());
         if (BackupSettings.of(cluster.config()).repository() == null) {
             return new PlanResult.NotPossible(number.notConfigured());
+        } else if (demotion != null) {
+            return new PlanResult.NotPossible(demotion);
         } else if (cluster.leaderMember() == null) {
             return new PlanResult.NotPossible(
                     "A test restore writes a marker on the primary, but the cluster has no leader.");
@@ -82,7 +86,10 @@ public final class ProofOperation implements OperationKind {
                                 "Restore and check the newest backup",
                                 settings.timeout()),
                         OperationStep.of(RecordProofStep.ACTION, "", "Record the result", MARGIN)),
-                ResourceClaims.replacing(ClusterResource.REPOSITORY).asRoutine(),
+                // No backup could reach a marker that another major version has written.
+                ResourceClaims.replacing(ClusterResource.REPOSITORY)
+                        .needing(ClusterResource.MAJOR_VERSION)
+                        .asRoutine(),
                 List.of());
     }
 

@@ -5,6 +5,7 @@ import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberRole;
 import io.tamada.features.api.ClusterAccess;
+import io.tamada.features.api.link.RegionLink;
 import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.create.BackupRequest;
 import io.tamada.features.backup.create.TakeBackupStep;
@@ -48,9 +49,12 @@ public record BackupSetupOperation(
 
     public static PlanResult plan(BackupSetupRequest request, ClusterView cluster) {
         String problem = request.target().problem();
+        String demotion = RegionLink.whyDemoted(cluster.config());
         Member leader = cluster.leaderMember();
         if (problem != null) {
             return new PlanResult.InvalidParameters(problem);
+        } else if (demotion != null) {
+            return new PlanResult.NotPossible(demotion);
         } else if (leader == null || leader.role() != MemberRole.PRIMARY) {
             return new PlanResult.NotPossible(
                     "Backups are taken of the primary, but the cluster has no primary.");
@@ -65,8 +69,12 @@ public record BackupSetupOperation(
         steps.add(step(EnableArchivingStep.ACTION, "", "Enable WAL archiving"));
         steps.add(step(AWAIT_ARCHIVING, "", "Wait for the members"));
         steps.add(TakeBackupStep.planned("Take a backup"));
+        // The new stanza has the present version, and an upgrade does not know of it yet.
         return new PlanResult.Planned(
-                steps, ResourceClaims.replacing(ClusterResource.REPOSITORY), List.of());
+                steps,
+                ResourceClaims.replacing(ClusterResource.REPOSITORY)
+                        .needing(ClusterResource.MAJOR_VERSION),
+                List.of());
     }
 
     /// Returns the backup that the last step takes. pgBackRest takes a full backup if the

@@ -17,10 +17,12 @@ import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationParameters;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.PlanResult;
+import io.tamada.features.operations.model.ResourceClaims;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
 import io.tamada.features.operations.model.StepDefinition;
 import io.tamada.features.operations.model.StepMove;
+import io.tamada.platform.dependency.ClusterResource;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
@@ -78,7 +80,7 @@ public final class ChangeoverOperation implements ClusterOperationKind {
                 parameters, Changeover.ChangeoverRequest.class, request -> plan(request, cluster));
     }
 
-    static PlanResult plan(Changeover.ChangeoverRequest request, ClusterView cluster) {
+    private PlanResult plan(Changeover.ChangeoverRequest request, ClusterView cluster) {
         String problem = request.problem();
         if (problem != null) {
             return new PlanResult.InvalidParameters(problem);
@@ -94,6 +96,10 @@ public final class ChangeoverOperation implements ClusterOperationKind {
                         cluster);
         if (!(creation instanceof PlanResult.Planned planned)) {
             return creation;
+        }
+        ResourceClaims claims = planned.claims().and(ClusterSteps.claimsOn(request.source()));
+        if (sites.get().isHost(request.source())) {
+            claims = claims.and(ResourceClaims.replacing(ClusterResource.DATABASES));
         }
         Duration longTimeout = DatabasePair.LONG_TIMEOUT;
         List<OperationStep> steps = new ArrayList<>();
@@ -136,8 +142,7 @@ public final class ChangeoverOperation implements ClusterOperationKind {
         steps.add(
                 OperationStep.of(
                         FINISH, "", "Move the attachments, and end the replication", STEP_TIMEOUT));
-        return new PlanResult.Planned(
-                steps, ClusterSteps.claimsOn(request.source(), request.newName()), List.of());
+        return new PlanResult.Planned(steps, claims, List.of());
     }
 
     @Override

@@ -194,7 +194,8 @@ public final class ClusterCommand extends DcsCommand {
                 var _ = info(options, source);
             }
             ClusterView view = DcsOptions.read(options.settings(), agent.scope()).view();
-            PlanResult planned = CreateClusterOperation.plan(kind, request, view);
+            PlanResult planned =
+                    CreateClusterOperation.plan(kind, request, view, agent.scope().equals(source));
             if (dryRun.shows(this, output, planned)) {
                 return;
             }

@@ -16,13 +16,16 @@ import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationParameters;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.PlanResult;
+import io.tamada.features.operations.model.ResourceClaims;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
+import io.tamada.platform.dependency.ClusterResource;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The operations that [CreationKind] lists. Each writes the cluster's record, from which the
@@ -40,10 +43,12 @@ public record CreateClusterOperation(CreationKind kind, HostMachine host, LocalC
 
     /// Plans the operation `create-cluster`.
     public static PlanResult plan(ClusterRequest request, ClusterView cluster) {
-        return plan(CreationKind.CREATE, request, cluster);
+        return plan(CreationKind.CREATE, request, cluster, /* copiesHost= */ false);
     }
 
-    public static PlanResult plan(CreationKind kind, ClusterRequest request, ClusterView cluster) {
+    /// @param copiesHost whether the source of the request is the host cluster.
+    public static PlanResult plan(
+            CreationKind kind, ClusterRequest request, ClusterView cluster, boolean copiesHost) {
         String problem = request.problem(DedicatedSettings.of(cluster.config()));
         problem = problem == null ? request.sourceProblem(kind) : problem;
         if (problem != null) {
@@ -82,7 +87,22 @@ public record CreateClusterOperation(CreationKind kind, HostMachine host, LocalC
                         kind.origin.copiesData()
                                 ? HostMachine.COMMAND_TIMEOUT
                                 : Duration.ofMinutes(5)));
-        return new PlanResult.Planned(steps, ClusterSteps.claimsOn(request.name()), List.of());
+        return new PlanResult.Planned(steps, claims(kind, request, cluster, copiesHost), List.of());
+    }
+
+    /// The nodes may be placed on any machine, so none may be removed. A follower of the host would
+    /// be left behind by its changeover.
+    private static ResourceClaims claims(
+            CreationKind kind, ClusterRequest request, ClusterView cluster, boolean copiesHost) {
+        ResourceClaims claims =
+                ClusterSteps.claimsOn(request.name())
+                        .needing(
+                                cluster.members().stream()
+                                        .map(it -> ClusterResource.member(it.name().value()))
+                                        .toArray(ClusterResource[]::new));
+        return copiesHost && kind == CreationKind.FOLLOW
+                ? claims.needing(ClusterResource.DATABASES)
+                : claims;
     }
 
     @Override
@@ -93,7 +113,14 @@ public record CreateClusterOperation(CreationKind kind, HostMachine host, LocalC
     @Override
     public PlanResult plan(JsonNode parameters, ClusterView cluster) {
         return OperationParameters.plan(
-                parameters, ClusterRequest.class, request -> plan(kind, request, cluster));
+                parameters,
+                ClusterRequest.class,
+                request ->
+                        plan(
+                                kind,
+                                request,
+                                cluster,
+                                host.isHost(Objects.requireNonNullElse(request.source(), ""))));
     }
 
     @Override

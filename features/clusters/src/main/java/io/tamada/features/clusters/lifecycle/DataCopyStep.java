@@ -113,6 +113,14 @@ record DataCopyStep(CreationKind kind, HostMachine host) implements StepAction {
             ClusterInfo info = new ClusterInspector(host).find(host.inventory(), source);
             if (info != null && info.leader() == null) {
                 return StepCheck.waiting("Waiting for a primary in %s.".formatted(source));
+            } else if (info != null
+                    && host.isHost(source)
+                    && info.version() != 0
+                    && info.version() != cluster.version()) {
+                // No node could start on the copy.
+                return StepCheck.fail(
+                        "The cluster %s has changed its major version since this operation began. Try again."
+                                .formatted(source));
             }
         }
         return StepCheck.execute("Copying to %s.".formatted(host.name()));

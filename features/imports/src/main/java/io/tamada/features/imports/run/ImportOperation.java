@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;
 import io.tamada.features.api.ClusterAccess;
+import io.tamada.features.api.link.RegionLink;
 import io.tamada.features.databases.shared.DatabaseNames;
 import io.tamada.features.imports.model.ImportFailure;
 import io.tamada.features.imports.model.ImportMethod;
@@ -61,6 +62,10 @@ public record ImportOperation(ClusterAccess cluster, Function<ImportPlan, Import
 
     @Override
     public PlanResult plan(JsonNode parameters, ClusterView view) {
+        String demotion = RegionLink.whyDemoted(view.config());
+        if (demotion != null) {
+            return new PlanResult.NotPossible(demotion);
+        }
         return OperationParameters.plan(
                 parameters,
                 ImportPlan.class,
@@ -72,10 +77,11 @@ public record ImportOperation(ClusterAccess cluster, Function<ImportPlan, Import
     }
 
     /// A restore or a rollback would remove rows that the import has already copied and compared.
+    /// During a changeover, the new database could be neither opened nor dropped.
     private static ResourceClaims claims(ImportPlan plan) {
         return ResourceClaims.replacing(
                         ClusterResource.database(DatabaseNames.checked(plan.database())))
-                .needing(ClusterResource.DATA);
+                .needing(ClusterResource.DATA, ClusterResource.DATABASES);
     }
 
     private static List<OperationStep> steps(ImportPlan plan) {

@@ -9,7 +9,6 @@ import io.tamada.features.operations.model.StepCheck;
 import io.tamada.features.operations.model.StepDefinition;
 import io.tamada.features.topology.plan.StageNames;
 import io.tamada.rest.api.ApiJson;
-import java.util.List;
 import java.util.Map;
 
 /// Takes the backup with which a change begins. Its undo action, which is the last one to run,
@@ -35,15 +34,17 @@ record CheckpointStep(TopologySite site) implements StepAction {
             // Only a step that has been executed is undone.
             return step.executed() ? StepCheck.done(recorded) : StepCheck.execute(recorded);
         }
-        List<DurableOperation> backups = site.operationsOfKind(BACKUP_KIND);
-        for (DurableOperation backup : backups) {
+        for (DurableOperation backup : site.operationsOfKind(BACKUP_KIND)) {
             if (backup.parameters().path("note").asText().equals(noteOf(operation))) {
                 return resultOf(backup);
             }
         }
-        return backups.stream().anyMatch(backup -> !backup.state().isFinished())
-                ? StepCheck.waiting("Waiting for another backup to finish.")
-                : StepCheck.execute("Starting a backup.");
+        String other = site.userOfRepository();
+        return other == null
+                ? StepCheck.execute("Starting a backup.")
+                : StepCheck.waiting(
+                        "Waiting for operation %s, which is working on the backup repository."
+                                .formatted(other));
     }
 
     private static StepCheck resultOf(DurableOperation backup) {

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The operation `change-topology`, whose parameters are a [TopologyRequest].
 public final class TopologyOperation implements OperationKind {
@@ -100,14 +101,21 @@ public final class TopologyOperation implements OperationKind {
             ChangePlanning planning = ChangePlanning.survey(site);
             TopologyChange change = planning.verifiedChange(request);
             return new PlanResult.Planned(
-                    planning.steps(request, change),
-                    ResourceClaims.replacing(ClusterResource.SERVERS),
-                    change.warnings());
+                    planning.steps(request, change), claims(change), change.warnings());
         } catch (PlanRefusal refusal) {
             return refusal.result();
         } catch (UnavailableException failure) {
             throw ProblemException.unavailable(failure.getMessage());
         }
+    }
+
+    /// A machine that is removed must not receive a node of a dedicated cluster meanwhile.
+    private static ResourceClaims claims(TopologyChange change) {
+        return ResourceClaims.replacing(
+                Stream.concat(
+                                Stream.of(ClusterResource.SERVERS),
+                                change.removed().stream().map(ClusterResource::member))
+                        .toArray(ClusterResource[]::new));
     }
 
     static List<OperationStep> steps(TopologyChange change, ClusterShape shape, boolean backsUp) {
