@@ -58,10 +58,12 @@
   <properties>
     <!-- The version of Tamada, here and nowhere else: ./tamada release sets it. -->
     <revision>0.1.0</revision>
-    <!-- Whether two test classes run at a time. For chaos-tests, only the slow stage enables this. -->
+    <!-- Whether two test classes run at a time. For chaos-tests, ./tamada test decides. -->
     <tests.side.by.side>false</tests.side.by.side>
     <!-- Short test runs end before the optimizing compiler has paid for itself. -->
     <tests.jit.level>1</tests.jit.level>
+    <!-- The directory for the temporary files of the tests. -->
+    <tests.directory>${java.io.tmpdir}</tests.directory>
     <maven.compiler.source>25</maven.compiler.source>
     <maven.compiler.target>25</maven.compiler.target>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
@@ -392,7 +394,7 @@
                 junit.jupiter.execution.parallel.config.fixed.max-pool-size=2
               </configurationParameters>
             </properties>
-            <argLine>-XX:TieredStopAtLevel=${tests.jit.level} -XX:+UseSerialGC -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED --add-exports java.base/jdk.internal.vm=ALL-UNNAMED</argLine>
+            <argLine>-Djava.io.tmpdir=${tests.directory} -XX:TieredStopAtLevel=${tests.jit.level} -XX:+UseSerialGC -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED --add-exports java.base/jdk.internal.vm=ALL-UNNAMED</argLine>
           </configuration>
         </plugin>
         <plugin>

@@ -21,13 +21,12 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        command: [./tamada test, ./tamada test --slow, ./tamada test --shipped, ./tamada check, .ci/selected thorough 2400]
+        command: [./tamada test, ./tamada test --journeys, ./tamada test --components, ./tamada test --shipped, ./tamada check]
     steps:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
           # The thorough tests are selected by the commits since main.
-          fetch-depth: 0
       - uses: actions/setup-java@v4
         with:
           distribution: temurin
@@ -37,7 +36,7 @@ jobs:
       # Without this image, the tests of the packages and of the container image are skipped.
       - run: docker pull debian:trixie-slim
       # The tests run as root, because they install packages and start servers as the user postgres.
-      - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "TAMADA_CI_BASE=${{ github.event.pull_request.base.sha || github.event.before }}" ${{ matrix.command }}
+      - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" ${{ matrix.command }}
 
   # A rule for protected branches can require this one job.
   ci:

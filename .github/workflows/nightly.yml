@@ -10,14 +10,26 @@ permissions:
   contents: read
 
 jobs:
+  list:
+    runs-on: ubuntu-24.04
+    outputs:
+      parts: ${{ steps.list.outputs.parts }}
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - id: list
+        run: echo "parts=$(.ci/complete --list | grep -vx kubernetes | jq -cRn '[inputs]')" >>"$GITHUB_OUTPUT"
+
   part:
+    needs: list
     name: ${{ matrix.part }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 360
+    timeout-minutes: 120
     strategy:
       fail-fast: false
       matrix:
-        part: [check, thorough, faults, shipped, versions]
+        part: ${{ fromJSON(needs.list.outputs.parts) }}
     steps:
       - uses: actions/checkout@v4
         with:

@@ -9,8 +9,7 @@ analysis=
 # The program must have been built, because two Maven processes must not download the same plugin at the same time.
 start_analysis() {
     say "running Error Prone, NullAway and the Enforcer in the background"
-    # Each module loads Error Prone again, so Java's optimizing compiler would cost more time than it saves.
-    (cd "$root" && JAVA_HOME=$java_home MAVEN_OPTS="-XX:TieredStopAtLevel=1 ${MAVEN_OPTS:-}" \
+    (cd "$root" && JAVA_HOME=$java_home \
         exec mvn --batch-mode -Dstyle.color=never --fail-at-end test-compile -Panalysis \
         >"$root/.build/analysis.log" 2>&1 9>&-) &
     analysis=$!

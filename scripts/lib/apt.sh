@@ -34,6 +34,8 @@ apt_packages() {
     etcd) apt-cache search --names-only '^etcd-server$' | cut -d' ' -f1 ;;
     etcdctl) echo etcd-client ;;
     gcc) echo gcc libc6-dev ;;
+    ip) echo iproute2 ;;
+    psycopg) echo python3-psycopg ;;
     *) echo "$1" ;;
     esac
 }

@@ -1,11 +1,6 @@
 # shellcheck shell=sh
 # Locations and helpers that every script uses. A script sets `root`, the checkout, and then reads this file with `.`.
-# The scripts write only below .build and the target directories, except when they install something,
-# and except for the following file.
-
-# Prints the file with the last commit for which .ci/run has passed. It is outside the checkout, because CI uses a new
-# one for each run.
-passed_commit_file() { echo "${XDG_CACHE_HOME:-${HOME:-}/.cache}/tamada/ci-passed"; }
+# The scripts write only below .build and the target directories, except when they install something.
 
 # A symbolic link to the current build, target/dist-STAMP.
 dist=$root/target/dist

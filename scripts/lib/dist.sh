@@ -21,8 +21,8 @@ stamp() {
 
 dist_has_stamp() { [ "$(readlink "$dist" 2>/dev/null)" = "dist-$1" ] && is_built; }
 
-# Builds the program if its sources have changed, without static analysis. The arguments go to Maven.
-build() {
+# Builds the program if its sources have changed, without static analysis and without its AOT cache. The arguments go to Maven.
+build_untrained() {
     need_maven
     now=$(stamp src/main)
     if dist_has_stamp "$now" && [ -z "$shipping" ]; then return 0; fi
@@ -40,19 +40,30 @@ build() {
     unlock
 }
 
+is_trained() { [ "$(cat "$root/.build/trained" 2>/dev/null)" = "$now" ]; }
+
+# The same with the AOT cache. A training that has failed is not repeated for the same build.
+build() {
+    build_untrained "$@"
+    if is_trained; then return 0; fi
+    lock
+    is_trained || train "$(readlink -f "$dist")"
+    echo "$now" >"$root/.build/trained"
+    unlock
+}
+
 # Only what is shipped needs the SBOM, whose Maven plugin is a large download.
-package_program() { compile package -pl cli -am -Dmaven.test.skip=true -Dunchecked ${shipping:+-Psbom} "$@"; }
+package_program() { compile package --threads 2 -pl cli -am -Dmaven.test.skip=true -Dunchecked ${shipping:+-Psbom} "$@"; }
 
 # Copies Maven's output to target/dist-STAMP and switches the link to it atomically. The previous build is kept,
 # because an agent may still be running from it.
 assemble() {
     target=$dist-$1
-    rm -rf "$target"
+    rm -rf "$target" "$root/.build/trained"
     mkdir -p "$root/target"
     cp -R "$root/cli/target/stage" "$target"
     cp "$root/docker/jvm.options" "$target/jvm.options"
     chmod -R a+rX "$target"
-    train "$target"
     previous=$(readlink "$dist" 2>/dev/null || true)
     ln -sfn "dist-$1" "$dist.new"
     mv -T "$dist.new" "$dist"

@@ -32,6 +32,7 @@ unlock() {
     [ "$lock_depth" -gt 0 ] || exec 9>&-
 }
 
+# Each module loads the annotation processors again, so .mvn/jvm.config turns Java's optimizing compiler off.
 maven() {
     (cd "$root" && JAVA_HOME=$java_home exec mvn --batch-mode --no-transfer-progress -Dstyle.color=never "$@" 9>&-)
 }

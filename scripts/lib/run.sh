@@ -33,6 +33,7 @@ run() {
 use_readable_copy() {
     cache=/var/cache/tamada
     copy=$cache/$(basename "$real")
+    [ -e "$real/tamada.aot" ] || copy=$copy-untrained
     if [ ! -d "$copy" ]; then
         (umask 022 && mkdir -p "$cache" && cp -Rp "$real" "$copy.$$") ||
             die 1 "cannot copy the program to $cache; run chmod o+x on the directories above $real"

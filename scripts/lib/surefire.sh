@@ -2,6 +2,8 @@
 # Runs a selection of the JUnit tests and counts the results. Requires maven.sh and result.sh.
 
 dashboard_test_tools="postgresql etcd etcdctl haproxy pgbouncer chromium npm"
+lab_tools="ip psycopg curl"
+journey_tools="postgresql etcd etcdctl haproxy pgbouncer pgbackrest patroni $lab_tools"
 
 print_reports() {
     for reports in $(module_paths target/surefire-reports); do
@@ -31,6 +33,12 @@ print_slowest() {
         awk 'NR <= 10 && $1 >= 10 { if (NR == 1) print "The slowest test classes:"; printf "%5d s  %s\n", $1, $2 }'
 }
 
+# Prints the option that puts the files of the tests into memory, or nothing if /dev/shm is too small or forbids programs.
+memory_storage() {
+    [ "$(df -Pk /dev/shm 2>/dev/null | awk 'NR == 2 { print $4 }')" -ge 4194304 ] 2>/dev/null || return 0
+    if ! grep -q '^[^ ]* /dev/shm [^ ]* [^ ]*noexec' /proc/mounts; then echo -Dtests.directory=/dev/shm; fi
+}
+
 # Runs `mvn test` with the given arguments, and sets `totals`.
 run_tests() {
     need_maven
@@ -40,9 +48,7 @@ run_tests() {
         totals=$(count_tests) || true
         note_failed "the tests, see above"
     elif ! totals=$(count_tests); then
-        case $totals+$* in
-        # With a deadline, every test may have been due after it.
-        *", 0 failed, "[1-9]*+*-Dtamada.deadline=*) ;;
+        case $totals in
         *", 0 failed,"*) note_failed "no test has run: none has this name, or all were skipped" ;;
         *) note_failed "the tests, see above" ;;
         esac
@@ -56,7 +62,9 @@ run_tests() {
 # Prints the tools that a test class needs, judging by its path and by the fixtures that it names.
 tools_of_test() {
     case $1 in features/backup/* | chaos-tests/*/cluster/backup/*) echo pgbackrest ;; esac
+    if grep -qwE 'LabApplication|LabJourney' "$root/$1"; then echo "$lab_tools"; fi
     case $1 in
+    chaos-tests/*/journeys/*) echo "$journey_tools" ;;
     chaos-tests/*/cluster/* | chaos-tests/*/faults/*)
         echo postgresql etcd etcdctl haproxy
         if grep -qE 'patronictl|\.patroni\(' "$root/$1"; then echo patroni; fi

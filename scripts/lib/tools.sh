@@ -30,6 +30,7 @@ is_installed() {
     # pip installs into /usr/local/bin or ~/.local/bin, which sudo and cron leave out of PATH.
     patroni) has patronictl || [ -x "$system_root/usr/local/bin/patronictl" ] || [ -x "${HOME:-}/.local/bin/patronictl" ] ;;
     rpm) has rpmbuild ;;
+    psycopg) "$system_root/usr/bin/python3" -c 'import psycopg' 2>/dev/null ;;
     *) has "$1" || [ -x "$system_root/usr/sbin/$1" ] ;;
     esac
 }
@@ -54,6 +55,8 @@ how_to_get() {
     gcc) echo "a C compiler: the package gcc" ;;
     rpm) echo "rpmbuild, which builds the .rpm: the package rpm or rpm-build" ;;
     patroni) echo "patronictl, for the compatibility tests: the package patroni" ;;
+    ip) echo "ip: the package iproute2" ;;
+    psycopg) echo "psycopg 3, for the application of the journeys: the package python3-psycopg" ;;
     *) echo "$1: the package $1" ;;
     esac
 }

@@ -7,8 +7,8 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/// Marks a test that takes too long to run for every change. CI runs it if the change selects its
-/// class in `.ci/tests.txt` and time is left, and `./tamada test --thorough` always does.
+/// Marks a test that takes too long to run for every change. `.ci/complete` and
+/// `./tamada test --thorough` run it.
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
 @Tag("thorough")

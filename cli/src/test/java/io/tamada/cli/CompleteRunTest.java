@@ -57,11 +57,14 @@ class CompleteRunTest {
     void aReleaseNeedsACompleteRunOfTheSameSources() throws Exception {
         assertThat(shell(".ci/complete").code()).isZero();
         assertThat(shell(".ci/complete --verify").code()).isZero();
+        assertThat(shell(".ci/complete --list").output().lines())
+                .isNotEmpty()
+                .allMatch(line -> line.matches("\\S+ passed in \\d+ s"));
 
         assertThat(shell("touch new && " + COMMIT + " && .ci/complete check").code()).isZero();
         ShellResult release = shell("sh packaging/release 1.1.0");
 
-        assertThat(release.output()).contains("for: thorough faults", "Run .ci/complete");
+        assertThat(release.output()).contains("for: quick components", "Run .ci/complete");
         assertThat(release.code()).isEqualTo(2);
     }
 
@@ -73,11 +76,11 @@ class CompleteRunTest {
     })
     void onlyAPartThatHasFailedOrSkippedTestsIsRepeated(int code, String result) throws Exception {
         ShellResult first =
-                shell("WHEN=--shipped CODE=%d RESULT='%s' .ci/complete".formatted(code, result));
+                shell("WHEN=--journeys CODE=%d RESULT='%s' .ci/complete".formatted(code, result));
 
         assertThat(first.code()).isEqualTo(1);
-        assertThat(shell(".ci/complete --verify").output()).contains("for: shipped;");
+        assertThat(shell(".ci/complete --verify").output()).contains("for: journeys;");
         assertThat(shell(".ci/complete").output().lines().filter(it -> it.startsWith("ran ")))
-                .containsExactly("ran test --shipped --thorough");
+                .containsExactly("ran test --journeys");
     }
 }

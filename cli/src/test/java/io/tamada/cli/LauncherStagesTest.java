@@ -10,6 +10,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs `./tamada test` and `.ci/run` in a checkout whose Maven only records its arguments and
 /// writes a test report. The machine has neither Docker nor Node nor apt-get.
+@Tag("slow")
 @Timeout(60)
 class LauncherStagesTest {
 
@@ -26,7 +28,7 @@ class LauncherStagesTest {
             "sh awk cat chmod chrt cksum cp date dirname find flock grep head id ln mkdir mv readlink"
                     + " rm sed setsid sort tee tr xargs";
     private static final String FAKE_TOOLS =
-            "gcc etcd etcdctl haproxy patronictl pgbouncer prometheus curl pgbackrest";
+            "gcc ip iptables etcd etcdctl haproxy patronictl pgbouncer prometheus curl pgbackrest";
 
     @TempDir Path machine;
 
@@ -53,20 +55,9 @@ class LauncherStagesTest {
                         "features/new/pom.xml")) {
             write("check out/" + file, "");
         }
-        write("check out/features/new/src/test/java/NewTest.java", "@Tag(\"slow\")\n");
-        writeClusterTest("CoreTest", "@Tag(\"slow\")\n");
-        writeClusterTest("FeatureTest", "@Tag(\"slow\")\n    @Thorough\nnew Fixture();\n");
-        writeClusterTest("ImageTest", "@Shipped\n");
-        write(
-                "check out/.ci/tests.txt",
-                """
-                # A comment: FeatureTest
-                always: !CoreTest
-
-                features/new/src/main cli/setup: FeatureTest
-                docker: ImageTest
-                """);
-        fake("check out/packaging/train", "");
+        write("check out/features/new/src/test/java/NewTest.java", "");
+        fake("usr/bin/python3", "");
+        fake("check out/packaging/train", "echo train >>\"$HOME/calls\"");
         write("jdk/release", "JAVA_VERSION=\"25\"\n");
         fake("jdk/bin/java", "");
         fake("jdk/bin/jlink", "");
@@ -97,10 +88,6 @@ class LauncherStagesTest {
         Path path = machine.resolve(file);
         Files.createDirectories(path.getParent());
         Files.writeString(path, text);
-    }
-
-    private void writeClusterTest(String name, String text) throws IOException {
-        write("check out/chaos-tests/src/test/" + name + ".java", text);
     }
 
     private void fake(String file, String commands) throws IOException {
@@ -152,110 +139,61 @@ class LauncherStagesTest {
         assertThat(mavenCallsWith("test"))
                 .satisfiesExactly(
                         quick -> assertThat(quick).contains("-DexcludedGroups=slow"),
-                        required ->
-                                assertThat(required)
-                                        .contains("-Dgroups=slow", "-Dtest=CoreTest ")
-                                        .doesNotContain("deadline"),
-                        slow ->
-                                assertThat(slow)
+                        journeys -> assertThat(journeys).contains("-Dgroups=journey"),
+                        components ->
+                                assertThat(components)
                                         .contains(
-                                                "-Dgroups=slow",
-                                                "-Dtest=FeatureTest,NewTest ",
-                                                "deadline"),
-                        thorough ->
-                                assertThat(thorough)
-                                        .contains(
-                                                "-Dgroups=thorough",
-                                                "-Dtest=FeatureTest ",
-                                                "deadline"));
-        for (String once : List.of("package", "-Panalysis", "spotless:check")) {
+                                                "-Dgroups=slow|thorough",
+                                                "!io/tamada/chaos/cluster/"));
+        for (String once : List.of("package", "-Psbom", "train", "-Panalysis", "spotless:check")) {
             assertThat(mavenCallsWith(once)).hasSize(1);
         }
         assertThat(ci.output()).contains("The slowest test classes:\n   12 s  NewTest\n");
         assertThat(ci.closingLine().replaceAll(", \\d+ s]", ", N s]"))
-                .startsWith("CI passed: [quick, N s] 2 passed, 0 failed, 1 skipped")
+                .startsWith(
+                        "CI passed: [build, N s] built. [quick, N s] 2 passed, 0 failed, 1 skipped")
                 .contains(
                         "[check, N s] static checks completed",
                         "Node (npm) is not installed",
-                        "[slow, N s] 2 passed",
-                        "skipped the S3 tests",
+                        "[components, N s] 2 passed",
+                        "used iptables, because neither toxiproxy-server nor",
                         "Docker is not running");
     }
 
     @Test
-    void aSlowMachineRunsTheRequiredTestsAndNamesTheOthers() throws Exception {
-        // The first call of Maven takes 54 minutes by this clock.
-        fake(
-                "bin/date",
-                "[ -e \"$HOME/calls\" ] && late=3240; exec /usr/bin/date -d \"+${late:-0} seconds\" \"$@\"");
+    void theQuickTestsNeedNoPackageAndNoTraining() throws Exception {
+        assertThat(run("./tamada test").code()).isZero();
 
-        StageRun ci = run(".ci/run");
-
-        assertThat(ci.code()).as(ci.output()).isZero();
-        assertThat(mavenCallsWith("-Dgroups=slow")).singleElement().asString().contains("CoreTest");
-        assertThat(ci.closingLine())
-                .contains("left out for lack of time: FeatureTest NewTest.")
-                .endsWith("left out for lack of time: FeatureTest.");
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "features/new/src/main/New.java, slow, left out for lack of time: FeatureTest NewTest",
-        "features/new/src/test/java/Other.java, slow, left out for lack of time: NewTest",
-        "features/new/src/test/java/Other.java, thorough, the change selects none",
-        "cli/setup/Setup.java, thorough, left out for lack of time: FeatureTest",
-        "cli/setups/Other.java, slow, the change selects none",
-        "chaos-tests/src/test/Fixture.java, slow, left out for lack of time: FeatureTest",
-        "README.md, slow, the change selects none"
-    })
-    void aChangedFileSelectsItsTests(String file, String kind, String result) throws Exception {
-        fake("bin/git", "echo " + file);
-
-        assertThat(run("TAMADA_CI_BASE=base .ci/selected %s 0".formatted(kind)).output())
-                .isEqualTo(result + "\n");
-        assertThat(machine.resolve("calls")).doesNotExist();
-    }
-
-    /// CI tests a new clone of the main branch, so the difference from `origin/main` is empty.
-    @Test
-    void aChangeConsistsOfAllCommitsSinceTheLastRunThatPassed() throws Exception {
-        fake(
-                "bin/git",
-                "exec /usr/bin/git -c user.name=test -c user.email=test@example.com \"$@\"");
-        String commit =
-                " && git commit -qam change && git update-ref refs/remotes/origin/main HEAD";
-        assertThat(run("git init -q && git add ." + commit + " && .ci/run").code()).isZero();
-
-        assertThat(run("echo >>docker/jvm.options" + commit + " && .ci/selected slow 0").output())
-                .contains("selects none");
-        assertThat(run("echo >>features/new/src/main/New.java" + commit).code()).isZero();
-        assertThat(run(".ci/run", "-Dgroups=slow").code()).isOne();
-        assertThat(run("echo >>docker/jvm.options" + commit + " && .ci/selected slow 0").output())
-                .contains("FeatureTest NewTest");
+        assertThat(Files.readAllLines(machine.resolve("calls")))
+                .singleElement()
+                .asString()
+                .contains(" test ", "-Dtamada.agent=classes");
     }
 
     @Test
-    void ciNamesTheTestsThatBeganTooLate() throws Exception {
-        fake(
-                "bin/mvn",
-                """
-                mkdir -p cli/target/stage/lib chaos-tests/target/surefire-reports
-                echo '<testsuite tests="1" skipped="1"><skipped message="after the deadline: FeatureTest"/>' \\
-                    >chaos-tests/target/surefire-reports/TEST-a.xml""");
+    void theDemoDoesNotWaitForTheTrainingAndALaterBuildDoesItOnce() throws Exception {
+        assertThat(run("./tamada demo").code()).isZero();
+        assertThat(mavenCallsWith("train")).isEmpty();
 
-        StageRun stage = run(".ci/selected thorough 600");
+        assertThat(run("./tamada build && ./tamada build").code()).isZero();
+        assertThat(mavenCallsWith("train")).hasSize(1);
+        assertThat(mavenCallsWith("package")).hasSize(1);
+    }
 
-        assertThat(stage.code()).as(stage.output()).isZero();
-        assertThat(stage.closingLine())
-                .endsWith("left out for lack of time, in whole or in part: FeatureTest");
+    @Test
+    void theJourneysUseAToxiproxyOnThePathWithoutAnOption() throws Exception {
+        fake("bin/toxiproxy-server", "");
+
+        assertThat(run("./tamada test --journeys").closingLine())
+                .startsWith("2 passed")
+                .doesNotContain("iptables");
     }
 
     @ParameterizedTest
     @CsvSource({
         "test, quick, the tests",
-        "-Dtest=CoreTest, required, the tests",
-        "'-Dtest=FeatureTest,NewTest', slow, the tests",
-        "-Dgroups=thorough, thorough, the tests",
+        "-Dgroups=journey, journeys, the tests",
+        "-Dgroups=slow|thorough, components, the tests",
         "spotless:check, check, the format check",
         "shellcheck, check, shellcheck"
     })
@@ -269,12 +207,12 @@ class LauncherStagesTest {
                 .as("the last stage")
                 .startsWith("[" + stage)
                 .contains("FAILED: " + part);
-        assertThat(mavenCallsWith("-Dgroups=slow"))
+        assertThat(mavenCallsWith("test"))
                 .hasSize(
                         switch (stage) {
-                            case "quick" -> 0;
-                            case "required" -> 1;
-                            default -> 2;
+                            case "quick" -> 1;
+                            case "journeys" -> 2;
+                            default -> 3;
                         });
     }
 

@@ -19,10 +19,13 @@ class QuickStageTest {
     @Test
     void theOnlyClusterTestOfTheQuickStageIsAFailover() {
         Stream<String> quick =
-                ReflectionSupport.streamAllClassesInPackage(
-                                "io.tamada.chaos.cluster",
-                                QuickStageTest::isQuick,
-                                name -> name.endsWith("Test"))
+                Stream.of("io.tamada.chaos.cluster", "io.tamada.chaos.journeys")
+                        .flatMap(
+                                directory ->
+                                        ReflectionSupport.streamAllClassesInPackage(
+                                                directory,
+                                                QuickStageTest::isQuick,
+                                                name -> name.endsWith("Test")))
                         .flatMap(type -> Stream.of(type.getDeclaredMethods()))
                         .filter(method -> isAnnotated(method, Testable.class) && isQuick(method))
                         .map(

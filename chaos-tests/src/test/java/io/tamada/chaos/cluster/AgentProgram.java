@@ -17,14 +17,17 @@ public record AgentProgram(String name, List<String> line, Launched.As user) {
         line = List.copyOf(line);
     }
 
-    /// The one that `-Dtamada.agent=` names: `tamada`, the default, or `patroni`.
+    /// The one that `-Dtamada.agent=` names: `tamada`, the default, `classes` or `patroni`.
     public static AgentProgram chosen() {
         return switch (System.getProperty("tamada.agent", "tamada")) {
             case "tamada" -> tamada();
+            case "classes" -> UnpackagedAgent.PROGRAM;
             case "patroni" -> patroni();
             case String other ->
                     throw new IllegalArgumentException(
-                            "tamada.agent: found " + other + ", expected tamada or patroni");
+                            "tamada.agent: found "
+                                    + other
+                                    + ", expected tamada, classes or patroni");
         };
     }
 

@@ -1,6 +1,5 @@
 package io.tamada.chaos.cluster;
 
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -15,7 +14,6 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 /// `-Dtamada.keep.logs=true` keeps them after a success too.
 public final class Clusters implements BeforeEachCallback, AfterEachCallback, AfterAllCallback {
 
-    private static final Path KEPT = Path.of("target", "clusters").toAbsolutePath();
     private static final AtomicInteger NUMBER = new AtomicInteger();
 
     private final List<TestCluster> own = new ArrayList<>();
@@ -25,6 +23,13 @@ public final class Clusters implements BeforeEachCallback, AfterEachCallback, Af
     /// A cluster for this test alone, planned but not started.
     public TestCluster planned(ClusterPlan plan) {
         return planned(plan, "test" + NUMBER.incrementAndGet());
+    }
+
+    /// The same, with nodes that reach etcd by this route.
+    public TestCluster planned(ClusterPlan plan, EtcdRoute route) {
+        TestCluster cluster = TestCluster.planned(plan, "test" + NUMBER.incrementAndGet(), route);
+        own.add(cluster);
+        return cluster;
     }
 
     /// The same under a name that others may have too.
@@ -85,7 +90,7 @@ public final class Clusters implements BeforeEachCallback, AfterEachCallback, Af
         List<TestCluster> all = new ArrayList<>(shared);
         all.addAll(own);
         for (TestCluster cluster : all) {
-            String summary = cluster.keepLogs(KEPT.resolve(test));
+            String summary = cluster.keepLogs(KeptLogs.directoryOf(context));
             context.getExecutionException()
                     .ifPresent(
                             why ->

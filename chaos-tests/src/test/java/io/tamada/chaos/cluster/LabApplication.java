@@ -9,6 +9,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.List;
 import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -53,7 +54,8 @@ public final class LabApplication {
                             connection.execute("INSERT INTO sale VALUES (%s)", [row])
                             print(row, sent, time.monotonic_ns(), flush=True)
                             time.sleep(float(sys.argv[3]))
-                except psycopg.Error:
+                except psycopg.Error as error:
+                    print("failed:", repr(error), flush=True)
                     time.sleep(0.05)
             """;
 
@@ -217,5 +219,10 @@ public final class LabApplication {
     /// Returns the rows that were acknowledged.
     public Stream<String> rows() {
         return COMMIT.matcher(process.output()).results().map(it -> it.group(1));
+    }
+
+    /// Returns the errors that psycopg has reported.
+    public List<String> failures() {
+        return process.output().lines().filter(line -> line.startsWith("failed:")).toList();
     }
 }

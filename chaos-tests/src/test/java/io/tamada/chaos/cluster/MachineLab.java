@@ -25,8 +25,12 @@ public final class MachineLab implements AutoCloseable {
     public static final String VIRTUAL_IP = "192.0.2.10";
     public static final Duration TIMEOUT = Duration.ofMinutes(3);
 
+    /// A command may wait for a whole operation, such as a changeover.
+    private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(8);
+
     private final Path place;
     private final List<Integer> nodes;
+    private final Path binaries;
 
     /// A sleeping process keeps each namespace alive.
     private final List<Launched> machines = new ArrayList<>();
@@ -38,6 +42,12 @@ public final class MachineLab implements AutoCloseable {
     }
 
     public MachineLab(int size) throws IOException {
+        this(size, TestBinaries.POSTGRES);
+    }
+
+    /// @param binaries the directory of the PostgreSQL programs that the nodes use.
+    public MachineLab(int size, Path binaries) throws IOException {
+        this.binaries = binaries;
         nodes = IntStream.rangeClosed(1, size).boxed().toList();
         place = Files.createTempDirectory("tamada-lab");
         Files.setPosixFilePermissions(place, PosixFilePermissions.fromString("rwxr-xr-x"));
@@ -110,7 +120,7 @@ public final class MachineLab implements AutoCloseable {
                 ("%3$s --yes --no-start --name n%1$d --address 192.0.2.1%1$d"
                                 + " --bin-dir %2$s --data-dir $PWD/n%1$d/main --output $PWD/n%1$d/main.yml;"
                                 + " sed -i \"s|\\(unix_socket_directories:\\) .*|\\1 $PWD/n%1$d|\" n%1$d/main.yml")
-                        .formatted(node, TestBinaries.POSTGRES, line));
+                        .formatted(node, binaries, line));
     }
 
     public void startAgent(int node) {
@@ -141,7 +151,7 @@ public final class MachineLab implements AutoCloseable {
 
     public String run(int machine, String line) {
         Launched command = start(machine, line);
-        if (command.exitWithin(TIMEOUT) != 0) {
+        if (command.exitWithin(COMMAND_TIMEOUT) != 0) {
             throw new AssertionError(line + ": " + command.output());
         }
         return command.output().strip();

@@ -3,6 +3,8 @@ package io.tamada.chaos.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.tamada.chaos.Journey;
+import io.tamada.chaos.JourneySteps;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
@@ -22,7 +24,7 @@ class MigrationTest {
 
     @RegisterExtension static final Clusters CLUSTERS = new Clusters();
 
-    @Test
+    @Journey
     void aPatroniClusterIsReplacedNodeByNodeAndGoesBack() {
         assumeTrue(Files.exists(AgentProgram.patroniPath()), "no patroni is installed");
         TestCluster cluster =
@@ -40,8 +42,18 @@ class MigrationTest {
                                 .withClientThrough(cluster.proxy().writePort()));
         ledger.awaitWriteAfter(WriteLedger.CLIENT, System.nanoTime(), "", BACK);
 
-        leader = replaceAll(cluster, ledger, leader, AgentProgram.tamada());
-        leader = replaceAll(cluster, ledger, leader, AgentProgram.patroni());
+        var steps = new JourneySteps("migration");
+        for (AgentProgram program : List.of(AgentProgram.tamada(), AgentProgram.patroni())) {
+            steps.run(
+                    "start %s on one node after another".formatted(program.name()),
+                    () ->
+                            replaceAll(
+                                    cluster,
+                                    ledger,
+                                    cluster.awaitOnePrimaryAndStreaming(3, BACK),
+                                    program));
+        }
+        leader = cluster.awaitOnePrimaryAndStreaming(3, BACK);
 
         LedgerReport report = ledger.end();
         System.out.println(report);

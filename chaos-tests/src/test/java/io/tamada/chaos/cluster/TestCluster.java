@@ -317,16 +317,7 @@ public final class TestCluster implements AutoCloseable {
     ///
     /// @return what to print.
     public String keepLogs(Path target) {
-        StringBuilder summary = new StringBuilder("logs are kept in " + target + "\n");
-        try (Stream<Path> all = Files.walk(directory)) {
-            for (Path path : all.filter(TestCluster::isLog).toList()) {
-                Path copy = target.resolve(directory.relativize(path).toString());
-                Files.createDirectories(copy.getParent());
-                Files.copy(path, copy, java.nio.file.StandardCopyOption.REPLACE_EXISTING);
-            }
-        } catch (IOException | UncheckedIOException e) {
-            summary.append("not all of them: ").append(e).append('\n');
-        }
+        StringBuilder summary = new StringBuilder(KeptLogs.copy(directory, target));
         for (TestNode node : nodes) {
             Path log = node.directory().resolve("agent.log");
             if (Files.exists(log)) {
@@ -335,16 +326,6 @@ public final class TestCluster implements AutoCloseable {
             }
         }
         return summary.toString();
-    }
-
-    private static boolean isLog(Path path) {
-        String file = path.getFileName().toString();
-        boolean named =
-                file.endsWith(".log")
-                        || file.endsWith(".yml")
-                        || file.endsWith(".cfg")
-                        || file.endsWith(".conf");
-        return named && Files.isRegularFile(path);
     }
 
     /// Waits until the leader has armed fast failover.

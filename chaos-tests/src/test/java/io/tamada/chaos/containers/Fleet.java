@@ -8,6 +8,8 @@ import io.tamada.cli.locationapi.LocationApi;
 import io.tamada.cli.locationapi.ResponseFault;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -181,6 +183,14 @@ final class Fleet implements AutoCloseable {
 
     List<Integer> others(int number) {
         return nodes.keySet().stream().filter(other -> other != number).toList();
+    }
+
+    void writeLogs(Path directory) throws IOException {
+        Files.createDirectories(directory);
+        for (NodeContainer node : nodes.values()) {
+            Files.writeString(directory.resolve(node.name() + ".log"), node.log());
+        }
+        System.out.printf("The logs are kept in %s.%n", directory);
     }
 
     String tails() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
@@ -36,13 +37,26 @@ class FaultTierTest {
     @TestFactory
     List<DynamicContainer> rows() {
         List<DynamicContainer> rows = new ArrayList<>();
+        IntPredicate isInShare = share(Tier.chosen().stream().mapToInt(Tier::repeats).sum());
+        int earlier = 0;
         for (Row row : Tier.chosen()) {
+            int first = earlier;
             rows.add(
                     DynamicContainer.dynamicContainer(
                             row.name(),
-                            IntStream.range(0, Tier.repeats(row)).mapToObj(n -> repeat(row, n))));
+                            IntStream.range(0, Tier.repeats(row))
+                                    .filter(n -> isInShare.test(first + n))
+                                    .mapToObj(n -> repeat(row, n))));
+            earlier += Tier.repeats(row);
         }
         return rows;
+    }
+
+    /// `-Dtamada.faults.share=K/N` selects the K-th of N equal shares of all repeats.
+    private static IntPredicate share(int repeats) {
+        String[] share = System.getProperty("tamada.faults.share", "1/1").split("/", 2);
+        return index ->
+                index * Integer.parseInt(share[1]) / repeats + 1 == Integer.parseInt(share[0]);
     }
 
     private static DynamicTest repeat(Row row, int number) {

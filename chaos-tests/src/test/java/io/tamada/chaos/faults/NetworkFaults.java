@@ -40,7 +40,7 @@ public interface NetworkFaults extends EtcdRoute, AutoCloseable {
     /// @param reasons for each way that is not there, a line.
     record Found(Optional<NetworkFaults> faults, List<String> reasons) {}
 
-    /// Toxiproxy where it is asked for, else packet filters.
+    /// Uses Toxiproxy if this machine has it, and otherwise packet filters.
     static Found find() {
         List<String> reasons = new ArrayList<>();
         Optional<NetworkFaults> found = ToxiproxyFaults.find(reasons);

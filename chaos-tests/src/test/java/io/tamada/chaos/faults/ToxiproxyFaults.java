@@ -1,122 +1,71 @@
 package io.tamada.chaos.faults;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tamada.chaos.cluster.Await;
 import io.tamada.chaos.cluster.Ports;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
-import org.testcontainers.DockerClientFactory;
-import org.testcontainers.containers.GenericContainer;
-import org.testcontainers.utility.DockerImageName;
 
-/// Toxiproxy in a container on the host's network: each node has a proxy of its own for each etcd
-/// member, and a fault is a toxic on it. Unlike a packet filter it lets connections be made.
+/// Injects network faults with Toxiproxy. Each node has its own proxy for each etcd member, and a
+/// fault is a toxic on it. Unlike a packet filter, Toxiproxy accepts connections during a fault.
 final class ToxiproxyFaults implements NetworkFaults {
 
-    /// It is used only where `-Dtamada.faults.toxiproxy=IMAGE` asks for it: to find out that a
-    /// Docker cannot fetch an image takes minutes.
-    private static final String IMAGE = System.getProperty("tamada.faults.toxiproxy", "none");
-
-    private static final Duration DEADLINE = Duration.ofSeconds(5);
+    private static final Duration DEADLINE = Duration.ofSeconds(30);
     private static final ObjectMapper JSON = new ObjectMapper();
-
-    /// Why it could not be had the first time; it took minutes to find out.
-    private static @Nullable String missing;
 
     private record Proxy(String name, String node, int port) {}
 
     private final HttpClient client = HttpClient.newBuilder().connectTimeout(DEADLINE).build();
-    private final GenericContainer<?> container;
-    private final int controlPort;
+    private final ToxiproxyServer server;
     private final Map<String, Proxy> proxies = new LinkedHashMap<>();
 
-    private ToxiproxyFaults(GenericContainer<?> container, int controlPort) {
-        this.container = container;
-        this.controlPort = controlPort;
+    private ToxiproxyFaults(ToxiproxyServer server) {
+        this.server = server;
     }
 
-    /// @param reasons gets a line if it cannot be had.
-    static synchronized Optional<NetworkFaults> find(List<String> reasons) {
-        if (missing != null) {
-            reasons.add(missing);
+    /// A Toxiproxy that is installed but does not work is a failure, and no reason for a fallback.
+    ///
+    /// @param reasons receives a line if this machine has no Toxiproxy.
+    static Optional<NetworkFaults> find(List<String> reasons) {
+        Optional<ToxiproxyFaults> found = ToxiproxyServer.start().map(ToxiproxyFaults::new);
+        if (found.isEmpty()) {
+            reasons.add(
+                    "Toxiproxy is not used, because PATH has no toxiproxy-server, and Docker has no image of it.");
             return Optional.empty();
         }
-        if (IMAGE.equals("none")) {
-            return without("-Dtamada.faults.toxiproxy names no image", reasons);
-        }
-        // Asked of Testcontainers alone, a machine without Docker gets pages of warnings.
-        boolean looksThere =
-                System.getenv("DOCKER_HOST") != null
-                        || Files.exists(Path.of("/var/run/docker.sock"));
-        String refused = looksThere ? whyNoDocker() : "no Docker answers";
-        if (refused != null) {
-            return without(refused, reasons);
-        }
-        int control = Ports.free();
-        GenericContainer<?> container =
-                new GenericContainer<>(DockerImageName.parse(IMAGE))
-                        .withNetworkMode("host")
-                        .withCommand("-host", "127.0.0.1", "-port", Integer.toString(control));
-        try {
-            container.start();
-            ToxiproxyFaults faults = new ToxiproxyFaults(container, control);
-            faults.awaitAnswer();
-            return Optional.of(faults);
-        } catch (RuntimeException | AssertionError e) {
-            // No image, no registry, or a Docker without the host's network.
-            container.close();
-            return without(IMAGE + " does not start: " + firstLine(e), reasons);
-        }
-    }
-
-    private static Optional<NetworkFaults> without(String why, List<String> reasons) {
-        missing = "Toxiproxy: " + why;
-        reasons.add(missing);
-        return Optional.empty();
-    }
-
-    /// To look for Docker, Testcontainers starts a container of its own, whose image has to come
-    /// from somewhere too.
-    private static @Nullable String whyNoDocker() {
-        try {
-            return DockerClientFactory.instance().isDockerAvailable() ? null : "no Docker answers";
-        } catch (RuntimeException e) {
-            return "Testcontainers cannot use the Docker that answers: " + firstLine(e);
-        }
-    }
-
-    private static String firstLine(Throwable e) {
-        return String.valueOf(e.getMessage()).lines().findFirst().orElse("");
+        found.get().awaitAnswer();
+        return Optional.of(found.get());
     }
 
     private void awaitAnswer() {
-        io.tamada.chaos.cluster.Await.until(
-                "Toxiproxy",
-                DEADLINE,
-                () -> {
-                    try {
-                        return send("GET", "/version", "").statusCode() == 200;
-                    } catch (IOException _) {
-                        return false;
-                    }
-                },
-                () -> "no answer");
+        try {
+            var _ = Await.until("Toxiproxy", DEADLINE, this::answers, () -> "no answer");
+        } catch (AssertionError failure) {
+            close();
+            throw failure;
+        }
+    }
+
+    private boolean answers() {
+        try {
+            return send("GET", "/version", "").statusCode() == 200;
+        } catch (IOException _) {
+            return false;
+        }
     }
 
     @Override
     public String describe() {
-        return "Toxiproxy, " + IMAGE;
+        return "Toxiproxy (" + server.origin() + ")";
     }
 
     @Override
@@ -219,7 +168,8 @@ final class ToxiproxyFaults implements NetworkFaults {
 
     private HttpResponse<String> send(String method, String path, String body) throws IOException {
         HttpRequest request =
-                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + controlPort + path))
+                HttpRequest.newBuilder(
+                                URI.create("http://127.0.0.1:" + server.controlPort() + path))
                         .timeout(DEADLINE)
                         .method(method, HttpRequest.BodyPublishers.ofString(body))
                         .build();
@@ -233,6 +183,6 @@ final class ToxiproxyFaults implements NetworkFaults {
 
     @Override
     public void close() {
-        container.close();
+        server.stop().run();
     }
 }

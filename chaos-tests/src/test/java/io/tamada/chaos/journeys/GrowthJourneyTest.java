@@ -1,0 +1,98 @@
+package io.tamada.chaos.journeys;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.chaos.Journey;
+import io.tamada.chaos.cluster.Await;
+import io.tamada.chaos.cluster.Launched;
+import io.tamada.chaos.cluster.MachineLab;
+import io.tamada.rest.api.ApiJson;
+import java.io.IOException;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/// A single server grows into a highly available cluster, and shrinks again.
+class GrowthJourneyTest {
+
+    @RegisterExtension final LabJourney journey = new LabJourney("growth");
+
+    @Journey
+    void aServerGrowsToThreeNodesAndShrinks() throws IOException {
+
+        journey.createMachines(3);
+        journey.step("create one node", () -> journey.createCluster(1, ""));
+        journey.plannedStep(
+                "add a pooler",
+                () -> {
+                    journey.tamada("expand pooling --yes");
+                    awaitStage(1);
+                });
+        journey.step("connect through the pooler", journey::connectApplication);
+        journey.plannedStep(
+                "add a read replica",
+                () -> {
+                    expand("replicas 1", 2);
+                    awaitStage(2);
+                    assertThat(
+                                    journey.tamada(
+                                            "db psql shop --read-only -- -XAtc 'SELECT pg_is_in_recovery()'"))
+                            .isEqualTo("t");
+                });
+        journey.plannedStep(
+                "enable high availability",
+                () -> {
+                    expand("ha --synchronous quorum", 3);
+                    awaitStage(3);
+                    journey.awaitStandbys(2);
+                    journey.awaitThreeVoters();
+                });
+        journey.step("connect to all nodes", journey::connectApplication);
+        journey.step("lose the first machine", () -> assertThat(journey.losePrimary()).isOne());
+        journey.step(
+                "return the primary to the first machine",
+                () -> {
+                    journey.boot(1);
+                    journey.awaitStandbys(2);
+                    journey.awaitThreeVoters();
+                    journey.tamada("switchover --candidate n1 --yes");
+                    journey.awaitStandbys(2);
+                });
+        journey.step(
+                "shrink to one node",
+                () -> {
+                    journey.tamada("shrink --to 1 --yes --grace 0s");
+                    awaitStage(1);
+                    assertThat(journey.peek(1, "SELECT count(*) FROM pg_replication_slots"))
+                            .isEqualTo("0");
+                    journey.connectApplication();
+                });
+    }
+
+    /// Starts an expansion, and gives it the node that it asks for.
+    private void expand(String arguments, int node) {
+        Launched expansion =
+                journey.lab()
+                        .start(
+                                1,
+                                "tamada -c n1/main.yml expand %s --names n%d --yes"
+                                        .formatted(arguments, node));
+        var _ =
+                Await.until(
+                        "the join command",
+                        MachineLab.TIMEOUT,
+                        () -> expansion.output().contains("TAMADA_JOIN_TOKEN"),
+                        expansion::output);
+        journey.setUpAsPrinted(node, journey.tamada("expand join-command"), "");
+        assertThat(expansion.exitWithin(MachineLab.TIMEOUT)).as(expansion::output).isZero();
+    }
+
+    private void awaitStage(int stage) {
+        journey.lab()
+                .await(
+                        "the stage " + stage,
+                        () ->
+                                ApiJson.parse(journey.lab().get(1, "v1/topology"))
+                                                .path("stage")
+                                                .asInt(-1)
+                                        == stage);
+    }
+}
