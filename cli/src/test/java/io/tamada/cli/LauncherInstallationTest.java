@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// `systemctl` only record their arguments, and the real programs are not on its PATH. Nothing is
 /// ever installed there, so the launcher ends with the list of missing programs.
 @Timeout(60)
+@Tag("slow")
 class LauncherInstallationTest {
 
     private static final String TOOLS =

@@ -13,11 +13,13 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// Runs the real launcher in a checkout whose Java is a script that tells how it was called.
 @Timeout(60)
+@Tag("slow")
 class LauncherTest {
 
     private Path place = Path.of("");

@@ -10,9 +10,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Members come, go and move in a running HAProxy.
+@Tag("slow")
 final class HaproxyRuntimeTest {
 
     private static final Duration SOON = Duration.ofSeconds(5);

@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Whatever is sent, the answer says that it is wrong, nothing changes, and health checks go on.
+@Tag("slow")
 class HostileInputTest {
 
     private static final ControlStore.StoredConfig CONFIG =
@@ -179,7 +180,6 @@ class HostileInputTest {
     }
 
     @Test
-    @Tag("slow")
     void healthChecksGoOnMeanwhile() throws Exception {
         List<Thread> attackers = new ArrayList<>();
         for (int i = 0; i < 8; i++) {

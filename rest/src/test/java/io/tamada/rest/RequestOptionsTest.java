@@ -17,11 +17,13 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// The overrides of `/switchover`, `/failover` and `/restart`, and the refusals that name them.
+@Tag("slow")
 class RequestOptionsTest {
 
     private static final MemberName B = new MemberName("node-b");

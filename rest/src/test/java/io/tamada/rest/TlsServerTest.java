@@ -24,10 +24,12 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The server's TLS and the peers' TLS against each other.
+@Tag("slow")
 class TlsServerTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(20);

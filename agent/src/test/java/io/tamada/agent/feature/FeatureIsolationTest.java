@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// One feature throws or hangs in each of its callbacks in turn. The test's thread plays the HA
 /// loop and the REST API, so the test times out if the host lets the feature block either of them.
 @Timeout(60)
+@Tag("slow")
 class FeatureIsolationTest {
 
     private static final Bytes KEY = Bytes.utf8("/service/shop/key");

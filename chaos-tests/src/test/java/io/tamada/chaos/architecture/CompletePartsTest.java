@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Test;
 class CompletePartsTest {
 
     /// An option of `./tamada test` selects each of these.
-    private static final List<String> WITH_OWN_OPTION = List.of("KubernetesTest", "VersionsTest");
+    private static final List<String> WITH_OWN_OPTION =
+            List.of("HelmChartTest", "KubernetesTest", "VersionsTest");
 
     @Test
     void everyTestOfRealServersIsInAPart() throws IOException {

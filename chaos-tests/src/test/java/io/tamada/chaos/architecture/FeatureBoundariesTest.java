@@ -13,9 +13,11 @@ import io.tamada.features.api.InstalledFeatures;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Checks that the features use only what other features export. Maven refuses a cycle among them.
+@Tag("slow")
 class FeatureBoundariesTest {
 
     private static final String FEATURES = "io.tamada.features.";
@@ -35,6 +37,7 @@ class FeatureBoundariesTest {
         ArchConfiguration.get().setResolveMissingDependenciesFromClassPath(false);
         return new ClassFileImporter()
                 .withImportOption(new ImportOption.DoNotIncludeTests())
+                .withImportOption(it -> !it.contains("-tests.jar"))
                 .importPackages("io.tamada.features", "io.tamada.agent");
     }
 
@@ -109,6 +112,7 @@ class FeatureBoundariesTest {
         JavaClasses commandLine =
                 new ClassFileImporter()
                         .withImportOption(new ImportOption.DoNotIncludeTests())
+                        .withImportOption(it -> !it.contains("-tests.jar"))
                         .importPackages("io.tamada.cli");
         assertThat(commandLine).isNotEmpty();
         assertThat(

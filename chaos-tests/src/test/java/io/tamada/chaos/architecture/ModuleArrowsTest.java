@@ -17,6 +17,7 @@ import java.net.URLConnection;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Checks that the modules depend on each other in one direction only, and that each library is
 /// used in one place, so that replacing the library changes only that place.
+@Tag("slow")
 class ModuleArrowsTest {
 
     /// The root packages of the modules. A module may depend only on those that precede it.
@@ -50,6 +52,7 @@ class ModuleArrowsTest {
         ArchConfiguration.get().setResolveMissingDependenciesFromClassPath(false);
         return new ClassFileImporter()
                 .withImportOption(new ImportOption.DoNotIncludeTests())
+                .withImportOption(it -> !it.contains("-tests.jar"))
                 .importPackages(MODULES.stream().map("io.tamada."::concat).toList());
     }
 

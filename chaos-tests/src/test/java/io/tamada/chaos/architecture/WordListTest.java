@@ -18,10 +18,12 @@ import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Keeps private words out of the manual and out of the text that users see. The list has only the
 /// words that are wrong in every context; CONTRIBUTING.md describes the style.
+@Tag("slow")
 class WordListTest {
 
     private record PrivateWord(Pattern pattern, String replacement) {}

@@ -6,9 +6,11 @@ import static io.tamada.chaos.membership.MembershipWorld.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.membership.MembershipRule;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// `tamada node recover-etcd`, and the return of the nodes that it has replaced.
+@Tag("slow")
 class RecoverySimulationTest {
 
     private final MembershipWorld world =

@@ -6,11 +6,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Clusters whose setting `tamada.automatic_failover` is off.
+@Tag("slow")
 final class ManualFailoverSimulationTest {
 
     private static final int SEEDS = Boolean.getBoolean("tamada.thorough") ? 200 : 6;

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.chaos.Thorough;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// What somebody does by hand to a cluster that is well.
+@Tag("slow")
 final class OperatorSimulationTest {
 
     private static final int SEEDS = Boolean.getBoolean("tamada.thorough") ? 8 : 3;

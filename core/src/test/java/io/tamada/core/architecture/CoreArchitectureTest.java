@@ -25,9 +25,11 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What keeps the core a brain without hands: no clock, no chance, no world, no cycles.
+@Tag("slow")
 class CoreArchitectureTest {
 
     private static final JavaClasses CORE =

@@ -33,11 +33,13 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// The three endpoints respond only when a test tells them to.
 @Timeout(60)
+@Tag("slow")
 final class SlowEndpointsTest {
 
     /// Each endpoint's share is just under the second after which its connection is replaced.

@@ -1,6 +1,5 @@
 package io.tamada.platform.tls;
 
-import io.tamada.platform.runtime.Deadline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +27,7 @@ public final class FileBackedValue<T> {
     private final Consumer<@Nullable TlsFileException> reloadListener;
     private List<String> seen;
     private T made;
-    private Deadline nextCheck = Deadline.after(CHECK_INTERVAL);
+    private long checkedAtNanos = System.nanoTime();
 
     /// @param reloadListener receives null after a successful reload, or the exception after a
     ///     failed one.
@@ -47,8 +46,9 @@ public final class FileBackedValue<T> {
 
     /// Returns the same instance as before, unless the value has been reloaded.
     public synchronized T current() {
-        if (nextCheck.hasPassed()) {
-            nextCheck = Deadline.after(CHECK_INTERVAL);
+        long now = System.nanoTime();
+        if (now - checkedAtNanos >= CHECK_INTERVAL.toNanos()) {
+            checkedAtNanos = now;
             List<String> stamps = stamps(files);
             if (!stamps.equals(seen)) {
                 seen = stamps;

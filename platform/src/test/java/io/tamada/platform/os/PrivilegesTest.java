@@ -13,11 +13,13 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// For real, as root, each in a process of its own.
 @Timeout(60)
+@Tag("slow")
 class PrivilegesTest {
 
     /// Below /tmp itself: JUnit's directories are closed to other users.

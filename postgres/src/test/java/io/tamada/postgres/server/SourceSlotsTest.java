@@ -14,11 +14,13 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The query for PostgreSQL 13 and 14 works on every version, so the installed server runs it too.
 @Unprivileged
+@Tag("slow")
 class SourceSlotsTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(20);

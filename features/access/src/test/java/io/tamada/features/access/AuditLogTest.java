@@ -21,10 +21,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Follows entries from a member's queue to etcd and back.
+@Tag("slow")
 class AuditLogTest {
 
     private static final ClusterKeys KEYS = new ClusterKeys("service", "main");

@@ -11,9 +11,11 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The access rule of `POST /pooler`, whose path is also that of a public health check.
+@Tag("slow")
 class PoolerControllerTest {
 
     /// Counts the requests that reach the controller.

@@ -28,6 +28,7 @@ import java.util.concurrent.Semaphore;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,6 +43,7 @@ import org.subethamail.smtp.server.SMTPServer;
 
 /// Sends events to an SMTP server on the loopback interface.
 @Timeout(60)
+@Tag("slow")
 class EmailDeliveryTest {
 
     private static final ClusterEvent EVENT =

@@ -19,11 +19,13 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// The cluster's events over HTTP.
 @Timeout(60)
+@Tag("slow")
 class EventStreamTest {
 
     private final ApiFixture world = new ApiFixture();
