@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Timeout;
 
 /// What a newcomer starts first, as it is shipped: each compose file, and the demo in a container.
 @Shipped
+@Thorough
 @Timeout(value = 9, unit = TimeUnit.MINUTES)
 class ShippedTest {
 
@@ -70,7 +71,6 @@ class ShippedTest {
     }
 
     @Test
-    @Thorough
     void nodesBesideAnEtcdOfTheirOwnOutliveTheDeathOfTheirLeader() throws Exception {
         try (Compose compose = new Compose("external-etcd.yaml")) {
             compose.run("up", "--no-build", "--detach");
@@ -149,7 +149,6 @@ class ShippedTest {
 
     /// As root, which in a container may not look into the processes of others.
     @Test
-    @Thorough
     void everyKeyOfTheDemoWorksInAContainerAndNothingRunsOn() {
         List<String> script =
                 List.of(

@@ -2,6 +2,7 @@ package io.tamada.chaos.containers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.chaos.Thorough;
 import io.tamada.chaos.cluster.AgentProgram;
 import io.tamada.chaos.cluster.Await;
 import io.tamada.chaos.containers.TutorialPage.TutorialStep;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /// Runs the commands of the tutorial on three bare machines, and compares their output with the
 /// page. [TutorialPage] describes the format.
 @Shipped
+@Thorough
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class TutorialTest {
 

@@ -16,16 +16,14 @@ final class ToleratedFailures {
     private static final List<ToleratedFailure> ALL =
             List.of(
                     // A changeover restarts the servers itself, so it cannot claim them. It does
-                    // not survive
-                    // any promotion, and a switchover must remain possible during the hours that it
-                    // takes.
+                    // not survive a promotion, but a switchover must remain possible during the
+                    // hours that it takes.
                     new ToleratedFailure(
                             "upgrade-changeover",
                             "rolling-restart|failback|region-.*",
                             "A server has been promoted"),
                     // A new cluster stores no claim on its source, so that it never delays a
-                    // restore. Whichever
-                    // of the two operations notices the other one first is undone.
+                    // restore. The operation that first notices the other one is undone.
                     new ToleratedFailure(
                             "(follow|fork)-cluster|upgrade-changeover",
                             "rotate-.*|(second-)?restore-in-place|upgrade|upgrade-rollback",
