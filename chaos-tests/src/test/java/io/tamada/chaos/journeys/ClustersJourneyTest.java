@@ -79,7 +79,8 @@ class ClustersJourneyTest {
                 () -> {
                     journey.connectApplication();
                     journey.tamada("upgrade confirm --confirm main --force");
-                    assertThat(journey.tamada("db list")).containsPattern("shop +. main-17");
+                    assertThat(journey.tamada("db show shop")).containsPattern("Cluster: +main-17");
+                    assertThat(journey.application().sql("SHOW server_version")).startsWith("17.");
                 });
     }
 

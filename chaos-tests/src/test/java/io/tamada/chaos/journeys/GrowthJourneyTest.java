@@ -32,10 +32,10 @@ class GrowthJourneyTest {
                 () -> {
                     expand("replicas 1", 2);
                     awaitStage(2);
-                    assertThat(
-                                    journey.tamada(
-                                            "db psql shop --read-only -- -XAtc 'SELECT pg_is_in_recovery()'"))
-                            .isEqualTo("t");
+                    // The read-only pooler uses the primary until it has learned of the standby.
+                    journey.awaitOutput(
+                            "db psql shop --read-only -- -Xxc 'SELECT pg_is_in_recovery() AS standby'",
+                            "standby | t");
                 });
         journey.plannedStep(
                 "enable high availability",
