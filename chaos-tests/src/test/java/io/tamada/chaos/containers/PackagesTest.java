@@ -63,6 +63,7 @@ class PackagesTest {
                 pooled,
                 () -> {
                     assertThat(first.run("tamada restart shop db1 --force"))
+                            .as(first::log)
                             .contains("that waited: 1,");
                     first.await("tamada list", Machines.TWO_STREAM);
                     Machines.underWriter(last, psql, () -> all.reversed().forEach(this::upgrade));
