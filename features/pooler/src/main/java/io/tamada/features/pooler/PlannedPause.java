@@ -81,6 +81,10 @@ final class PlannedPause {
         }
     }
 
+    boolean isOwn(Member member) {
+        return member.name().equals(self);
+    }
+
     /// Waits for the pause that was requested within this time to end, and returns its summary. The
     /// result is empty if there was no such pause.
     String summary(Duration timeout) {

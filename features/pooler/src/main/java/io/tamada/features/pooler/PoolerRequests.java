@@ -111,6 +111,15 @@ final class PoolerRequests {
         if (!settings().pauses()) {
             return "";
         }
+        // Under load, a request to this agent itself could arrive too late to find the pause.
+        String story =
+                planned.isOwn(stopped) ? planned.summary(timeout) : askForSummary(stopped, timeout);
+        // Patroni-compatible responses are declared as HTML, and the text contains names that
+        // clients choose, so markup characters are replaced.
+        return ("\n" + story.replaceAll("[<>&\\p{Cntrl}]", "?")).stripTrailing();
+    }
+
+    private String askForSummary(Member stopped, Duration timeout) {
         JsonNode reported =
                 peers.send(
                                 List.of(stopped),
@@ -119,11 +128,6 @@ final class PoolerRequests {
                                         .put("within_ms", timeout.toMillis()),
                                 Pool.OUTAGE.plusSeconds(2))
                         .get(stopped);
-        // Patroni-compatible responses are declared as HTML, and the text contains names that
-        // clients choose, so markup characters are replaced.
-        return reported == null
-                ? ""
-                : ("\n" + reported.path("story").asText().replaceAll("[<>&\\p{Cntrl}]", "?"))
-                        .stripTrailing();
+        return reported == null ? "" : reported.path("story").asText();
     }
 }
