@@ -236,6 +236,7 @@ class LauncherStagesTest {
         fake("bin/rclone", "echo rclone v" + installed);
         fake("new-rclone", "echo rclone v1.73.3");
         fake("bin/azurite-blob", "true");
+        fake("bin/helm", "true");
         fake(
                 "bin/micromamba",
                 """
