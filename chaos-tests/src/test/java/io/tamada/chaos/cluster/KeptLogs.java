@@ -44,7 +44,7 @@ public final class KeptLogs {
                             return FileVisitResult.CONTINUE;
                         }
 
-                        /// The servers are still running, and remove files.
+                        // The servers are still running, and remove files.
                         @Override
                         public FileVisitResult visitFileFailed(Path file, IOException failure) {
                             return FileVisitResult.CONTINUE;
