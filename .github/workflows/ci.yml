@@ -26,7 +26,6 @@ jobs:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
-          # The thorough tests are selected by the commits since main.
       - uses: actions/setup-java@v4
         with:
           distribution: temurin
