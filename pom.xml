@@ -329,6 +329,16 @@
         <version>${slf4j.version}</version>
       </dependency>
       <dependency>
+        <groupId>org.checkerframework</groupId>
+        <artifactId>checker-qual</artifactId>
+        <version>3.55.1</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.davidmoten</groupId>
+        <artifactId>subethasmtp</artifactId>
+        <version>7.2.2</version>
+      </dependency>
+      <dependency>
         <groupId>org.assertj</groupId>
         <artifactId>assertj-core</artifactId>
         <version>${assertj.version}</version>
@@ -475,12 +485,33 @@
   </build>
 
   <profiles>
-    <!-- The launcher runs the static analysis beside a build without it. This profile gives the analysis its own
-         output, because Maven does not compile a class again only because the compiler's options have changed. -->
+    <!-- The static analysis of ./tamada check. It has its own output, because tests may run at the same time. The modules
+         compile nothing: chaos-tests/pom.xml compiles the sources of all of them. -->
     <profile>
       <id>analysis</id>
+      <properties>
+        <maven.main.skip>true</maven.main.skip>
+        <maven.resources.skip>true</maven.resources.skip>
+        <exec.skip>true</exec.skip>
+      </properties>
       <build>
         <directory>${project.basedir}/target/analysis</directory>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <executions>
+                <execution>
+                  <id>default-testCompile</id>
+                  <configuration>
+                    <skip>true</skip>
+                  </configuration>
+                </execution>
+              </executions>
+            </plugin>
+          </plugins>
+        </pluginManagement>
       </build>
     </profile>
     <!-- With -Dunchecked, Maven neither downloads nor runs the static analysis. -->

@@ -168,4 +168,87 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Every compilation loads Error Prone again, and discards what the JIT compiler has made of it. The analysis therefore
+         compiles all modules at once, which is several times faster. It runs here, because this module depends on all others. -->
+    <profile>
+      <id>analysis</id>
+      <!-- The libraries that another module needs for its compilation, and does not pass on. -->
+      <dependencies>
+        <dependency>
+          <groupId>org.checkerframework</groupId>
+          <artifactId>checker-qual</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>com.github.davidmoten</groupId>
+          <artifactId>subethasmtp</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.swagger.core.v3</groupId>
+          <artifactId>swagger-annotations</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.micronaut.openapi</groupId>
+          <artifactId>micronaut-openapi-annotations</artifactId>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>org.junit.platform</groupId>
+          <artifactId>junit-platform-launcher</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <createMissingPackageInfoClass>false</createMissingPackageInfoClass>
+            </configuration>
+            <executions>
+              <execution>
+                <id>all-sources</id>
+                <goals>
+                  <goal>testCompile</goal>
+                </goals>
+                <configuration>
+                  <compileSourceRoots>${maven.multiModuleProjectDirectory}</compileSourceRoots>
+                  <testIncludes>
+                    <include>*/src/main/java/**/*.java</include>
+                    <include>features/*/src/main/java/**/*.java</include>
+                  </testIncludes>
+                  <outputDirectory>${project.build.outputDirectory}</outputDirectory>
+                  <generatedTestSourcesDirectory>${project.build.directory}/generated-sources</generatedTestSourcesDirectory>
+                </configuration>
+              </execution>
+              <execution>
+                <id>all-tests</id>
+                <goals>
+                  <goal>testCompile</goal>
+                </goals>
+                <configuration>
+                  <compileSourceRoots>${maven.multiModuleProjectDirectory}</compileSourceRoots>
+                  <testIncludes>
+                    <include>*/src/test/java/**/*.java</include>
+                    <include>features/*/src/test/java/**/*.java</include>
+                  </testIncludes>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

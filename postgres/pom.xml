@@ -38,7 +38,6 @@
       <!-- The driver's classes are annotated with it: the compiler wants to see it. -->
       <groupId>org.checkerframework</groupId>
       <artifactId>checker-qual</artifactId>
-      <version>3.55.1</version>
       <scope>provided</scope>
     </dependency>
     <dependency>

@@ -24,7 +24,6 @@
     <dependency>
       <groupId>com.github.davidmoten</groupId>
       <artifactId>subethasmtp</artifactId>
-      <version>7.2.2</version>
       <scope>test</scope>
     </dependency>
     <dependency>
