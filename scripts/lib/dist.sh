@@ -25,7 +25,7 @@ dist_has_stamp() { [ "$(readlink "$dist" 2>/dev/null)" = "dist-$1" ] && is_built
 build_untrained() {
     need_maven
     now=$(stamp src/main)
-    if dist_has_stamp "$now" && [ -z "$shipping" ]; then return 0; fi
+    if dist_has_stamp "$now" && { [ -z "$shipping" ] || [ -e "$dist/sbom.json" ]; }; then return 0; fi
     lock
     if ! dist_has_stamp "$now"; then
         say "building"
