@@ -68,10 +68,15 @@ enum SecretRotationPlan {
         return ApiJson.MAPPER.createObjectNode().put("action", name().toLowerCase(Locale.ROOT));
     }
 
-    /// The operation claims the servers, because it needs every node to stay up.
+    /// The operation claims the servers, because it needs every node to stay up. Only the start
+    /// claims the secret, so that nothing keeps a rotation from being finished or cancelled.
     PlanResult.Planned planned() {
         return new PlanResult.Planned(
-                steps(), ResourceClaims.replacing(ClusterResource.SERVERS), List.of());
+                steps(),
+                this == START
+                        ? ResourceClaims.replacing(ClusterResource.SERVERS, ClusterResource.SECRET)
+                        : ResourceClaims.replacing(ClusterResource.SERVERS),
+                List.of());
     }
 
     private List<OperationStep> steps() {

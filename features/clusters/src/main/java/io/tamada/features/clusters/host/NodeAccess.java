@@ -68,7 +68,7 @@ public abstract class NodeAccess {
     /// Returns why an active operation of the cluster conflicts with these claims. Returns null if
     /// none does, or if the cluster's etcd is unreachable: no operation makes progress then, and
     /// the backups of a cluster that is down can still be forked.
-    abstract @Nullable String conflict(ResourceClaims claims);
+    public abstract @Nullable String conflict(ResourceClaims claims);
 
     /// Reads the node's files again only if one of them has changed.
     static NodeAccess of(Path configFile) throws IOException {
@@ -123,7 +123,7 @@ public abstract class NodeAccess {
                     }
 
                     @Override
-                    @Nullable String conflict(ResourceClaims claims) {
+                    public @Nullable String conflict(ResourceClaims claims) {
                         try (var client = new OperationClient(settings, null, _ -> {})) {
                             return client.conflict(claims);
                         } catch (CommandException failure) {

@@ -7,6 +7,7 @@ import io.tamada.dcs.secret.SecretStoreException;
 import io.tamada.features.api.SecretStores;
 import io.tamada.features.clusters.host.HostMachine;
 import io.tamada.features.clusters.host.NodeAccess;
+import io.tamada.features.clusters.host.SourceClaims;
 import io.tamada.features.clusters.host.SourceIdentity;
 import io.tamada.features.clusters.host.SourceSlot;
 import io.tamada.features.clusters.shared.FollowerSlots;
@@ -64,8 +65,7 @@ record SlotReservationStep(HostMachine host, LocalClusters local) implements Ste
     }
 
     private boolean hasRotated(NodeAccess source, String id) throws IOException {
-        if (source.operations().stream()
-                .anyMatch(it -> it.kind().startsWith("rotate-") && it.currentStep() != null)) {
+        if (source.conflict(SourceClaims.IDENTITY) != null) {
             return true;
         }
         AgentSettings now = host.node(source.agent().scope()).agent();

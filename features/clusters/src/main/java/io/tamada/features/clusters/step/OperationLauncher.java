@@ -2,7 +2,9 @@ package io.tamada.features.clusters.step;
 
 import io.tamada.features.clusters.host.HostMachine;
 import io.tamada.features.clusters.host.NodeAccess;
+import io.tamada.features.operations.model.ResourceClaims;
 import io.tamada.features.operations.model.StepMove;
+import io.tamada.platform.dependency.ClusterResource;
 import io.tamada.rest.document.ClusterMember;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -12,9 +14,12 @@ import java.util.Map;
 /// Runs commands that start an operation in another cluster of this machine.
 public record OperationLauncher(HostMachine host, NodeAccess node) {
 
+    /// What a rolling restart and a rotation claim.
+    public static final ResourceClaims CLAIMS = ResourceClaims.replacing(ClusterResource.SERVERS);
+
     /// Runs a command. An earlier runner of the step may have left an operation, which has to
     /// finish first.
-    public StepMove run(String message, List<String> arguments) throws IOException {
+    public StepMove run(String message, List<String> arguments) {
         if (isBusy()) {
             return StepMove.waiting(message);
         }
@@ -23,12 +28,8 @@ public record OperationLauncher(HostMachine host, NodeAccess node) {
                 () -> host.run(host.requireConfig(node.agent().scope()), arguments, Map.of()));
     }
 
-    private boolean isBusy() throws IOException {
-        return node.operations().stream()
-                .anyMatch(
-                        it ->
-                                it.currentStep() != null
-                                        && it.kind().matches("rolling-restart|rotate-.*"));
+    private boolean isBusy() {
+        return node.conflict(CLAIMS) != null;
     }
 
     public StepMove restartWhere(String isOutdated, String result) throws IOException {

@@ -16,6 +16,7 @@ import io.tamada.features.clusters.lifecycle.ClusterRequest;
 import io.tamada.features.clusters.lifecycle.CreateClusterOperation;
 import io.tamada.features.clusters.shared.Changeover;
 import io.tamada.features.clusters.step.ClusterSteps;
+import io.tamada.features.clusters.step.OperationLauncher;
 import io.tamada.features.operations.ModelCluster;
 import io.tamada.features.operations.ModelData;
 import io.tamada.features.operations.ModelMember;
@@ -444,11 +445,7 @@ final class ChangeoverModel
             return once(false, () -> old.configure(null, fresh.name, null));
         }
         // The real step restarts the servers, and waits for these operations first.
-        return old.cluster.operations.list().stream()
-                        .anyMatch(
-                                it ->
-                                        it.currentStep() != null
-                                                && it.kind().matches("rolling-restart|rotate-.*"))
+        return old.cluster.operations.conflict(OperationLauncher.CLAIMS) != null
                 ? StepMove.waiting("Restarting the servers.")
                 : StepMove.done("Done.");
     }

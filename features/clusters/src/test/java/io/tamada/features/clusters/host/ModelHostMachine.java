@@ -362,7 +362,7 @@ final class ModelHostMachine extends HostMachine {
         }
 
         @Override
-        @Nullable String conflict(ResourceClaims claims) {
+        public @Nullable String conflict(ResourceClaims claims) {
             return model.cluster(agent.scope()).conflicts.apply(claims);
         }
 

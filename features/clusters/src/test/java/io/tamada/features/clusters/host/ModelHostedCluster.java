@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.features.clusters.step.OperationLauncher;
 import io.tamada.features.operations.DependencyStatus;
 import io.tamada.features.operations.ModelCluster;
 import io.tamada.features.operations.ModelMember;
 import io.tamada.features.operations.command.OperationDocument;
+import io.tamada.features.operations.model.Admission;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationState;
 import io.tamada.features.operations.model.OperationStep;
@@ -22,6 +24,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -91,7 +94,16 @@ public final class ModelHostedCluster {
         this.model = model;
         this.name = name;
         this.servers = servers;
-        conflicts = servers.operations::conflict;
+        conflicts = this::conflict;
+    }
+
+    private @Nullable String conflict(ResourceClaims wanted) {
+        return operations.stream()
+                .filter(it -> !it.state().isFinished() && !it.kind().equals("backup"))
+                .map(it -> Admission.conflict(wanted, it, OperationLauncher.CLAIMS))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElseGet(() -> servers.operations.conflict(wanted));
     }
 
     /// Returns the dynamic configuration, which the caller must not change.
