@@ -54,6 +54,7 @@ class OperationPairsTest {
                     OperationPair.of("rolling-restart", "import-database shop"),
                     OperationPair.of("backup", "rotate-password replication"),
                     OperationPair.of("backup-delete", "failback"),
+                    OperationPair.of("rolling-restart", "failback"),
                     OperationPair.of("backup-expire", "rotate-secret finish"),
                     OperationPair.of("backup-setup", "backup"),
                     OperationPair.of("backup", "second-restore-in-place"),

@@ -1,6 +1,7 @@
 package io.tamada.features.operations;
 
 import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.core.cluster.SynchronousMode;
 import io.tamada.core.wal.Timeline;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +17,7 @@ final class ModelHaLoops {
 
     private final ModelCluster cluster;
     private int roleDelay;
+    private String publishedSync = "";
 
     ModelHaLoops(ModelCluster cluster) {
         this.cluster = cluster;
@@ -38,6 +40,7 @@ final class ModelHaLoops {
             return;
         }
         applyRole(leader);
+        publishSynchronousStandbys(leader);
         for (ModelMember standby : managed) {
             if (standby.isRunning && !standby.lags && standby.recovery <= ModelMember.STREAMING) {
                 standby.data = leader.data;
@@ -45,6 +48,27 @@ final class ModelHaLoops {
         }
         if (!cluster.isInRecovery && cluster.parts.stream().allMatch(ModelPart::admitsClients)) {
             cluster.write(data -> data);
+        }
+    }
+
+    /// With `synchronous_mode: on`, the last streaming standby is the synchronous one.
+    private void publishSynchronousStandbys(ModelMember leader) {
+        SynchronousMode mode = cluster.config().synchronous().mode();
+        List<String> streaming =
+                cluster.standbys().stream()
+                        .filter(cluster::isStreaming)
+                        .map(it -> it.name)
+                        .toList();
+        if (mode == SynchronousMode.OFF || cluster.isInRecovery || streaming.isEmpty()) {
+            return;
+        }
+        List<String> names = mode == SynchronousMode.ON ? List.of(streaming.getLast()) : streaming;
+        String state =
+                "{\"leader\": \"%s\", \"sync_standby\": \"%s\", \"quorum\": %d}"
+                        .formatted(leader.name, String.join(",", names), names.size() - 1);
+        if (!state.equals(publishedSync)) {
+            publishedSync = state;
+            cluster.put("sync", state);
         }
     }
 

@@ -22,6 +22,8 @@ public record PairCase(String name, SetupPhase phase, Function<ModelCluster, Pre
         BACKUPS,
         /// A changeover is completed.
         CHANGEOVER,
+        /// A new secret is announced, after which no changeover could begin.
+        SECRET,
         /// Dedicated clusters are added.
         DEDICATED_CLUSTERS,
         /// The cluster is linked with another region, which gets its settings and its data.

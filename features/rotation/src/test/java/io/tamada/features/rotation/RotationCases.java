@@ -43,7 +43,7 @@ public final class RotationCases {
     private static PairCase of(SecretRotationPlan plan) {
         return new PairCase(
                 SecretRotationPlan.KIND + " " + plan.name().toLowerCase(Locale.ROOT),
-                PairCase.SetupPhase.CONTENTS,
+                PairCase.SetupPhase.SECRET,
                 cluster -> {
                     SecretModel model = cluster.part(SecretModel.class, SecretModel::new);
                     if (plan != SecretRotationPlan.START) {
