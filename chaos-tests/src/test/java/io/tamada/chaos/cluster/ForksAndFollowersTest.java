@@ -109,6 +109,28 @@ class ForksAndFollowersTest {
 
     @Test
     @Thorough
+    void aFollowerFollowsItsSourceThroughARestore() throws IOException {
+        nodes.first("");
+        nodes.allowClusters(1);
+        backupRepository();
+        String password = nodes.tamada(1, "rotate show superuser");
+        int port = nodes.firstClusterPort();
+        String rows = "SELECT string_agg(n::text, ' ' ORDER BY n) FROM notes";
+        operate(1, "cluster follow main reports");
+        query(1, nodes.postgres, password, "CREATE TABLE notes AS SELECT 1 AS n");
+        String time = query(1, nodes.postgres, password, "SELECT now()");
+        query(1, nodes.postgres, password, "INSERT INTO notes VALUES (2)");
+        awaitValue(1, port, password, rows, "1 2");
+
+        operate(1, "restore --in-place --confirm main --at '%s'".formatted(time));
+        query(1, nodes.postgres, password, "INSERT INTO notes VALUES (3)");
+
+        awaitValue(1, port, password, rows, "1 3");
+        nodes.await("tamada -c db1.yml cluster list | grep 'follows main (streaming'", TIMEOUT);
+    }
+
+    @Test
+    @Thorough
     void anEmptyClusterOfAnotherVersionTakesTheIdentityOfItsSource() throws IOException {
         nodes.first("");
         nodes.allowClusters(1);
