@@ -20,7 +20,7 @@ class DocumentationTest {
 
     private static final Pattern LINK = Pattern.compile("\\]\\(([^)\\s]+)\\)");
     private static final Pattern TYPE = Pattern.compile("\\b[A-Z][a-z]+([A-Z][a-z]+)+\\b");
-    private static final Pattern MENTION = Pattern.compile("(?<!\\w/)docs/[\\w/.-]*\\w");
+    private static final Pattern MENTION = Pattern.compile("docs/(?<!\\w/docs/)[\\w/.-]*\\w");
 
     @Test
     void everyLinkOfAPageLeadsSomewhere() throws IOException {

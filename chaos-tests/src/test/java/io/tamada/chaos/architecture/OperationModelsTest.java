@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class OperationModelsTest {
     /// The subclass inherits the tests that kill the runner and cancel the operation at every
     /// point.
@@ -33,7 +34,6 @@ class OperationModelsTest {
     /// One class can implement several kinds. The cases of such a class are generated from the enum
     /// that tells its kinds apart.
     @Test
-    @Tag("slow")
     void everyKindOfOperationTakesPartInThePairs(
             @TempDir(factory = HostModel.MemoryTempDirFactory.class) Path directory) {
         List<String> classes = new ArrayList<>();
