@@ -45,7 +45,7 @@ public record AgentProgram(String name, List<String> line, Launched.As user) {
         return Path.of(System.getProperty("tamada.patroni", installed("patroni")));
     }
 
-    /// The path of one of Patroni's programs: from the distribution's package, or else from pip.
+    /// The path of a program: from the distribution's package, or else from `PATH` or pip.
     public static String installed(String program) {
         String directories =
                 "/usr/bin:%s:/usr/local/bin:%s/.local/bin"

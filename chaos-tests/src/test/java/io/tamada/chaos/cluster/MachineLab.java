@@ -11,6 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /// The machines that `tamada setup` has made into a cluster, and another one for applications.
@@ -22,6 +24,10 @@ public final class MachineLab implements AutoCloseable {
 
     /// The nodes of the default cluster.
     public static final List<Integer> NODES = List.of(1, 2, 3);
+    /// The beginning of a command line for [#configure].
+    public static final String SETUP =
+            "TAMADA_SECRET=0123456789abcdef0123456789abcdef tamada setup ";
+
     public static final String VIRTUAL_IP = "192.0.2.10";
     public static final Duration TIMEOUT = Duration.ofMinutes(3);
 
@@ -106,11 +112,21 @@ public final class MachineLab implements AutoCloseable {
 
     /// Runs `tamada setup` with these options, and starts the agent.
     public void setUp(int node, String options) {
-        configure(node, "TAMADA_SECRET=0123456789abcdef0123456789abcdef tamada setup " + options);
+        configure(node, SETUP + options);
         startAgent(node);
         await(
                 "n%d to be ready".formatted(node),
                 () -> responds(node, "readiness") && primary() != 0);
+    }
+
+    /// Returns the line of `tamada setup` that another command has printed, for [#configure].
+    public static String printedSetup(String output) {
+        return output.lines()
+                .filter(it -> it.contains("tamada setup "))
+                .toList()
+                .getLast()
+                .replaceFirst(" \\S*tamada setup ", " tamada setup ")
+                .replaceFirst(" --output \\S+", "");
     }
 
     /// Runs a command line of `tamada setup`, and does not start the agent.
@@ -175,6 +191,19 @@ public final class MachineLab implements AutoCloseable {
                             return holds.getAsBoolean();
                         },
                         () -> run(APPLICATION, "tail -n 5 n*/agent.log | cut -c1-200"));
+    }
+
+    /// Waits until `doctor` predicts that the cluster survives the failure of each site.
+    public void awaitSafeSites(int node, int sites) {
+        Supplier<String> report = () -> tamada(node, "doctor || true");
+        Predicate<String> isSafe =
+                line -> line.contains("writes continue") && line.contains("no commit is lost");
+        var _ =
+                Await.until(
+                        "every site to be expendable",
+                        TIMEOUT,
+                        () -> report.get().lines().filter(isSafe).count() == sites,
+                        report);
     }
 
     public boolean responds(int node, String path) {

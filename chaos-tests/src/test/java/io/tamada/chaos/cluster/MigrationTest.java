@@ -245,7 +245,7 @@ class MigrationTest {
     /// The standbys first, then the leader's place is taken by one of them.
     ///
     /// @return who leads then.
-    private static TestNode replaceAll(
+    private static void replaceAll(
             TestCluster cluster, WriteLedger ledger, TestNode leader, AgentProgram program) {
         List<TestNode> standbys = cluster.others(leader);
         for (TestNode standby : standbys) {
@@ -258,7 +258,6 @@ class MigrationTest {
         assertThat(cluster.awaitOnePrimaryAndStreaming(3, BACK)).isSameAs(next);
         replace(cluster, leader, program);
         assertThat(cluster.awaitOnePrimaryAndStreaming(3, BACK)).isSameAs(next);
-        return next;
     }
 
     private static void exchange(TestNode node, AgentProgram program) {

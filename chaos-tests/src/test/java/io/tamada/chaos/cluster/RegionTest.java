@@ -122,12 +122,7 @@ class RegionTest {
 
     /// Returns the command line for the first node of the new region.
     private String addWest() {
-        return lab.tamada(1, "cluster region add West --local-name east")
-                .lines()
-                .toList()
-                .getLast()
-                .replaceFirst(" \\S*tamada setup ", " tamada setup ")
-                .replaceFirst(" --output \\S+", "");
+        return MachineLab.printedSetup(lab.tamada(1, "cluster region add West --local-name east"));
     }
 
     private void createRegions() throws IOException {

@@ -7,14 +7,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -32,19 +30,14 @@ class ReplacedBinariesTest {
         TestCluster cluster =
                 CLUSTERS.planned(ClusterPlan.threeNodes().withNodes(2).withEtcdMembers(1));
         Path programs = Files.createDirectory(cluster.directory().resolve("programs"));
-        try (Stream<Path> installed = Files.list(TestBinaries.POSTGRES)) {
-            for (Path program : installed.toList()) {
-                Files.createSymbolicLink(programs.resolve(program.getFileName()), program);
-            }
-        }
-        install(programs);
+        TestBinaries.linkInto(programs);
         cluster.nodes().forEach(node -> node.placeProgramsIn(programs));
         TestNode leader = cluster.start().awaitOnePrimaryAndStreaming(2, TestCluster.BOOTSTRAP);
         TestNode standby = cluster.others(leader).getFirst();
         assertThat(status(leader).findValues("replaced_files")).hasToString("[[], []]");
         assertPublishesCollations(cluster, leader, standby);
 
-        install(programs);
+        TestBinaries.replaceServerIn(programs);
 
         awaitMetric(leader, 1);
         awaitMetric(standby, 1);
@@ -113,14 +106,6 @@ class ReplacedBinariesTest {
                                     .contains("\"icu\":\"" + icu + "\""),
                     () -> cluster.etcd().value(cluster.key(key)));
         }
-    }
-
-    private static void install(Path programs) throws IOException {
-        Path next =
-                Files.copy(
-                        TestBinaries.POSTGRES.resolve("postgres"),
-                        programs.resolve("postgres.new"));
-        Files.move(next, programs.resolve("postgres"), StandardCopyOption.ATOMIC_MOVE);
     }
 
     private static JsonNode status(TestNode node) {

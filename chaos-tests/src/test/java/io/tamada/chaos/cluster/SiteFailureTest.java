@@ -7,7 +7,6 @@ import io.tamada.chaos.Thorough;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -58,7 +57,7 @@ class SiteFailureTest {
         lab.setUp(4, JOIN + "b");
         lab.setUp(5, JOIN + "c");
         startApplication();
-        awaitSafeSites(1, 3);
+        lab.awaitSafeSites(1, 3);
         assertThat(query(1, "SHOW synchronous_standby_names"))
                 .contains("n3", "n4", "n5")
                 .doesNotContain("n2");
@@ -69,7 +68,7 @@ class SiteFailureTest {
         assertThat(primary).isBetween(3, 5);
         assertNoRowIsLost(primary);
         boot(1, 2);
-        awaitSafeSites(primary, 3);
+        lab.awaitSafeSites(primary, 3);
         lab.tamada(primary, "switchover --force --site a");
         assertThat(lab.primary()).isBetween(1, 2);
         assertNoRowIsLost(lab.primary());
@@ -88,7 +87,7 @@ class SiteFailureTest {
 
         // The witness fails first, then the primary, and then the standby.
         for (int node : List.of(3, 1, 1)) {
-            awaitSafeSites(lab.primary(), 3);
+            lab.awaitSafeSites(lab.primary(), 3);
             lose(node);
             assertNoRowIsLost(lab.primary());
             boot(node);
@@ -108,26 +107,6 @@ class SiteFailureTest {
 
     private String query(int node, String sql) {
         return lab.tamada(node, "db psql shop --direct -- -XAtc '%s'".formatted(sql));
-    }
-
-    /// Waits until the cluster itself predicts that it survives the failure of each site.
-    private void awaitSafeSites(int node, int sites) {
-        Supplier<String> report = () -> lab.tamada(node, "doctor || true");
-        var _ =
-                Await.until(
-                        "every site to be expendable",
-                        MachineLab.TIMEOUT,
-                        () ->
-                                report.get()
-                                                .lines()
-                                                .filter(
-                                                        it ->
-                                                                it.contains("writes continue")
-                                                                        && it.contains(
-                                                                                "no commit is lost"))
-                                                .count()
-                                        == sites,
-                        report);
     }
 
     private void lose(int... nodes) {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -61,5 +62,21 @@ public final class TestBinaries {
             }
         }
         throw new IllegalStateException(String.join(" ", line) + " tells no version: " + reported);
+    }
+
+    /// Fills a directory with links to [#POSTGRES], except for the server, which is a copy.
+    public static void linkInto(Path directory) throws IOException {
+        try (Stream<Path> installed = Files.list(POSTGRES)) {
+            for (Path program : installed.toList()) {
+                Files.createSymbolicLink(directory.resolve(program.getFileName()), program);
+            }
+        }
+        replaceServerIn(directory);
+    }
+
+    /// Replaces the file of the server as a package manager does.
+    public static void replaceServerIn(Path directory) throws IOException {
+        Path next = Files.copy(POSTGRES.resolve("postgres"), directory.resolve("postgres.new"));
+        Files.move(next, directory.resolve("postgres"), StandardCopyOption.ATOMIC_MOVE);
     }
 }

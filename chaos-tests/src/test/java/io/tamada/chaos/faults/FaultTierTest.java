@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntPredicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
@@ -54,9 +56,17 @@ class FaultTierTest {
 
     /// `-Dtamada.faults.share=K/N` selects the K-th of N equal shares of all repeats.
     private static IntPredicate share(int repeats) {
-        String[] share = System.getProperty("tamada.faults.share", "1/1").split("/", 2);
-        return index ->
-                index * Integer.parseInt(share[1]) / repeats + 1 == Integer.parseInt(share[0]);
+        String text = System.getProperty("tamada.faults.share", "1/1");
+        Matcher share = Pattern.compile("([1-9][0-9]{0,2})/([1-9][0-9]{0,2})").matcher(text);
+        if (!share.matches()
+                || Integer.parseInt(share.group(1)) > Integer.parseInt(share.group(2))) {
+            throw new IllegalArgumentException(
+                    "tamada.faults.share: found %s, expected K/N with K from 1 to N"
+                            .formatted(text));
+        }
+        int chosen = Integer.parseInt(share.group(1));
+        int shares = Integer.parseInt(share.group(2));
+        return index -> index * shares / repeats + 1 == chosen;
     }
 
     private static DynamicTest repeat(Row row, int number) {

@@ -19,12 +19,14 @@ import java.util.Optional;
 /// fault is a toxic on it. Unlike a packet filter, Toxiproxy accepts connections during a fault.
 final class ToxiproxyFaults implements NetworkFaults {
 
-    private static final Duration DEADLINE = Duration.ofSeconds(30);
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private record Proxy(String name, String node, int port) {}
 
-    private final HttpClient client = HttpClient.newBuilder().connectTimeout(DEADLINE).build();
+    private final HttpClient client =
+            HttpClient.newBuilder().connectTimeout(REQUEST_TIMEOUT).build();
     private final ToxiproxyServer server;
     private final Map<String, Proxy> proxies = new LinkedHashMap<>();
 
@@ -39,7 +41,9 @@ final class ToxiproxyFaults implements NetworkFaults {
         Optional<ToxiproxyFaults> found = ToxiproxyServer.start().map(ToxiproxyFaults::new);
         if (found.isEmpty()) {
             reasons.add(
-                    "Toxiproxy is not used, because PATH has no toxiproxy-server, and Docker has no image of it.");
+                    System.getProperty("tamada.faults.toxiproxy") != null
+                            ? "Toxiproxy is not used, because tamada.faults.toxiproxy is none."
+                            : "Toxiproxy is not used, because PATH has no toxiproxy-server, and Docker has no image of it.");
             return Optional.empty();
         }
         found.get().awaitAnswer();
@@ -48,7 +52,7 @@ final class ToxiproxyFaults implements NetworkFaults {
 
     private void awaitAnswer() {
         try {
-            var _ = Await.until("Toxiproxy", DEADLINE, this::answers, () -> "no answer");
+            var _ = Await.until("Toxiproxy", START_TIMEOUT, this::answers, () -> "no answer");
         } catch (AssertionError failure) {
             close();
             throw failure;
@@ -170,7 +174,7 @@ final class ToxiproxyFaults implements NetworkFaults {
         HttpRequest request =
                 HttpRequest.newBuilder(
                                 URI.create("http://127.0.0.1:" + server.controlPort() + path))
-                        .timeout(DEADLINE)
+                        .timeout(REQUEST_TIMEOUT)
                         .method(method, HttpRequest.BodyPublishers.ofString(body))
                         .build();
         try {

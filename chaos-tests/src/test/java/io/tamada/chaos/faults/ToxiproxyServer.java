@@ -1,15 +1,14 @@
 package io.tamada.chaos.faults;
 
+import io.tamada.chaos.cluster.AgentProgram;
 import io.tamada.chaos.cluster.Launched;
 import io.tamada.chaos.cluster.Ports;
-import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.utility.DockerImageName;
 
@@ -34,20 +33,11 @@ record ToxiproxyServer(String origin, int controlPort, Runnable stop) {
     }
 
     private static Optional<Path> findProgram() {
-        return Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
-                .map(directory -> Path.of(directory, "toxiproxy-server"))
-                .filter(Files::isExecutable)
-                .findFirst();
+        return Optional.of(Path.of(AgentProgram.installed("toxiproxy-server")))
+                .filter(Files::isExecutable);
     }
 
     private static Optional<String> findImage() {
-        // Without Docker, Testcontainers prints pages of warnings.
-        boolean mayHaveDocker =
-                System.getenv("DOCKER_HOST") != null
-                        || Files.exists(Path.of("/var/run/docker.sock"));
-        if (!mayHaveDocker) {
-            return Optional.empty();
-        }
         return Launched.run(
                         Launched.As.CALLER,
                         Path.of("/"),

@@ -101,26 +101,18 @@ final class LabJourney implements AfterEachCallback {
 
     /// Creates a node with these options of `tamada setup`.
     void setUp(int node, String options) {
-        running.add(node);
-        lab().configure(
-                        node,
-                        "TAMADA_SECRET=0123456789abcdef0123456789abcdef tamada setup " + options);
-        lab().startAgent(node);
-        lab().await(
-                        "n%d to be ready".formatted(node),
-                        () -> lab().responds(node, "readiness") && !primaries().isEmpty());
+        create(node, MachineLab.SETUP + options);
+        lab().await("a primary", () -> !primaries().isEmpty());
     }
 
     /// Creates a node with the line of `tamada setup` that ends the output of another command.
     void setUpAsPrinted(int node, String output, String options) {
-        String line = output.lines().filter(it -> it.contains("tamada setup ")).toList().getLast();
+        create(node, MachineLab.printedSetup(output) + " " + options);
+    }
+
+    private void create(int node, String line) {
         running.add(node);
-        lab().configure(
-                        node,
-                        line.replaceFirst(" \\S*tamada setup ", " tamada setup ")
-                                        .replaceFirst(" --output \\S+", "")
-                                + " "
-                                + options);
+        lab().configure(node, line);
         lab().startAgent(node);
         lab().await("n%d to be ready".formatted(node), () -> lab().responds(node, "readiness"));
     }
@@ -232,11 +224,12 @@ final class LabJourney implements AfterEachCallback {
                                         == count
                                 && cluster.path("members").findValuesAsText("role").stream()
                                         .anyMatch(role -> role.endsWith("_standby")));
+        int primary = primary();
         lab().await(
                         "%d connected standbys".formatted(count),
                         () ->
                                 peek(
-                                                primary(),
+                                                primary,
                                                 "SELECT count(*) FROM pg_stat_replication WHERE state = 'streaming' AND application_name ~ '^n[0-9]$'")
                                         .equals(Integer.toString(count)));
     }

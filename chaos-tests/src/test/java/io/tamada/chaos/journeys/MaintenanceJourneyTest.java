@@ -10,12 +10,10 @@ import io.tamada.platform.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -36,7 +34,8 @@ class MaintenanceJourneyTest {
     @Journey
     void aClusterIsObservedTunedAndRepaired() throws IOException {
 
-        linkPrograms();
+        Files.setPosixFilePermissions(programs, PosixFilePermissions.fromString("rwxr-xr-x"));
+        TestBinaries.linkInto(programs);
         journey.createMachines(2, programs);
         journey.step(
                 "create two nodes",
@@ -109,27 +108,8 @@ class MaintenanceJourneyTest {
         journey.awaitOutput("doctor", "OK    n1 sequences");
     }
 
-    private void linkPrograms() throws IOException {
-        Files.setPosixFilePermissions(programs, PosixFilePermissions.fromString("rwxr-xr-x"));
-        try (Stream<Path> installed = Files.list(TestBinaries.POSTGRES)) {
-            for (Path program : installed.toList()) {
-                Files.createSymbolicLink(programs.resolve(program.getFileName()), program);
-            }
-        }
-        installServer();
-    }
-
-    /// Replaces the file as a package manager does.
-    private void installServer() throws IOException {
-        Path next =
-                Files.copy(
-                        TestBinaries.POSTGRES.resolve("postgres"),
-                        programs.resolve("postgres.new"));
-        Files.move(next, programs.resolve("postgres"), StandardCopyOption.ATOMIC_MOVE);
-    }
-
     private void restartInWindow() throws IOException {
-        installServer();
+        TestBinaries.replaceServerIn(programs);
         String installed = journey.application().sql("SELECT now()");
         for (int node : List.of(1, 2)) {
             journey.lab()

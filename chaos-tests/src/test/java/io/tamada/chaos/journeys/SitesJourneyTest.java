@@ -60,18 +60,6 @@ class SitesJourneyTest {
     private void awaitSafeSites() {
         journey.awaitStandbys(1);
         journey.awaitThreeVoters();
-        journey.lab()
-                .await(
-                        "every site to be expendable",
-                        () ->
-                                journey.tamada("doctor || true")
-                                                .lines()
-                                                .filter(
-                                                        line ->
-                                                                line.contains("writes continue")
-                                                                        && line.contains(
-                                                                                "no commit is lost"))
-                                                .count()
-                                        == 3);
+        journey.lab().awaitSafeSites(journey.primary(), 3);
     }
 }
