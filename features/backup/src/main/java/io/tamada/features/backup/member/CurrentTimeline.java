@@ -1,5 +1,6 @@
 package io.tamada.features.backup.member;
 
+import io.tamada.core.cluster.VersionChange;
 import io.tamada.core.member.Member;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.wal.Timeline;
@@ -10,7 +11,13 @@ import io.tamada.features.backup.catalog.Catalog;
 public record CurrentTimeline(MemberServer localServer, ClusterAccess cluster) {
 
     /// Returns the timeline of the primary or, without one, the newest timeline in the archive.
+    /// The latter also applies until a repository has learned of a change of the major version,
+    /// because the timelines of two versions are unrelated.
     public int of(Catalog catalog) {
+        VersionChange change = cluster.lastView().versionChange();
+        if (change != null && change.formerSystem().value().equals(catalog.systemId())) {
+            return catalog.newestTimeline();
+        }
         ServerStatus status = localServer.status();
         if (status != null && !status.inRecovery()) {
             return status.timeline().id();
