@@ -43,6 +43,7 @@ class OperationPairsTest {
                     OperationPair.of("second-backup-proof", "upgrade"),
                     OperationPair.of("upgrade", "second-backup"),
                     OperationPair.of("second-backup-setup", "upgrade-rollback"),
+                    OperationPair.of("upgrade-rollback", "second-backup-expire"),
                     OperationPair.of("backup-proof", "change-topology shrink"),
                     OperationPair.of(
                             "region-switch to the other region", "import-database archive"),
@@ -59,7 +60,7 @@ class OperationPairsTest {
                     OperationPair.of("backup-setup", "backup"),
                     OperationPair.of("backup", "second-restore-in-place"),
                     OperationPair.of("second-backup-delete", "rotate-password superuser"),
-                    OperationPair.of("second-backup-expire", "rotate-secret start"),
+                    OperationPair.of("upgrade-rollback", "rotate-secret start"),
                     OperationPair.of("upgrade-confirm", "change-topology expand"),
                     OperationPair.of("upgrade-check", "destroy-cluster"),
                     OperationPair.of("drop-dedicated-database", "unfollow-cluster"),

@@ -79,10 +79,6 @@ final class PasswordModel implements OperationModel {
                 cluster.connect(
                         (member, _) ->
                                 FakeCluster.ok(node(cluster.member(member)).keeper.status()));
-        cluster.write(
-                data ->
-                        data.with(roleObject(SUPERUSER), CONFIGURED)
-                                .with(roleObject(REPLICATOR), CONFIGURED));
         cluster.members().forEach(this::node);
         cluster.install(this);
     }
@@ -243,11 +239,17 @@ final class PasswordModel implements OperationModel {
         return "role/" + role;
     }
 
+    /// Data that is older than this model, such as that of a rollback, has the configured password.
+    private Secret passwordOf(String role) {
+        return Objects.requireNonNullElse(
+                cluster.data().find(roleObject(role), Secret.class), CONFIGURED);
+    }
+
     /// Returns the password that the primary accepts; null for the REST API, which has no role.
     @Nullable Secret rolePassword(RotatedAccount account) {
         return switch (account) {
-            case REPLICATION -> cluster.data().find(roleObject(REPLICATOR), Secret.class);
-            case SUPERUSER -> cluster.data().find(roleObject(SUPERUSER), Secret.class);
+            case REPLICATION -> passwordOf(REPLICATOR);
+            case SUPERUSER -> passwordOf(SUPERUSER);
             case API -> null;
         };
     }

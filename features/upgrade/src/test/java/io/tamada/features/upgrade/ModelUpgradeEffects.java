@@ -186,7 +186,9 @@ record ModelUpgradeEffects(UpgradeModel model, UpgradeNode self) implements Upgr
 
     @Override
     public void removeFilesOf(String operation) {
-        assertThat(model.change).as("an undo after the switch").isNull();
+        assertThat(self.upgraded != null && self.upgraded.major() == model.major())
+                .as("an undo after the switch")
+                .isFalse();
         self.upgraded = null;
         model.cluster.passCrashPoint();
         model.removeFiles(self);
