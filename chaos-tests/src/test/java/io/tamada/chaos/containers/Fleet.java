@@ -2,6 +2,9 @@ package io.tamada.chaos.containers;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import com.github.dockerjava.api.model.AccessMode;
+import com.github.dockerjava.api.model.Bind;
+import com.github.dockerjava.api.model.Volume;
 import io.tamada.chaos.cluster.Await;
 import io.tamada.chaos.cluster.Sql;
 import io.tamada.cli.locationapi.LocationApi;
@@ -33,6 +36,7 @@ final class Fleet implements AutoCloseable {
             new ConcurrentSkipListMap<>();
     private final List<String> volumes = new ArrayList<>();
     private final TreeMap<String, String> environment = new TreeMap<>();
+    private final List<Bind> mounts = new ArrayList<>();
     private final LocationApi locations;
 
     Fleet() throws IOException {
@@ -69,6 +73,11 @@ final class Fleet implements AutoCloseable {
         return this;
     }
 
+    /// Mounts a directory of this machine in every node that is started from now on.
+    void mount(Path directory, String target) {
+        mounts.add(new Bind(directory.toString(), new Volume(target), AccessMode.ro));
+    }
+
     /// As a client would have them, and the location API.
     List<String> addresses() {
         return nodes.values().stream()
@@ -96,7 +105,12 @@ final class Fleet implements AutoCloseable {
 
     NodeContainer start(int number, String volume) {
         NodeContainer node =
-                new NodeContainer("fleet-" + mark + "-" + number, volume, network, environment);
+                new NodeContainer(
+                        "fleet-" + mark + "-" + number,
+                        volume,
+                        network,
+                        environment,
+                        List.copyOf(mounts));
         volumes.add(volume);
         nodes.put(number, node);
         return node;

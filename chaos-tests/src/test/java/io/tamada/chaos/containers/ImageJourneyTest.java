@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.chaos.JourneySteps;
 import io.tamada.chaos.cluster.Await;
 import io.tamada.chaos.cluster.KeptLogs;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -13,8 +15,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
-/// Runs the image through Testcontainers, and does to it what a container platform does.
+/// Runs the image through Testcontainers, and does to it what a container platform does. The
+/// containers have the files of a Helm release, so they also do the work of pods.
 @Shipped
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 class ImageJourneyTest {
@@ -35,9 +39,13 @@ class ImageJourneyTest {
             };
 
     @Test
-    void containersAreKilledAddedAndRemovedWithoutALostCommit() throws Exception {
+    void containersAreKilledAddedAndRemovedWithoutALostCommit(@TempDir Path directory)
+            throws Exception {
         Fleet fleet = new Fleet();
         started = fleet;
+        var release = new MountedRelease(directory);
+        // No container is surplus, because their numbers end at 4.
+        release.install(fleet, 5, "first");
         steps.run(
                 "start three containers",
                 () -> {
@@ -65,6 +73,20 @@ class ImageJourneyTest {
                         fleet.node(former).startAgain();
                         fleet.awaitHealthy(3, 3, TIMEOUT);
                     });
+            steps.run("change the values of the release", () -> changeValues(fleet, release));
+            steps.run(
+                    "drain the leader",
+                    () -> {
+                        awaitReadiness(fleet);
+                        int former = fleet.leader();
+                        var drained = fleet.node(former).run("tamada", "node", "drain");
+                        assertThat(drained.getStdout())
+                                .as(drained.getStderr())
+                                .contains("has become the leader");
+                        fleet.awaitHealthy(3, 3, TIMEOUT);
+                        assertThat(fleet.leader()).isNotEqualTo(former);
+                        writer.awaitWrite(TIMEOUT, fleet::tails);
+                    });
             steps.run(
                     "replace a standby's container",
                     () -> {
@@ -90,5 +112,42 @@ class ImageJourneyTest {
                                 .hasSize(1);
                     });
         }
+    }
+
+    private static void awaitReadiness(Fleet fleet) {
+        for (int number = 1; number <= 3; number++) {
+            NodeContainer pod = fleet.node(number);
+            var _ =
+                    Await.until(
+                            pod.name() + " to be ready",
+                            TIMEOUT,
+                            () -> pod.query("/v1/pod/readiness").status() == 200,
+                            () -> pod.query("/v1/pod").body() + fleet.tails());
+        }
+    }
+
+    private static void changeValues(Fleet fleet, MountedRelease release) throws IOException {
+        NodeContainer pod = fleet.node(1);
+        assertThat(workMem(pod, "first")).isNotEmpty().isNotEqualTo("7MB");
+
+        release.replace(
+                "config.json", "{\"postgresql\": {\"parameters\": {\"work_mem\": \"7MB\"}}}");
+        release.replace("password", "second");
+
+        var _ =
+                Await.until(
+                        "the new password and the new setting",
+                        TIMEOUT,
+                        () -> workMem(pod, "second").equals("7MB"),
+                        fleet::tails);
+        assertThat(workMem(pod, "first")).isEmpty();
+    }
+
+    /// Returns an empty text if the application's role cannot log in with this password.
+    private static String workMem(NodeContainer pod, String password) {
+        String login =
+                "host=%s user=%s password=%s dbname=postgres"
+                        .formatted(pod.address(), MountedRelease.OWNER, password);
+        return pod.run("psql", "-XAt", "-d", login, "-c", "SHOW work_mem").getStdout().strip();
     }
 }

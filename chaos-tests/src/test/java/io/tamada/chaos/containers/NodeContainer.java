@@ -10,8 +10,10 @@ import io.tamada.chaos.cluster.Rest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.testcontainers.DockerClientFactory;
 import org.testcontainers.containers.Container.ExecResult;
 import org.testcontainers.containers.GenericContainer;
@@ -35,7 +37,12 @@ final class NodeContainer implements AutoCloseable {
     /// Starts it; returns at once.
     ///
     /// @param volume an existing one, or a new one of this name.
-    NodeContainer(String name, String volume, Network network, Map<String, String> environment) {
+    NodeContainer(
+            String name,
+            String volume,
+            Network network,
+            Map<String, String> environment,
+            List<Bind> mounts) {
         this.name = name;
         this.volume = volume;
         container =
@@ -46,7 +53,15 @@ final class NodeContainer implements AutoCloseable {
                                 command -> {
                                     command.withName(name);
                                     Objects.requireNonNull(command.getHostConfig())
-                                            .withBinds(new Bind(volume, new Volume(DATA)));
+                                            .withBinds(
+                                                    Stream.concat(
+                                                                    Stream.of(
+                                                                            new Bind(
+                                                                                    volume,
+                                                                                    new Volume(
+                                                                                            DATA))),
+                                                                    mounts.stream())
+                                                            .toList());
                                 });
         container.start();
     }
