@@ -128,9 +128,12 @@ public final class ClusterKeys {
         auditLog = Bytes.utf8(sibling + ".tamada-audit/");
     }
 
-    /// Whether the value of the key contains settings.
-    public boolean holdsSettings(Bytes key) {
-        return key.equals(config) || key.equals(configHistory);
+    public boolean isConfig(Bytes key) {
+        return key.equals(config);
+    }
+
+    public boolean isConfigHistory(Bytes key) {
+        return key.equals(configHistory);
     }
 
     /// Whether the key describes the state of this cluster.

@@ -12,6 +12,7 @@ import io.tamada.platform.settings.SettingScope;
 import io.tamada.platform.settings.SettingsSchema;
 import java.net.URL;
 import java.util.Locale;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
@@ -74,7 +75,7 @@ public final class ExportFilter {
     ///
     /// @param omitted receives each value that was omitted.
     public static JsonNode configuration(JsonNode document, Consumer<String> omitted) {
-        return Secrets.hidden(filter("", document, omitted));
+        return Secrets.hidden(filter("", document, ExportFilter::isSensitive, omitted));
     }
 
     /// A message or a part of a log, without quoted commands, URLs and passwords.
@@ -123,24 +124,30 @@ public final class ExportFilter {
             return "unset";
         }
         JsonNode parsed = DcsJson.parse(Bytes.utf8(json));
-        JsonNode shown = parsed == null ? null : filter(path, parsed, _ -> {});
+        JsonNode shown =
+                parsed == null ? null : filter(path, parsed, ExportFilter::isSensitive, _ -> {});
         return shown == null || Secrets.HIDDEN.equals(shown.textValue())
                 ? Secrets.HIDDEN
                 : DcsJson.text(shown);
     }
 
-    private static JsonNode filter(String path, JsonNode node, Consumer<String> omitted) {
+    /// @param isOmitted receives the name of a setting in lower case, and its value.
+    static JsonNode filter(
+            String path,
+            JsonNode node,
+            BiPredicate<String, String> isOmitted,
+            Consumer<String> omitted) {
         if (node instanceof ObjectNode object) {
             ObjectNode copy = DcsJson.object();
             for (var entry : object.properties()) {
                 String below = path.isEmpty() ? entry.getKey() : path + "." + entry.getKey();
-                copy.set(entry.getKey(), filter(below, entry.getValue(), omitted));
+                copy.set(entry.getKey(), filter(below, entry.getValue(), isOmitted, omitted));
             }
             return copy;
         }
         if (node instanceof ArrayNode list) {
             ArrayNode copy = DcsJson.array();
-            list.forEach(item -> copy.add(filter(path, item, omitted)));
+            list.forEach(item -> copy.add(filter(path, item, isOmitted, omitted)));
             return copy;
         }
         if (node.isNull() || node.isBoolean()) {
@@ -151,7 +158,7 @@ public final class ExportFilter {
             Matcher options = AUTHENTICATION_OPTIONS.matcher(node.asText());
             return new TextNode(options.replaceFirst("=" + Secrets.HIDDEN));
         }
-        if (isSensitive(setting, node.asText())) {
+        if (isOmitted.test(setting, node.asText())) {
             omitted.accept(node.asText());
             return new TextNode(Secrets.HIDDEN);
         }
@@ -163,18 +170,22 @@ public final class ExportFilter {
         return setting != null && setting.isSecret();
     }
 
-    private static boolean isSensitive(String setting, String value) {
-        if (isCommand(setting)
+    static boolean mayHoldCredential(String setting, String value) {
+        return isCommand(setting)
                 || isDeclaredSecret(setting)
                 || SENSITIVE_SETTING.matcher(setting).find()
                 || SCRIPT_OPTION.matcher(setting).find()
                 || Secrets.isSecretName(setting.substring(setting.lastIndexOf('.') + 1))
-                || value.contains("://")) {
-            return true;
-        }
-        if (EXTENSION_PARAMETER.matcher(setting).find()) {
-            return !MEASURE.matcher(value).matches();
-        }
-        return !SERVER_PARAMETER.matcher(setting).find() && FREE_TEXT.matcher(value).find();
+                || (EXTENSION_PARAMETER.matcher(setting).find()
+                        && !MEASURE.matcher(value).matches());
+    }
+
+    private static boolean isSensitive(String setting, String value) {
+        boolean isParameter =
+                EXTENSION_PARAMETER.matcher(setting).find()
+                        || SERVER_PARAMETER.matcher(setting).find();
+        return mayHoldCredential(setting, value)
+                || value.contains("://")
+                || (!isParameter && FREE_TEXT.matcher(value).find());
     }
 }

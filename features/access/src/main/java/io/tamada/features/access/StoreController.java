@@ -13,7 +13,8 @@ import io.tamada.command.RemoteStore.StoreRange;
 import io.tamada.command.RemoteStore.StoreReadRequest;
 import io.tamada.command.RemoteStore.StoreReadResponse;
 import io.tamada.dcs.ClusterKeys;
-import io.tamada.dcs.codec.Secrets;
+import io.tamada.dcs.codec.ConfigHistory;
+import io.tamada.dcs.codec.ViewerFilter;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.dcs.kv.EtcdKv;
 import io.tamada.dcs.kv.KeyRange;
@@ -120,16 +121,27 @@ final class StoreController {
         String text = stored.value().text();
         if (account.role() == AccessRole.ADMIN) {
             return text;
-        } else if (keys.holdsSettings(stored.key())) {
+        } else if (keys.isConfig(stored.key())) {
             return withoutSecrets(text);
+        } else if (keys.isConfigHistory(stored.key())) {
+            ConfigHistory history = ConfigHistory.decode(stored.value());
+            return history == null ? "" : ViewerFilter.history(history).encode().text();
         } else if (stored.key().startsWith(keys.operationRecords)) {
-            return rewritten(text, operation -> operation.set("notes", operation.objectNode()));
+            return rewritten(text, StoreController::redactOperation);
         }
         return text;
     }
 
+    private static JsonNode redactOperation(ObjectNode operation) {
+        if (operation.has("parameters")) {
+            operation.set(
+                    "parameters", ViewerFilter.operationParameters(operation.get("parameters")));
+        }
+        return operation.set("notes", operation.objectNode());
+    }
+
     static String withoutSecrets(String settings) {
-        return rewritten(settings, Secrets::hidden);
+        return rewritten(settings, ViewerFilter::configuration);
     }
 
     /// A value that is not a JSON object cannot be examined, so nothing of it is shown.

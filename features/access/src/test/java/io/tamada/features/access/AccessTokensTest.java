@@ -136,7 +136,16 @@ class AccessTokensTest {
             delimiter = '|',
             value = {
                 "/service/main/config | {\"postgresql\": {\"parameters\": {\"archive_command\": \"SECRET_KEY=hush cp\"}}}",
-                "/service/main/tamada/config_history | {\"known\": \"postgres://u:hush@h\"}",
+                "/service/main/config | {\"postgresql\": {\"own_tool\": {\"command\": \"sshpass -p hush clone\"}}}",
+                "/service/main/config | {\"postgresql\": {\"own_tool\": {\"p\": \"hush\"}}}",
+                "/service/main/config | {\"postgresql\": {\"callbacks\": {\"on_start\": \"notify hush\"}}}",
+                "/service/main/config | {\"postgresql\": {\"parameters\": {\"vault.k\": \"hush\"}}}",
+                "/service/main/config | {\"standby_cluster\": {\"restore_command\": \"fetch -k hush %f\"}}",
+                "/service/main/config | {\"note\": \"postgres://u:hush@h\"}",
+                "/service/main/tamada/config_history | {\"digest\": \"\", \"last\": \"sshpass -p hush\"}",
+                "/service/main/tamada/config_history | {\"changes\": [{\"settings\": [[\"a.command\", null, \"\\\"x -p hush\\\"\"]]}]}",
+                "/service/main/tamada/config_history | {\"changes\": [{\"settings\": [[\"a\", \"{truncated hush\", null]]}]}",
+                "/service/main.tamada-operations/1 | {\"parameters\": {\"settings\": {\"vault.password\": \"hush\"}}}",
                 "/service/main.tamada-operations/1 | {\"notes\": {\"previous\": \"hush\"}}"
             })
     void onlyAnAdminSeesAPasswordInAKey(String key, String value) {
@@ -148,6 +157,14 @@ class AccessTokensTest {
             assertThat(visible).startsWith("{");
             assertThat(visible.contains("hush")).as(visible).isEqualTo(role == AccessRole.ADMIN);
         }
+    }
+
+    @Test
+    void aViewerSeesTheSettingsThatItsCommandsNeed() {
+        String config =
+                "{\"slots\":{\"monkey\":{\"type\":\"physical\"}},\"tamada\":{\"backup\":{\"repository\":\"s3://bucket/shop\",\"schedule\":\"0 2 * * *\"}},\"ttl\":5}";
+
+        assertThat(StoreController.withoutSecrets(config)).isEqualTo(config);
     }
 
     @ParameterizedTest

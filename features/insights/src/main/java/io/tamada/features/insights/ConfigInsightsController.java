@@ -10,6 +10,7 @@ import io.tamada.config.AgentSettings;
 import io.tamada.core.port.ControlStore;
 import io.tamada.dcs.PatroniControlStore;
 import io.tamada.dcs.codec.ConfigHistory;
+import io.tamada.dcs.codec.ViewerFilter;
 import io.tamada.dcs.grpc.EtcdConnection;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.api.RunningFeatures;
@@ -19,6 +20,7 @@ import io.tamada.postgres.sql.SqlSession;
 import io.tamada.rest.api.AccessLevel;
 import io.tamada.rest.api.AccessRole;
 import io.tamada.rest.api.ApiJson;
+import io.tamada.rest.api.Caller;
 import io.tamada.rest.api.ProblemException;
 import io.tamada.rest.api.RequiresAccess;
 import io.tamada.rest.api.RequiresRole;
@@ -116,7 +118,7 @@ final class ConfigInsightsController {
     @Get("/history")
     @RequiresRole(AccessRole.VIEWER)
     @RequiresAccess(AccessLevel.AUTHENTICATED)
-    ConfigChangeList getConfigHistory() {
+    ConfigChangeList getConfigHistory(Caller caller) {
         EtcdConnection etcd = context().etcd();
         AgentSettings settings = context().settings();
         ConfigHistory history =
@@ -127,7 +129,10 @@ final class ConfigInsightsController {
         if (history == null) {
             throw ProblemException.unavailable("The history cannot be read from etcd.");
         }
-        return ConfigChangeList.of(history);
+        return ConfigChangeList.of(
+                caller.account().role() == AccessRole.ADMIN
+                        ? history
+                        : ViewerFilter.history(history));
     }
 
     private FeatureContext context() {

@@ -1,6 +1,7 @@
 package io.tamada.features.operations.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tamada.dcs.codec.ViewerFilter;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationState;
 import io.tamada.features.operations.store.StoredOperation;
@@ -66,7 +67,7 @@ public record OperationDocument(
                 operation.id(),
                 operation.kind(),
                 operation.actor(),
-                operation.parameters(),
+                ViewerFilter.operationParameters(operation.parameters()),
                 operation.state().label(),
                 runner,
                 operation.currentIndex() < 0 ? null : operation.currentIndex() + 1,
