@@ -397,6 +397,7 @@
             <trimStackTrace>false</trimStackTrace>
             <properties>
               <configurationParameters>
+                junit.jupiter.testclass.order.default=org.junit.jupiter.api.ClassOrderer$OrderAnnotation
                 junit.jupiter.execution.parallel.enabled=${tests.side.by.side}
                 junit.jupiter.execution.parallel.mode.classes.default=concurrent
                 junit.jupiter.execution.parallel.config.strategy=fixed

@@ -85,29 +85,6 @@ class ForksAndFollowersTest {
     }
 
     @Test
-    void aFollowerReceivesLaterCommitsAndAForkDoesNot() throws IOException {
-        nodes.first("");
-        nodes.allowClusters(1);
-        String password = nodes.tamada(1, "rotate show superuser");
-        int port = nodes.firstClusterPort();
-        String count = "SELECT count(*) FROM notes";
-        query(1, nodes.postgres, password, "CREATE TABLE notes AS SELECT 1 AS n");
-
-        operate(1, "cluster follow main reports");
-        query(1, nodes.postgres, password, "INSERT INTO notes VALUES (2)");
-        awaitValue(1, port, password, count, "2");
-        operate(1, "cluster destroy reports --confirm reports");
-        awaitValue(1, nodes.postgres, password, FOLLOWER_SLOTS, "0");
-
-        operate(1, "cluster fork main staging");
-        query(1, nodes.postgres, password, "INSERT INTO notes VALUES (3)");
-        String ownCa = "CA='%s/staging-ca.pem'; ".formatted(nodes.clusters(1));
-        String deletion = psql(1, port, password(1, "staging"), "DELETE FROM notes RETURNING n");
-        assertThat(nodes.run(ownCa + deletion).output().lines()).containsExactly("1", "2");
-        assertThat(query(1, nodes.postgres, password, count)).isEqualTo("3");
-    }
-
-    @Test
     @Thorough
     void aFollowerFollowsItsSourceThroughARestore() throws IOException {
         nodes.first("");

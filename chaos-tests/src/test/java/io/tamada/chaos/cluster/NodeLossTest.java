@@ -12,10 +12,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+/// This class starts first, so that the short tests of the quick stage run while it waits.
+@Order(1)
 class NodeLossTest {
 
     private static final Duration BACK = Duration.ofSeconds(30);

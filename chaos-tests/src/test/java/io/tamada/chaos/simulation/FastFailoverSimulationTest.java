@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
+@Tag("slow")
 @Isolated("it uses all processors")
 final class FastFailoverSimulationTest {
 
@@ -18,7 +19,6 @@ final class FastFailoverSimulationTest {
     private static final long SECOND = 1_000_000_000;
 
     @Test
-    @Tag("slow")
     void noFaultBreaksAnInvariant() throws InterruptedException {
         Sweep sweep = Sweep.run(1, SEEDS, Simulation.Manner.USUAL.withFastFailover());
 
