@@ -243,8 +243,6 @@ class MigrationTest {
     }
 
     /// The standbys first, then the leader's place is taken by one of them.
-    ///
-    /// @return who leads then.
     private static void replaceAll(
             TestCluster cluster, WriteLedger ledger, TestNode leader, AgentProgram program) {
         List<TestNode> standbys = cluster.others(leader);

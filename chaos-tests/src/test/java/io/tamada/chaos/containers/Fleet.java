@@ -106,11 +106,7 @@ final class Fleet implements AutoCloseable {
     NodeContainer start(int number, String volume) {
         NodeContainer node =
                 new NodeContainer(
-                        "fleet-" + mark + "-" + number,
-                        volume,
-                        network,
-                        environment,
-                        List.copyOf(mounts));
+                        "fleet-" + mark + "-" + number, volume, network, environment, mounts);
         volumes.add(volume);
         nodes.put(number, node);
         return node;

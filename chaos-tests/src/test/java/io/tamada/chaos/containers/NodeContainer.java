@@ -9,11 +9,11 @@ import com.github.dockerjava.api.model.Volume;
 import io.tamada.chaos.cluster.Rest;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Stream;
 import org.testcontainers.DockerClientFactory;
 import org.testcontainers.containers.Container.ExecResult;
 import org.testcontainers.containers.GenericContainer;
@@ -45,6 +45,8 @@ final class NodeContainer implements AutoCloseable {
             List<Bind> mounts) {
         this.name = name;
         this.volume = volume;
+        List<Bind> binds = new ArrayList<>(mounts);
+        binds.add(new Bind(volume, new Volume(DATA)));
         container =
                 new GenericContainer<>(DockerImageName.parse(IMAGE))
                         .withNetwork(network)
@@ -53,15 +55,7 @@ final class NodeContainer implements AutoCloseable {
                                 command -> {
                                     command.withName(name);
                                     Objects.requireNonNull(command.getHostConfig())
-                                            .withBinds(
-                                                    Stream.concat(
-                                                                    Stream.of(
-                                                                            new Bind(
-                                                                                    volume,
-                                                                                    new Volume(
-                                                                                            DATA))),
-                                                                    mounts.stream())
-                                                            .toList());
+                                            .withBinds(binds);
                                 });
         container.start();
     }
