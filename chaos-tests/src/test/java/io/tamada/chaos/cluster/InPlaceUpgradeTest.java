@@ -156,7 +156,7 @@ class InPlaceUpgradeTest {
         assertThat(nodes.tamada(2, "upgrade check --to 17"))
                 .contains("accepts all objects")
                 .containsPattern(
-                        "standbys: the cluster will have no standby for about \\d+ s, while .* \\d+ MB");
+                        "standbys: the cluster will have no standby for about \\d+ s, while 2 standbys copy \\d+\\.\\d MB each");
         assertNoFilesAreLeft();
 
         List<String> beforeUpgrade = application.acknowledged();
