@@ -1,12 +1,15 @@
 package io.tamada.features.operations;
 
 import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.core.cluster.SyncState;
 import io.tamada.core.cluster.SynchronousMode;
 import io.tamada.core.wal.Timeline;
+import io.tamada.dcs.codec.SyncCodec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The HA loops of all members of a [ModelCluster], and the commits of its application. The loops
 /// obey what an operation can write to etcd: the restore barrier, the version, and the dynamic
@@ -17,7 +20,7 @@ final class ModelHaLoops {
 
     private final ModelCluster cluster;
     private int roleDelay;
-    private String publishedSync = "";
+    private @Nullable SyncState publishedSync;
 
     ModelHaLoops(ModelCluster cluster) {
         this.cluster = cluster;
@@ -51,7 +54,8 @@ final class ModelHaLoops {
         }
     }
 
-    /// With `synchronous_mode: on`, the last streaming standby is the synchronous one.
+    /// With `synchronous_mode: on`, the last streaming standby is the synchronous one. A test
+    /// that writes the key `sync` itself keeps control of it.
     private void publishSynchronousStandbys(ModelMember leader) {
         SynchronousMode mode = cluster.config().synchronous().mode();
         List<String> streaming =
@@ -63,12 +67,11 @@ final class ModelHaLoops {
             return;
         }
         List<String> names = mode == SynchronousMode.ON ? List.of(streaming.getLast()) : streaming;
-        String state =
-                "{\"leader\": \"%s\", \"sync_standby\": \"%s\", \"quorum\": %d}"
-                        .formatted(leader.name, String.join(",", names), names.size() - 1);
-        if (!state.equals(publishedSync)) {
-            publishedSync = state;
-            cluster.put("sync", state);
+        SyncState stored = cluster.stored().sync();
+        var state = new SyncState(leader.name, names, names.size() - 1);
+        if (Objects.equals(stored, publishedSync) && !state.equals(stored)) {
+            cluster.put("sync", SyncCodec.encode(state).text());
+            publishedSync = cluster.stored().sync();
         }
     }
 
