@@ -19,12 +19,14 @@ import javax.lang.model.element.Modifier;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A simple name identifies one class, so that a search or a stack trace leads to one place.
 ///
 /// The variants of a sealed type that are nested in it, such as `WriteResult.Refused`, are exempt,
 /// because they are read together with the name of that type.
+@Tag("slow")
 class UniqueClassNamesTest {
 
     @Test

@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Isolated("it uses all processors")
+@Tag("slow")
 final class SimulationTest {
 
     private static final long SEEDS = 200;
@@ -36,7 +37,6 @@ final class SimulationTest {
     }
 
     @Test
-    @Tag("slow")
     void twoHundredClustersKeepTheirPromisesAndHeal() throws InterruptedException {
         Sweep first = Sweep.run(1, SEEDS / 2, Simulation.Manner.USUAL);
         // Compiling takes most of a short sweep's time: the speed is that of the second half.
@@ -71,7 +71,6 @@ final class SimulationTest {
 
     @ParameterizedTest
     @MethodSource("seedsThatFailedOnce")
-    @Tag("slow")
     void aSeedThatFailedOnceFailsNoMore(long seed) {
         Simulation.Result result = Simulation.run(seed);
         assertThat(result.violation()).as(() -> SimMain.describe(result)).isNull();
@@ -89,7 +88,6 @@ final class SimulationTest {
 
     @ParameterizedTest
     @MethodSource("mistakesThatFaultsShow")
-    @Tag("slow")
     void aMistakeIsFound(Mutation mutation) throws InterruptedException {
         Simulation.Manner manner = Simulation.Manner.with(mutation);
         Long known = Lists.seedThatShowed(mutation);

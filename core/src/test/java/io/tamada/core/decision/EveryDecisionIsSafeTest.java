@@ -16,9 +16,11 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What must hold of every decision, in every combination of a small domain.
+@Tag("slow")
 class EveryDecisionIsSafeTest {
 
     private static final int STEP_LENGTH = 60;

@@ -15,10 +15,12 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("slow")
 class WebClientTest {
 
     private static final Duration AMPLE = Duration.ofSeconds(30);

@@ -12,10 +12,12 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A shell script in the place of etcd and HAProxy.
+@Tag("slow")
 final class SupervisorTest {
 
     private static final Duration WITHIN = Duration.ofSeconds(20);

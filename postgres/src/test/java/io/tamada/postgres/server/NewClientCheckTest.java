@@ -8,9 +8,11 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The kernel takes connections for a process that hangs, here one that accepts nothing.
+@Tag("slow")
 class NewClientCheckTest {
 
     @Test

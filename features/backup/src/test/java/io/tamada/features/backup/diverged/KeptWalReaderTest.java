@@ -18,10 +18,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Counts the transactions in the WAL of a real server.
+@Tag("slow")
 class KeptWalReaderTest {
 
     @TempDir private static Path directory;

@@ -26,12 +26,14 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Kills, freezes and cancels a runner at every point: before and after each write to etcd, and
 /// before and after each effect of an action.
+@Tag("slow")
 class StepRunnerTest {
 
     private static final String ID = "0a1b2c3d";

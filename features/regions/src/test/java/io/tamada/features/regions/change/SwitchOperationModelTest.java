@@ -27,6 +27,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class SwitchOperationModelTest extends OperationContract<RegionsModel> {
 
     @Override
@@ -64,7 +65,6 @@ class SwitchOperationModelTest extends OperationContract<RegionsModel> {
     }
 
     @Test
-    @Tag("slow")
     void endsWithOnePrimaryWhereverTheNetworkFails() throws InterruptedException {
         for (boolean isOneWay : List.of(true, false)) {
             new ModelScenario<>(this::start)
@@ -118,7 +118,6 @@ class SwitchOperationModelTest extends OperationContract<RegionsModel> {
     }
 
     @Test
-    @Tag("slow")
     void yieldsToAForcedPromotionOfTheDemotedRegion() throws InterruptedException {
         new ModelScenario<>(this::start)
                 .afterEveryCrash(
