@@ -40,15 +40,11 @@ import java.util.Map;
 import java.util.SequencedMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Sends requests to the members of one cluster, with the credentials of its node on this machine.
 public abstract class NodeAccess {
 
     static final Duration TIMEOUT = Duration.ofSeconds(10);
-
-    private static final Logger LOG = LoggerFactory.getLogger(NodeAccess.class);
 
     /// A change may have to derive a key first.
     private static final Duration CHANGE_TIMEOUT = Duration.ofMinutes(2);
@@ -65,10 +61,10 @@ public abstract class NodeAccess {
 
     public abstract MemberApi api();
 
-    /// Returns why an active operation of the cluster conflicts with these claims. Returns null if
-    /// none does, or if the cluster's etcd is unreachable: no operation makes progress then, and
-    /// the backups of a cluster that is down can still be forked.
-    public abstract @Nullable String conflict(ResourceClaims claims);
+    /// Returns why an active operation of the cluster conflicts with these claims, or null.
+    ///
+    /// @throws IOException if the cluster's etcd is unreachable.
+    public abstract @Nullable String conflict(ResourceClaims claims) throws IOException;
 
     /// Reads the node's files again only if one of them has changed.
     static NodeAccess of(Path configFile) throws IOException {
@@ -123,15 +119,14 @@ public abstract class NodeAccess {
                     }
 
                     @Override
-                    public @Nullable String conflict(ResourceClaims claims) {
+                    public @Nullable String conflict(ResourceClaims claims) throws IOException {
                         try (var client = new OperationClient(settings, null, _ -> {})) {
                             return client.conflict(claims);
                         } catch (CommandException failure) {
-                            LOG.warn(
-                                    "The operations of the cluster {} cannot be read: {}",
-                                    agent.scope(),
-                                    failure.getMessage());
-                            return null;
+                            throw new IOException(
+                                    "The operations of the cluster %s cannot be read: %s"
+                                            .formatted(agent.scope(), failure.getMessage()),
+                                    failure);
                         }
                     }
                 };

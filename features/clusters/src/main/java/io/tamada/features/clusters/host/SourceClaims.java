@@ -3,6 +3,7 @@ package io.tamada.features.clusters.host;
 import io.tamada.config.RotatedAccount;
 import io.tamada.features.operations.model.ResourceClaims;
 import io.tamada.platform.dependency.ClusterResource;
+import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /// What a new cluster needs of its source while it is being created.
@@ -35,8 +36,19 @@ public final class SourceClaims {
     private SourceClaims() {}
 
     /// Returns which operation of the source is in the way and how to end it, or null.
-    public static @Nullable String conflict(NodeAccess source, ResourceClaims claims) {
-        String conflict = source.conflict(claims);
+    public static @Nullable String conflict(NodeAccess source, ResourceClaims claims)
+            throws IOException {
+        String conflict;
+        try {
+            conflict = source.conflict(claims);
+        } catch (IOException failure) {
+            // The backups of a cluster that is down can still be forked, and no operation makes
+            // progress there. Everything else needs a running source.
+            if (!claims.equals(FORK_OF_BACKUP)) {
+                throw failure;
+            }
+            return null;
+        }
         // The text ends with a command.
         return conflict == null
                 ? null

@@ -19,7 +19,7 @@ public record OperationLauncher(HostMachine host, NodeAccess node) {
 
     /// Runs a command. An earlier runner of the step may have left an operation, which has to
     /// finish first.
-    public StepMove run(String message, List<String> arguments) {
+    public StepMove run(String message, List<String> arguments) throws IOException {
         if (isBusy()) {
             return StepMove.waiting(message);
         }
@@ -28,7 +28,7 @@ public record OperationLauncher(HostMachine host, NodeAccess node) {
                 () -> host.run(host.requireConfig(node.agent().scope()), arguments, Map.of()));
     }
 
-    private boolean isBusy() {
+    private boolean isBusy() throws IOException {
         return node.conflict(CLAIMS) != null;
     }
 

@@ -362,7 +362,10 @@ final class ModelHostMachine extends HostMachine {
         }
 
         @Override
-        public @Nullable String conflict(ResourceClaims claims) {
+        public @Nullable String conflict(ResourceClaims claims) throws IOException {
+            if (model.cluster(agent.scope()).areOperationsUnreadable) {
+                throw new IOException("etcd is unreachable");
+            }
             return model.cluster(agent.scope()).conflicts.apply(claims);
         }
 

@@ -76,6 +76,9 @@ public final class ModelHostedCluster {
     /// The requests, as the method and the path, that are refused with the status 409.
     public Predicate<String> refuses = _ -> false;
 
+    /// Whether a request for the operations of this cluster fails.
+    public boolean areOperationsUnreadable;
+
     /// Returns why an active operation of this cluster conflicts with the claims, or null.
     public Function<ResourceClaims, @Nullable String> conflicts;
 

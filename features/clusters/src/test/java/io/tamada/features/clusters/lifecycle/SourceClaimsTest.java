@@ -123,4 +123,27 @@ class SourceClaimsTest {
 
         assertEnd(run, succeeds);
     }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            textBlock =
+                    """
+                    FORK   | 'source': 'live', 'at': '2027-01-01T00:00:00Z' | SUCCEEDED
+                    FORK   | 'source': 'live'                               | RUNNING
+                    FOLLOW | 'source': 'live'                               | RUNNING
+                    """)
+    void onlyAForkOfABackupProceedsIfTheOperationsOfTheSourceCannotBeRead(
+            CreationKind kind, String parameters, OperationState expected)
+            throws InterruptedException {
+        ModelRun<HostModel> run = start(kind, parameters);
+        run.model().cluster("live").areOperationsUnreadable = true;
+
+        DurableOperation end = run.finish();
+
+        assertThat(end.state()).as(end.result()).isEqualTo(expected);
+        run.model().cluster("live").areOperationsUnreadable = false;
+        assertEnd(run, true);
+    }
 }
