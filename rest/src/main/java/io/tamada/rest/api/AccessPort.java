@@ -22,7 +22,7 @@ public record AccessPort(
     /// Hides the passwords from a token below admin. A client without a login sees what it would
     /// see in Patroni.
     public String visibleConfig(Account account, String config) {
-        return account.hasCredentials() && account.role() != AccessRole.ADMIN
+        return account.hasCredentials() && !account.maySeeCredentials()
                 ? running().withoutSecrets(config)
                 : config;
     }

@@ -27,6 +27,11 @@ public record Account(String name, AccessRole role, Verification verification) {
         return verification != Verification.ADDRESS && verification != Verification.NONE;
     }
 
+    /// Whether settings and parameters are shown with the credentials that they may contain.
+    public boolean maySeeCredentials() {
+        return role == AccessRole.ADMIN;
+    }
+
     /// @param subject what needs the role, as the start of a sentence.
     /// @throws ProblemException with status 403, unless this account has the role.
     public void require(AccessRole needed, String subject) {

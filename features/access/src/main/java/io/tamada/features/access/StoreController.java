@@ -119,7 +119,7 @@ final class StoreController {
     /// A setting may contain a password, and the notes of an operation may contain a setting.
     static String visible(Account account, ClusterKeys keys, EtcdKv.KeyValue stored) {
         String text = stored.value().text();
-        if (account.role() == AccessRole.ADMIN) {
+        if (account.maySeeCredentials()) {
             return text;
         } else if (keys.isConfig(stored.key())) {
             return withoutSecrets(text);

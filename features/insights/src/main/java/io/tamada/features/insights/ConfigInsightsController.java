@@ -130,9 +130,7 @@ final class ConfigInsightsController {
             throw ProblemException.unavailable("The history cannot be read from etcd.");
         }
         return ConfigChangeList.of(
-                caller.account().role() == AccessRole.ADMIN
-                        ? history
-                        : ViewerFilter.history(history));
+                caller.account().maySeeCredentials() ? history : ViewerFilter.history(history));
     }
 
     private FeatureContext context() {

@@ -15,6 +15,7 @@ import io.tamada.features.operations.store.OperationStoreException;
 import io.tamada.features.operations.store.StoredOperation;
 import io.tamada.rest.api.AccessLevel;
 import io.tamada.rest.api.AccessRole;
+import io.tamada.rest.api.Account;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.Caller;
 import io.tamada.rest.api.ProblemException;
@@ -41,15 +42,18 @@ final class OperationController {
     /// Lists the active operations and the most recent finished ones.
     @Get
     @RequiresAccess(AccessLevel.PUBLIC)
-    OperationList listOperations() throws OperationStoreException {
-        return OperationList.of(operations().store().list());
+    OperationList listOperations(Caller caller) throws OperationStoreException {
+        return new OperationList(
+                operations().store().list().stream()
+                        .map(it -> visible(caller.account(), it))
+                        .toList());
     }
 
     /// Shows one operation.
     @Get("/{id}")
     @RequiresAccess(AccessLevel.PUBLIC)
-    OperationDocument showOperation(String id) throws OperationStoreException {
-        return OperationDocument.of(existing(operations().store().find(id)));
+    OperationDocument showOperation(Caller caller, String id) throws OperationStoreException {
+        return visible(caller.account(), existing(operations().store().find(id)));
     }
 
     /// Starts an operation, and responds without waiting for it.
@@ -81,7 +85,12 @@ final class OperationController {
             throw new ProblemException(
                     409, "operation_not_cancellable", stored.operation().cancellationRefusal());
         }
-        return OperationDocument.of(stored);
+        return visible(caller.account(), stored);
+    }
+
+    static OperationDocument visible(Account account, StoredOperation stored) {
+        OperationDocument document = OperationDocument.of(stored);
+        return account.maySeeCredentials() ? document : document.redacted();
     }
 
     private static StoredOperation existing(@Nullable StoredOperation stored) {

@@ -67,7 +67,7 @@ public record OperationDocument(
                 operation.id(),
                 operation.kind(),
                 operation.actor(),
-                ViewerFilter.operationParameters(operation.parameters()),
+                operation.parameters(),
                 operation.state().label(),
                 runner,
                 operation.currentIndex() < 0 ? null : operation.currentIndex() + 1,
@@ -88,6 +88,25 @@ public record OperationDocument(
                                                 step.timeout().toSeconds()))
                         .toList(),
                 warnings.isEmpty() ? null : warnings);
+    }
+
+    /// Returns the document without the credentials that its parameters may contain.
+    public OperationDocument redacted() {
+        return new OperationDocument(
+                id,
+                kind,
+                actor,
+                ViewerFilter.operationParameters(parameters),
+                state,
+                runner,
+                currentStep,
+                cancellable,
+                problem,
+                result,
+                startedAt,
+                updatedAt,
+                steps,
+                warnings);
     }
 
     private static @Nullable String nullIfEmpty(String text) {
