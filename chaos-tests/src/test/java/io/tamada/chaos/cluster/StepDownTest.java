@@ -3,6 +3,7 @@ package io.tamada.chaos.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.chaos.Thorough;
+import io.tamada.platform.runtime.Deadline;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -64,9 +65,11 @@ class StepDownTest {
                         .toList();
         receivers.forEach(TestSignal.STOP::to);
         Await.pause(Duration.ofMillis(200));
+        Duration ttl = Duration.ofSeconds(cluster.plan().ttlSeconds());
         long told = System.nanoTime();
         try {
             old.agent().signal(TestSignal.TERM);
+            Deadline leaseEnd = Deadline.after(ttl.plusMillis(500));
             Duration downAfter =
                     Await.until(
                             "the server of " + old + " to be down",
@@ -78,12 +81,14 @@ class StepDownTest {
                                 assertThat(down || leader.equals(old.name()))
                                         .as("leader key %s while %s still runs", leader, old)
                                         .isTrue();
+                                // A standby that is still suspended at the election lacks commits.
+                                if (leaseEnd.hasPassed()) {
+                                    receivers.forEach(TestSignal.CONT::to);
+                                }
                                 return down;
                             },
                             () -> Processes.ofInstance(old.dataDirectory()) + " still there");
-            assertThat(downAfter)
-                    .as("the stop that was to be slow")
-                    .isGreaterThan(Duration.ofSeconds(cluster.plan().ttlSeconds()));
+            assertThat(downAfter).as("the stop that was to be slow").isGreaterThan(ttl);
         } finally {
             receivers.forEach(TestSignal.CONT::to);
         }
