@@ -22,7 +22,7 @@ final class EndpointRetry {
     /// would be blamed.
     private static final Duration MIN_TRY = Duration.ofMillis(10);
 
-    /// No request is repeated with less time than this.
+    /// No request is repeated with less time than this, and no endpoint gets a smaller share.
     private static final Duration MIN_LATER_TRY = Duration.ofMillis(100);
 
     /// Doubling stops here; the end of the timeout is nearer anyway.
@@ -46,7 +46,8 @@ final class EndpointRetry {
 
     private Duration firstTry(Duration timeout) {
         Duration share = timeout.dividedBy(endpoints.servers() + 1L);
-        return share.compareTo(MAX_FIRST_TRY) < 0 ? share : MAX_FIRST_TRY;
+        return Duration.ofNanos(
+                Math.clamp(share.toNanos(), MIN_LATER_TRY.toNanos(), MAX_FIRST_TRY.toNanos()));
     }
 
     /// The next endpoint to ask, or null when there is no time for another.
