@@ -9,6 +9,7 @@ import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.loop.DcsOutagePorts;
 import io.tamada.core.loop.HaLoop;
 import io.tamada.core.member.MemberProfile;
+import io.tamada.core.membership.Neighbors;
 import io.tamada.core.port.ClusterStore;
 import io.tamada.core.port.Fencing;
 import io.tamada.core.port.Poolers;
@@ -22,6 +23,7 @@ import io.tamada.rest.peer.HttpFailsafePeers;
 import io.tamada.rest.peer.HttpPeerProbe;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Assembles the HA loop from the ports through which it observes and acts.
@@ -35,7 +37,8 @@ record LoopParts(
         Poolers poolers) {
 
     /// @param identity the ID of this installation, which is stored next to the data directory.
-    HaLoop loop(ClusterStore store, Fencing fences, String identity) {
+    HaLoop loop(
+            ClusterStore store, Fencing fences, String identity, Supplier<Neighbors> neighbors) {
         return new HaLoop(
                 new HaLoop.LoopPorts(
                         store,
@@ -48,7 +51,8 @@ record LoopParts(
                         postgres.link(),
                         shared.clock,
                         new LogJournal(overrule(), events, shared.clock),
-                        shared.regionInquiry),
+                        shared.regionInquiry,
+                        neighbors),
                 () -> profile(identity),
                 shared.settings::over,
                 bootstrapConfig(),

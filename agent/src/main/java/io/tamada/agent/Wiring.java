@@ -24,6 +24,7 @@ import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberProfile;
 import io.tamada.core.member.MemberRole;
+import io.tamada.core.membership.Neighbors;
 import io.tamada.core.port.ClusterStore;
 import io.tamada.core.port.ClusterStore.ReadResult;
 import io.tamada.core.postgres.DataDirectory;
@@ -349,7 +350,11 @@ public final class Wiring {
                                 features::publish,
                                 peers,
                                 stopHooks)
-                        .loop(store(etcd, name), fences.layers(), profile.identity());
+                        .loop(
+                                store(etcd, name),
+                                fences.layers(),
+                                profile.identity(),
+                                this::neighbors);
         loop = cycles;
         if (stopping) {
             cycles.requestShutdown();
@@ -540,5 +545,9 @@ public final class Wiring {
         return login != null && AgentApi.access(shared, features).requiresLoginForReads()
                 ? "Basic " + login.encoded()
                 : null;
+    }
+
+    private Neighbors neighbors() {
+        return node == null ? Neighbors.SOME : node.membership().neighborsOf(node.id());
     }
 }

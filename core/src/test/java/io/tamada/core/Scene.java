@@ -103,6 +103,7 @@ public final class Scene {
     private @Nullable Timeline divergedFrom;
     private @Nullable Timeline claimedTimeline;
     private @Nullable Monotonic statusWrittenAt;
+    private boolean pinned;
     private int unconfirmedRenewals;
     private SlotMemory slots = SlotMemory.NONE;
     private LeaderSlots leaderSlots = LeaderSlots.NONE;
@@ -393,6 +394,11 @@ public final class Scene {
     }
 
     /// A write of the `sync` key may still be under way.
+    public Scene pinned() {
+        pinned = true;
+        return this;
+    }
+
     public Scene syncMayChange() {
         pendingSyncWrite = SyncTransition.UnresolvedWrite.EARLIER_WRITE_MAY_ARRIVE;
         return this;
@@ -509,7 +515,11 @@ public final class Scene {
                         loginFailure),
                 fencing,
                 knowledge,
-                new DcsWriteState(unconfirmedRenewals, statusWrittenAt, pendingSyncWrite),
+                new DcsWriteState(
+                        unconfirmedRenewals,
+                        statusWrittenAt,
+                        pendingSyncWrite,
+                        pinned && !(lease instanceof LeaderLease.PreviousRun)),
                 requestDueIn,
                 pauseEndsIn,
                 requestProgress == null ? null : requestProgress.ticket(),
@@ -543,7 +553,7 @@ public final class Scene {
                     case LeaderLease.HeldByOther(MemberName other) -> other;
                     case LeaderLease.Vacant _, LeaderLease.Unknown _ -> null;
                 };
-        return leader == null ? null : new LeaderKey(leader, 10, 20, 30);
+        return leader == null ? null : new LeaderKey(leader, 10, 20, pinned ? 0 : 30);
     }
 
     public Decision decide() {

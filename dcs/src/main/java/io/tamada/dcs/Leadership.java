@@ -58,6 +58,9 @@ final class Leadership {
     /// not renewed.
     private boolean stragglers;
 
+    /// Whether this process has pinned the key, or has sent a request to do so.
+    private boolean mayBePinned;
+
     /// @param raftTerm of the linearizable answer that showed the key.
     private record OwnKey(long createRevision, long modRevision, long leaseId, long raftTerm) {}
 
@@ -80,7 +83,7 @@ final class Leadership {
     /// @return whether the key is the one that this process has won.
     boolean observe(@Nullable KeyValue key, long raftTerm) {
         unsettled = false;
-        if (key == null || !key.value().equals(self) || !session.owns(key.leaseId())) {
+        if (key == null || !key.value().equals(self) || !isOwn(key.leaseId())) {
             own = null;
             return false;
         }
@@ -92,6 +95,10 @@ final class Leadership {
         }
         own = new OwnKey(key.createRevision(), key.modRevision(), key.leaseId(), raftTerm);
         return true;
+    }
+
+    private boolean isOwn(long leaseId) {
+        return leaseId == 0 ? mayBePinned : session.owns(leaseId);
     }
 
     boolean isHeld() {
@@ -289,6 +296,39 @@ final class Leadership {
         long revision = answer.header().revision();
         own = new OwnKey(createRevision, revision, session.leaseId(), answer.header().raftTerm());
         stragglers = false;
+        mayBePinned = false;
+    }
+
+    /// The key is written even if it has no lease already, so that a delayed transaction that would
+    /// put it on one fails.
+    WriteResult pin(TimeBudget budget) {
+        OwnKey key = own;
+        if (key == null) {
+            return new WriteResult.Refused("this agent does not hold the leader lock");
+        }
+        mayBePinned = true;
+        return switch (send(unchanged(key), new Op.Put(keys.leader, self, 0), budget)) {
+            case KvResult.Answered<TxnResult>(TxnResult answer) -> {
+                if (!answer.succeeded()) {
+                    yield new WriteResult.Refused("the leader key has changed");
+                }
+                own =
+                        new OwnKey(
+                                key.createRevision(),
+                                answer.header().revision(),
+                                0,
+                                answer.header().raftTerm());
+                stragglers = false;
+                yield new WriteResult.Done();
+            }
+            case KvResult.NotApplied<TxnResult>(_, String reason) ->
+                    new WriteResult.Unknown(reason);
+            case KvResult.Unknown<TxnResult>(String reason) -> new WriteResult.Unknown(reason);
+        };
+    }
+
+    void resumePinned() {
+        mayBePinned = true;
     }
 
     private AcquireResult notTaken(TxnResult answer) {

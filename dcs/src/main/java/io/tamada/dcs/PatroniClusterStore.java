@@ -2,6 +2,7 @@ package io.tamada.dcs;
 
 import io.tamada.core.cluster.ClusterStatus;
 import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.cluster.LeaderKey;
 import io.tamada.core.cluster.PauseNote;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.cluster.SystemIdentifier;
@@ -168,6 +169,29 @@ public class PatroniClusterStore implements ClusterStore {
     @Override
     public AcquireResult adoptLeadership(ClusterView seen, Duration ttl, Duration timeout) {
         return leadership.adopt(seen, ttl, TimeBudget.of(clock, timeout));
+    }
+
+    @Override
+    public WriteResult pinLeadership(Duration timeout) {
+        return leadership.pin(TimeBudget.of(clock, timeout));
+    }
+
+    @Override
+    public void resumePinnedLeadership() {
+        leadership.resumePinned();
+    }
+
+    @Override
+    public WriteResult deletePinnedLeadership(LeaderKey seen, Duration timeout) {
+        return writes.send(
+                List.of(
+                        new Compare.ValueIs(keys.leader, Bytes.utf8(self.value())),
+                        new Compare.ModRevisionIs(keys.leader, seen.modRevision()),
+                        new Compare.LeaseIs(keys.leader, 0)),
+                new Op.Delete(keys.leader),
+                "the leader key has changed",
+                TimeBudget.of(clock, timeout),
+                _ -> {});
     }
 
     @Override

@@ -32,6 +32,11 @@ public final class FencingLayers implements Fencing {
     @Override
     public Armed arm(WriteDeadline.Term term) {
         Armed ofGuard = guard == null ? new Armed.Confirmed() : arm(guard, term);
+        if (term.unlimited()) {
+            // A watchdog cannot count that long, and would reset the machine if the agent failed.
+            stayDisarmed();
+            return ofGuard;
+        }
         Armed ofWatchdog =
                 watchdog == null
                         ? new Armed.Confirmed()

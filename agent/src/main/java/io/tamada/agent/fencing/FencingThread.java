@@ -97,6 +97,9 @@ public final class FencingThread {
         if (term == null) {
             return instance.mayBePrimary() ? POLL_INTERVAL : IDLE_INTERVAL;
         }
+        if (term.unlimited()) {
+            return IDLE_INTERVAL;
+        }
         Duration half = time.now().until(term.timing().quitBy(term.mayWriteUntil())).dividedBy(2);
         return instance.isGuarded()
                 ? Duration.ofNanos(

@@ -51,4 +51,15 @@ class FencingLayersTest {
         assertThat(layers.disarm()).isTrue();
         assertThat(device.calls).containsExactly("open", "timeout 25", "stop");
     }
+
+    @Test
+    void aPinnedLockStopsTheWatchdog() {
+        FencingLayers layers = withWatchdog(FencingMode.REQUIRED);
+        var pinned = new WriteDeadline.Term(TERM.mayWriteUntil(), TERM.timing(), true);
+
+        assertThat(layers.arm(TERM)).isEqualTo(new Armed.Confirmed());
+        assertThat(layers.arm(pinned)).isEqualTo(new Armed.Confirmed());
+
+        assertThat(device.calls).containsExactly("open", "timeout 25", "stop");
+    }
 }

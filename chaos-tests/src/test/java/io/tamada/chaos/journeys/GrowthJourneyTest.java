@@ -6,12 +6,17 @@ import io.tamada.chaos.Journey;
 import io.tamada.chaos.cluster.Await;
 import io.tamada.chaos.cluster.Launched;
 import io.tamada.chaos.cluster.MachineLab;
+import io.tamada.chaos.cluster.TestSignal;
 import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// A single server grows into a highly available cluster, and shrinks again.
 class GrowthJourneyTest {
+
+    private static final Duration BEYOND_TTL = Duration.ofSeconds(12);
 
     @RegisterExtension final LabJourney journey = new LabJourney("growth");
 
@@ -27,6 +32,8 @@ class GrowthJourneyTest {
                     awaitStage(1);
                 });
         journey.step("connect through the pooler", journey::connectApplication);
+        journey.plannedStep("stall the only machine", this::stallMachine);
+        journey.plannedStep("lose the agent and etcd of the only node", this::loseAgentAndEtcd);
         journey.plannedStep(
                 "add a read replica",
                 () -> {
@@ -65,6 +72,52 @@ class GrowthJourneyTest {
                             .isEqualTo("0");
                     journey.connectApplication();
                 });
+        journey.plannedStep("stall the remaining machine", this::stallMachine);
+    }
+
+    private void stallMachine() {
+        assertServerSurvives(
+                () -> {
+                    List<Long> all = journey.lab().processes(1, "");
+                    all.forEach(TestSignal.STOP::to);
+                    Await.pause(BEYOND_TTL);
+                    all.forEach(TestSignal.CONT::to);
+                });
+    }
+
+    /// The new agent finds an etcd that does not respond.
+    private void loseAgentAndEtcd() {
+        assertServerSurvives(
+                () -> {
+                    List<Long> etcd = journey.lab().processes(1, "etcd --name");
+                    assertThat(etcd).hasSize(1);
+                    etcd.forEach(TestSignal.STOP::to);
+                    journey.lab().processes(1, LabJourney.AGENT).forEach(TestSignal.KILL::to);
+                    journey.lab().startAgent(1);
+                    Await.pause(BEYOND_TTL);
+                    journey.lab().await("/primary", () -> journey.lab().responds(1, "primary"));
+                    journey.application().awaitCommit();
+                    etcd.forEach(TestSignal.CONT::to);
+                });
+    }
+
+    private void assertServerSurvives(Runnable fault) {
+        MachineLab lab = journey.lab();
+        lab.await(
+                "a pinned leader lock",
+                () ->
+                        lab.get(1, "metrics")
+                                .lines()
+                                .anyMatch(
+                                        it ->
+                                                it.matches(
+                                                        "tamada_lease_remaining_seconds.* [0-9]{10}.*")));
+        String startedAt = journey.peek(1, "SELECT pg_postmaster_start_time()");
+        fault.run();
+        awaitStage(1);
+        assertThat(journey.peek(1, "SELECT pg_postmaster_start_time()"))
+                .isNotEmpty()
+                .isEqualTo(startedAt);
     }
 
     /// Starts an expansion, and gives it the node that it asks for.

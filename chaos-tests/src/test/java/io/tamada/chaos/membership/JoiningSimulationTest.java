@@ -5,6 +5,7 @@ import static io.tamada.chaos.membership.MembershipWorld.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -54,6 +55,22 @@ class JoiningSimulationTest {
         // The random simulation checks once a second.
         assertThat(world.now() - world.etcd.foundedAt())
                 .isLessThanOrEqualTo(MembershipSimulation.VOTES_PROMISED - SECOND);
+    }
+
+    @Test
+    void noNodeJoinsEtcdUntilThePrimaryCanBeFenced() {
+        MembershipWorld world = world(1);
+        world.primaryIsPinned = true;
+        for (int i = 0; i < 3; i++) {
+            start(world);
+        }
+        await(world, () -> voters(world) == 1);
+        world.runFor(5 * MINUTE);
+        assertThat(world.etcd.members()).hasSize(1);
+
+        world.primaryIsPinned = false;
+
+        await(world, () -> voters(world) == 3);
     }
 
     /// A node is added and fails before it has joined, while another one waits for its place. It

@@ -45,6 +45,7 @@ final class MembershipWorld {
     @Nullable SimNode primary;
 
     /// Whether every etcd member takes as long as it may to start and to catch up.
+    boolean primaryIsPinned;
     boolean isEtcdSlow;
 
     /// Of a hundred messages so many are lost.

@@ -352,6 +352,7 @@ final class SimNode {
                 leaves,
                 null,
                 world.primary == null ? PRIMARY : new MemberName(world.primary.toString()),
+                world.primaryIsPinned,
                 List.of(),
                 synchronousPeer == null
                                 || world.error == MembershipMutation.STARTS_WITHOUT_CONFIRMATION

@@ -18,6 +18,7 @@ import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberProfile;
 import io.tamada.core.member.MemberTags;
+import io.tamada.core.membership.Neighbors;
 import io.tamada.core.order.PoolerPause;
 import io.tamada.core.order.ServerRequestSlot;
 import io.tamada.core.port.Fencing;
@@ -101,7 +102,8 @@ final class RegionAgent implements LoopJournal, PrimaryLink, Poolers {
                         this,
                         world,
                         this,
-                        inquiry);
+                        inquiry,
+                        () -> Neighbors.SOME);
         var cycles =
                 new HaLoop(
                         ports,

@@ -133,7 +133,8 @@ final class FailsafeOverrideSimulationTest {
                         1,
                         true,
                         own.archive(),
-                        true);
+                        true,
+                        /* lone= */ false);
         return new Options(
                         cluster, drawn.pace(), drawn.course(), drawn.weather(), false, false, false)
                 .quiet();

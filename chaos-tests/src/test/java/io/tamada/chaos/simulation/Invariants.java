@@ -188,6 +188,7 @@ final class Invariants {
         if (term == null
                 || key == null
                 || !holdsKey(node)
+                || key.leaseId() == 0
                 || world.isEtcdJustRestored()
                 || world.options().cluster().failsafe()) {
             // The others' consent may well reach beyond the lease.
@@ -207,6 +208,12 @@ final class Invariants {
     /// deadline; an agent that is gone has left its deadline to the guard. Beside a restored key
     /// that somebody else cannot use yet, a primary that gives up has the rest of its deadline.
     boolean isKept(Node node) {
+        if (world.options().cluster().lone()
+                && world.nodes().size() == 1
+                && world.etcdRestores() > 0) {
+            // The only node keeps serving when etcd has lost its pinned key.
+            return true;
+        }
         if (leaderDeleted && world.nowNanos() < grantedUntilNanos[node.index()]) {
             return true;
         }

@@ -28,6 +28,9 @@ record Options(
     /// The rules pause up to a minute after failures in a row.
     private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(60);
 
+    private static final List<FaultKind> TAKE_THE_KEY =
+            List.of(FaultKind.ETCD_WIPED, FaultKind.ETCD_RESTORED, FaultKind.LEADER_KEY_DELETED);
+
     private static final int[] NODE_COUNTS = {3, 3, 3, 5, 2};
     private static final double[] DRIFTS = {0, 50, 500, 5_000};
     private static final long[] MAXIMUM_LAGS = {1 << 20, 1 << 14, 1 << 12};
@@ -51,6 +54,7 @@ record Options(
     /// What is to be run, and how it is set up.
     ///
     /// @param syncNodes zero if the number of confirming standbys follows the membership.
+    /// @param lone whether every node believes that etcd has no other node on record.
     @RecordBuilder
     public record Cluster(
             int nodes,
@@ -68,7 +72,8 @@ record Options(
             int syncNodes,
             boolean failsafe,
             Archive.Kind archive,
-            boolean useSlots)
+            boolean useSlots,
+            boolean lone)
             implements OptionsClusterBuilder.With {
 
         MemberTags tags(int node) {
@@ -151,7 +156,8 @@ record Options(
                 random.nextInt(3) == 0 ? 2 : 1,
                 random.nextInt(3) == 0,
                 ARCHIVES[random.nextInt(ARCHIVES.length)],
-                random.nextInt(3) > 0);
+                random.nextInt(3) > 0,
+                /* lone= */ false);
     }
 
     private static Course course(SplittableRandom random, Pattern pattern) {
@@ -236,6 +242,26 @@ record Options(
                         course.faults,
                         course.lulls);
         return new Options(sized, pace, shorter, weather, fastFailover, sites, true);
+    }
+
+    /// Each node takes itself for the only one whenever it sees no other member. That is harder on
+    /// the leader than a real removal, because the other node returns at any moment, with its data.
+    ///
+    /// The faults that take the leader key away are left out. A pinned key relies on etcd keeping
+    /// it until a second node has been admitted.
+    Options withLoneNodes(int nodes) {
+        return new Options(
+                        cluster.withNodes(nodes).withLone(true),
+                        pace,
+                        course,
+                        weather,
+                        fastFailover,
+                        sites,
+                        promotions)
+                .withFaults(
+                        course.faults.stream()
+                                .filter(it -> nodes == 1 || !TAKE_THE_KEY.contains(it))
+                                .toList());
     }
 
     private Options with(SynchronousMode mode, boolean failsafe, boolean fast) {

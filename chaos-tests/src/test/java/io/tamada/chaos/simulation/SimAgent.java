@@ -16,6 +16,7 @@ import io.tamada.core.loop.Snapshot;
 import io.tamada.core.loop.SnapshotHolder;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberProfile;
+import io.tamada.core.membership.Neighbors;
 import io.tamada.core.order.ServerRequestSlot;
 import io.tamada.core.port.ClusterStore;
 import io.tamada.core.port.LoopJournal;
@@ -141,7 +142,11 @@ final class SimAgent {
                                 new SimPrimaryLink(world, node, this),
                                 time,
                                 journal(),
-                                new RegionInquiry(() -> {})),
+                                new RegionInquiry(() -> {}),
+                                () ->
+                                        world.options().cluster().lone()
+                                                ? Neighbors.NONE
+                                                : Neighbors.SOME),
                         this::profile,
                         this::configured,
                         Objects.requireNonNull(

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 public final class SimMain {
 
     private static final String USAGE =
-            "usage: ./tamada sim [--seeds N [--from S] | --seed S] [--faults NAME,…] [--mistake NAME] [--fast-failover] [--sites] [--promotions] [--hashes] [-v]";
+            "usage: ./tamada sim [--seeds N [--from S] | --seed S] [--faults NAME,…] [--mistake NAME] [--fast-failover] [--sites] [--promotions] [--lone NODES] [--hashes] [-v]";
     private static final int DEFAULT_SEEDS = 200;
 
     private SimMain() {}
@@ -37,6 +37,8 @@ public final class SimMain {
                             manner = Simulation.Manner.with(Mutation.valueOf(arguments[++i]));
                     case "--faults" -> manner = Simulation.Manner.with(faults(arguments[++i]));
                     case "--fast-failover" -> manner = manner.withFastFailover();
+                    case "--lone" ->
+                            manner = manner.withLoneNodes(Integer.parseInt(arguments[++i]));
                     case "--sites" -> manner = manner.withSites();
                     case "--promotions" -> manner = manner.withPromotions();
                     case "--hashes" -> hashes = true;
@@ -113,6 +115,10 @@ public final class SimMain {
                 .append(failure.options().fastFailover() ? " --fast-failover" : "")
                 .append(failure.options().sites() ? " --sites" : "")
                 .append(failure.options().promotions() ? " --promotions" : "")
+                .append(
+                        failure.options().cluster().lone()
+                                ? " --lone " + failure.options().cluster().nodes()
+                                : "")
                 .append(" -v   # at commit ")
                 .append(commit())
                 .append('\n');

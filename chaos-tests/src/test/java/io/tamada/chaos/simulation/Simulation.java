@@ -56,6 +56,10 @@ final class Simulation {
             return new Manner(mutation, echo, drawn -> options.apply(drawn).withPromotions());
         }
 
+        Manner withLoneNodes(int nodes) {
+            return new Manner(mutation, echo, drawn -> options.apply(drawn).withLoneNodes(nodes));
+        }
+
         Manner withSites() {
             return new Manner(mutation, echo, drawn -> options.apply(drawn).withSites());
         }

@@ -35,6 +35,9 @@ import java.util.stream.Stream;
 /// are also checked here, before the signal is sent.
 final class AgentSwap {
 
+    /// A leader with more time than this has no lease that could expire during the restart.
+    private static final long PINNED_LOCK_SECONDS = Duration.ofDays(365).toSeconds();
+
     private static final Duration TIMEOUT = Duration.ofSeconds(40);
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(10);
 
@@ -94,6 +97,9 @@ final class AgentSwap {
     }
 
     private Duration swapLeader(LongerLease lease) throws CommandException, IOException {
+        if (metric("tamada_lease_remaining_seconds") > PINNED_LOCK_SECONDS) {
+            return swap();
+        }
         if (metric("patroni_primary") == 1
                 && Stream.of("tamada_guard_armed", "tamada_watchdog_armed", "patroni_is_paused")
                         .allMatch(name -> metric(name) == 0)) {

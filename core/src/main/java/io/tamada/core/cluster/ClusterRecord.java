@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// @param configJson the dynamic configuration as it was in the store; null when there was none.
 /// @param failsafe whether, and for how long, this member consents to a leader without a store.
 /// @param leaderState what the last leader has said, should somebody delete it from the store.
+/// @param pinned whether this member has pinned the leader lock, and has not begun to undo that.
 @RecordBuilder
 public record ClusterRecord(
         @Nullable SystemIdentifier system,
@@ -33,7 +34,8 @@ public record ClusterRecord(
         long revision,
         @Nullable String configJson,
         RecordedFailsafe failsafe,
-        LastLeaderState leaderState)
+        LastLeaderState leaderState,
+        boolean pinned)
         implements ClusterRecordBuilder.With {
 
     /// No store gets there: however much is written to one that was restored from an old snapshot,
@@ -91,5 +93,29 @@ public record ClusterRecord(
 
     public ClusterRecord {
         members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
+    }
+
+    /// Creates the record of a member that has not pinned the leader lock.
+    public ClusterRecord(
+            @Nullable SystemIdentifier system,
+            SortedMap<String, String> members,
+            @Nullable MemberName leader,
+            @Nullable String leaderConnUrl,
+            Timeline timeline,
+            long revision,
+            @Nullable String configJson,
+            RecordedFailsafe failsafe,
+            LastLeaderState leaderState) {
+        this(
+                system,
+                members,
+                leader,
+                leaderConnUrl,
+                timeline,
+                revision,
+                configJson,
+                failsafe,
+                leaderState,
+                false);
     }
 }

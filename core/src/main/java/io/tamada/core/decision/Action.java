@@ -1,6 +1,7 @@
 package io.tamada.core.decision;
 
 import io.tamada.core.cluster.ClusterStatus;
+import io.tamada.core.cluster.LeaderKey;
 import io.tamada.core.cluster.PauseNote;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.cluster.SystemIdentifier;
@@ -28,6 +29,9 @@ public sealed interface Action {
 
     /// Takes over the leader key that a previous run of this agent acquired.
     record AdoptLease() implements Action {}
+
+    /// Deletes a pinned leader key of a previous run of this agent, which would never expire.
+    record DeletePinnedLock(LeaderKey key) implements Action {}
 
     /// Releases the leader lock. This is allowed only while the server is down or in recovery.
     record ReleaseLease(String reason) implements Action {}

@@ -15,7 +15,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The rules that apply while the DCS is unreachable. Nothing is stopped while the lease is still
-/// valid. Once the deadline is reached, the primary is stopped, whatever caused the outage.
+/// valid. Once the deadline is reached, the primary is stopped, whatever caused the outage. A
+// pinned
+/// lock has no deadline.
 final class DcsOutageRules {
 
     private DcsOutageRules() {}
@@ -24,6 +26,11 @@ final class DcsOutageRules {
         String because = seen.storeFailure() == null ? "" : seen.storeFailure();
         if (seen.config().pause() && mayStayPaused(seen)) {
             return new Decision(RuleId.PAUSED_MEMBER, because, List.of(), Plans.SOON);
+        }
+        if (seen.writes().pinned()) {
+            return seen.postgres().mayBePrimary()
+                    ? new Decision(RuleId.STORE_SILENT_ONLY_NODE, because, List.of(), Plans.SOON)
+                    : withoutLease(seen, because);
         }
         return switch (seen.lease()) {
             case LeaderLease.Unconfirmed(Monotonic mayWriteUntil) ->

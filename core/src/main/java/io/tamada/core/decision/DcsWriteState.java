@@ -11,9 +11,13 @@ import org.jspecify.annotations.Nullable;
 /// @param statusWrittenAt when this agent last wrote the `status` key; null if it has not.
 /// @param sync whether a write of the `sync` key may still be in flight. A newly started agent
 ///     assumes so, because its previous run may have sent one.
+/// @param pinned whether this member holds the leader lock without a lease.
 public record DcsWriteState(
-        int unconfirmedRenewals, @Nullable Monotonic statusWrittenAt, UnresolvedWrite sync) {
+        int unconfirmedRenewals,
+        @Nullable Monotonic statusWrittenAt,
+        UnresolvedWrite sync,
+        boolean pinned) {
 
     public static final DcsWriteState NONE =
-            new DcsWriteState(0, null, UnresolvedWrite.EARLIER_WRITE_MAY_ARRIVE);
+            new DcsWriteState(0, null, UnresolvedWrite.EARLIER_WRITE_MAY_ARRIVE, false);
 }

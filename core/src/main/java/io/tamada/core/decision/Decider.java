@@ -1,5 +1,7 @@
 package io.tamada.core.decision;
 
+import io.tamada.core.member.Member;
+
 /// Makes the decision of one HA loop cycle. It takes an [Observation] and returns the matching
 /// rule, its plan, and the facts to remember. The function is pure: the same observation always
 /// gives the same decision.
@@ -40,5 +42,10 @@ public final class Decider {
             case Situation.Following following -> StandbyRules.decide(seen, following);
             case Situation.Leaderless leaderless -> LeaderlessRules.decide(seen, leaderless);
         };
+    }
+
+    /// Returns the record that this member would publish now.
+    public static Member ownRecord(Observation seen) {
+        return Plans.self(seen);
     }
 }

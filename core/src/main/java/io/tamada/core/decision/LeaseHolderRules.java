@@ -4,6 +4,7 @@ import io.tamada.core.cluster.ClusterRecord;
 import io.tamada.core.cluster.ClusterStatus;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.Initialization;
+import io.tamada.core.cluster.LeaderKey;
 import io.tamada.core.cluster.RemoteSource;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.lease.LeaderLease;
@@ -182,7 +183,7 @@ final class LeaseHolderRules {
                     storeIsAt(view),
                     seen.postgres().mayBePrimary() && !seen.config().pause()
                             ? List.of(Plans.instance(new PostgresCommand.Stop(StopMode.IMMEDIATE)))
-                            : List.of(),
+                            : expiryOfPinnedLock(seen),
                     Plans.shorter(Plans.loopWait(seen), Duration.ofSeconds(1)));
         }
         return new Decision(
@@ -190,6 +191,17 @@ final class LeaseHolderRules {
                 "",
                 List.of(new Action.AdoptLease()),
                 Plans.NO_DELAY);
+    }
+
+    /// Returns what takes the place of the expiry of a previous run's leader key, if it is pinned.
+    static List<Action> expiryOfPinnedLock(Observation seen) {
+        LeaderKey key = seen.view() == null ? null : seen.view().leader();
+        return seen.lease() instanceof LeaderLease.PreviousRun
+                        && key != null
+                        && key.isPinned()
+                        && !seen.postgres().mayBePrimary()
+                ? List.of(new Action.DeletePinnedLock(key))
+                : List.of();
     }
 
     /// Returns whether a restored DCS shows a leader key that this member had already lost. Other

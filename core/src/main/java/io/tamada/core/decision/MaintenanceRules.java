@@ -257,6 +257,7 @@ final class MaintenanceRules {
     private static Decision member(Observation seen, String because) {
         List<Action> plan = new ArrayList<>(Plans.alive(seen));
         plan.addAll(SlotRules.queries(seen));
+        plan.addAll(LeaseHolderRules.expiryOfPinnedLock(seen));
         return new Decision(RuleId.PAUSED_MEMBER, because, plan, Plans.loopWait(seen));
     }
 }

@@ -6,6 +6,8 @@ public enum RuleId {
     // S1: etcd is unreachable.
     STORE_AWAITED_AT_START("S110", "waiting for the first response from etcd"),
     STORE_SILENT_LEASE_GOOD("S120", "etcd is unreachable; the lease is still valid"),
+    STORE_SILENT_ONLY_NODE(
+            "S125", "etcd is unreachable; this is the only node, so its primary keeps running"),
     STORE_SILENT_DEADLINE_REACHED(
             "S130", "etcd is unreachable and the lease is about to expire; stopping the primary"),
     STORE_SILENT_PRIMARY_WITHOUT_LEASE(

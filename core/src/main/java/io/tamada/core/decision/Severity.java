@@ -66,6 +66,7 @@ public enum Severity {
                     SHUTDOWN_STOP_HANGS ->
                     WARNING;
             case STORE_SILENT_LEASE_GOOD,
+                    STORE_SILENT_ONLY_NODE,
                     STORE_SILENT_STANDBY_GOES_ON,
                     STORE_SILENT_START_READ_ONLY,
                     WITNESS_WITHOUT_ETCD,

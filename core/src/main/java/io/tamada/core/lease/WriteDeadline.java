@@ -1,6 +1,7 @@
 package io.tamada.core.lease;
 
 import io.tamada.core.time.Monotonic;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -9,7 +10,16 @@ import org.jspecify.annotations.Nullable;
 public final class WriteDeadline {
 
     /// `timing` travels with the instant, so that a reader never mixes an old one with a new one.
-    public record Term(Monotonic mayWriteUntil, LeaseTiming timing) {}
+    ///
+    /// @param unlimited whether the leader lock is pinned. The instant is then decades away.
+    public record Term(Monotonic mayWriteUntil, LeaseTiming timing, boolean unlimited) {
+
+        public Term(Monotonic mayWriteUntil, LeaseTiming timing) {
+            this(mayWriteUntil, timing, false);
+        }
+    }
+
+    private static final Duration NEVER = Duration.ofDays(50 * 365);
 
     private final AtomicReference<@Nullable Term> term = new AtomicReference<>();
 
@@ -30,9 +40,20 @@ public final class WriteDeadline {
         term.updateAndGet(
                 old ->
                         old != null && mayWriteUntil.isBefore(old.mayWriteUntil())
-                                ? new Term(old.mayWriteUntil(), timing)
+                                ? new Term(old.mayWriteUntil(), timing, old.unlimited())
                                 : new Term(mayWriteUntil, timing));
         onChange.run();
+    }
+
+    /// Removes the deadline, because the leader lock cannot expire.
+    public void lift(Monotonic now, LeaseTiming timing) {
+        term.set(new Term(now.plus(NEVER), timing, true));
+        onChange.run();
+    }
+
+    public boolean isUnlimited() {
+        Term held = term.get();
+        return held != null && held.unlimited();
     }
 
     /// Moves the deadline back, before the leader key is moved to a lease that runs out sooner:
@@ -41,7 +62,9 @@ public final class WriteDeadline {
     public void limit(Monotonic mayWriteUntil, LeaseTiming timing) {
         term.updateAndGet(
                 old ->
-                        old != null && mayWriteUntil.isBefore(old.mayWriteUntil())
+                        old != null
+                                        && (old.unlimited()
+                                                || mayWriteUntil.isBefore(old.mayWriteUntil()))
                                 ? new Term(mayWriteUntil, timing)
                                 : old);
         onChange.run();

@@ -36,7 +36,9 @@ public final class AgentRestart {
         if (last.postgres().task() instanceof ServerTask.Running) {
             return "an operation on the server is in progress";
         }
-        if (!last.postgres().mayBePrimary() || last.config().pause()) {
+        if (!last.postgres().mayBePrimary()
+                || last.config().pause()
+                || (term != null && term.unlimited())) {
             return null;
         }
         if (last.fencing().guard().state() != FencingStatus.LayerState.ARMED

@@ -86,6 +86,26 @@ final class ClusterRecorder {
         return record;
     }
 
+    /// Records whether the leader lock is pinned. A change is requested only after the previous one
+    /// has reached the disk. Otherwise, a write that is still in progress could undo it unnoticed.
+    ///
+    /// @return whether the disk has this value, and keeps it.
+    boolean recordPinned(boolean wanted) {
+        if (record == null) {
+            return !wanted;
+        }
+        ClusterRecord durable = ports.records().durable();
+        if (record.pinned() != (durable != null && durable.pinned())) {
+            return false;
+        }
+        if (record.pinned() == wanted) {
+            return true;
+        }
+        record = record.withPinned(wanted);
+        ports.records().keep(record);
+        return false;
+    }
+
     /// Stops giving failsafe acknowledgements when the agent exits cleanly. If none is active, that
     /// is recorded, so that the next run of the agent need not wait.
     void release(Monotonic now) {
@@ -224,6 +244,9 @@ final class ClusterRecorder {
             Monotonic now) {
         if (view != null) {
             ClusterRecord next = next(view, self, config, timing, now);
+            if (next != null && record != null) {
+                next = next.withPinned(record.pinned());
+            }
             if (next != null && !next.equals(record)) {
                 record = next;
                 ports.records().keep(next);

@@ -41,6 +41,7 @@ final class FactReader {
     private final PlanRunner runner;
     private final FencingCoordinator fence;
     private final FailsafeCoordinator failsafe;
+    private final PinCoordinator pins;
     private final ClusterRecorder records;
     private final EffectiveConfig config;
     private final LastLeaderKeys lostKeys;
@@ -56,6 +57,7 @@ final class FactReader {
             PlanRunner runner,
             FencingCoordinator fence,
             FailsafeCoordinator failsafe,
+            PinCoordinator pins,
             ClusterRecorder records,
             EffectiveConfig config) {
         this.ports = ports;
@@ -64,6 +66,7 @@ final class FactReader {
         this.runner = runner;
         this.fence = fence;
         this.failsafe = failsafe;
+        this.pins = pins;
         this.records = records;
         this.config = config;
         this.lostKeys = new LastLeaderKeys(records.record());
@@ -96,6 +99,7 @@ final class FactReader {
             MemberProfile self, LoopMemory memory, Monotonic askedAt, boolean isFirst) {
         LocalPostgres before = ports.postgres().observe();
         ports.knowledge().failsafeState().observed(refusesFailsafe(before));
+        pins.resume(before, config.timing(self, lastView));
         Duration timeout = runner.timeout(config.timing(self, lastView));
         ReadResult read =
                 ports.store().read(takeover.beforeRead(lastView, before, timeout, askedAt));
@@ -132,6 +136,7 @@ final class FactReader {
                 config.current(),
                 config.timing(self, lastView),
                 ports.time().now());
+        pins.observed(self.name(), view, config.current());
         Monotonic peersAskedAt = ports.time().now();
         boolean awaitsTakeover =
                 PeerPolling.awaitsTakeover(

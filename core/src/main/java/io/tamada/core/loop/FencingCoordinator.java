@@ -50,7 +50,9 @@ final class FencingCoordinator {
                 engaged = Engaged.DISARMED;
             }
             missing = null;
-        } else if (engaged != Engaged.ARMED && postgres.mayBePrimary()) {
+        } else if (deadline.isUnlimited()
+                || (engaged != Engaged.ARMED && postgres.mayBePrimary())) {
+            // A pinned lock is not renewed, but a watchdog that cannot be stopped needs keepalives.
             arm();
         }
     }

@@ -13,6 +13,7 @@ import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.lease.LeaseTiming;
 import io.tamada.core.lease.WriteDeadline;
 import io.tamada.core.member.MemberProfile;
+import io.tamada.core.membership.Neighbors;
 import io.tamada.core.order.ServerRequestSlot;
 import io.tamada.core.port.ClusterStore;
 import io.tamada.core.port.Fencing;
@@ -26,6 +27,7 @@ import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.region.RegionInquiry;
 import io.tamada.core.time.Monotonic;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -50,7 +52,8 @@ public final class HaLoop {
             PrimaryLink link,
             TimeSource time,
             LoopJournal journal,
-            RegionInquiry region) {}
+            RegionInquiry region,
+            Supplier<Neighbors> neighbors) {}
 
     private final LoopPorts ports;
     private final Supplier<MemberProfile> profile;
@@ -90,6 +93,9 @@ public final class HaLoop {
         this.fence = new FencingCoordinator(ports.fencing(), deadline);
         this.failsafe = new FailsafeCoordinator(ports.knowledge(), ports.time(), deadline);
         this.records = new ClusterRecorder(ports.knowledge(), ports.time().now());
+        var pins =
+                new PinCoordinator(
+                        ports.store(), ports.time(), ports.neighbors(), deadline, fence, records);
         EffectiveConfig config =
                 new EffectiveConfig(ports.postgres(), records, localSettings, bootstrap);
         this.runner =
@@ -102,10 +108,19 @@ public final class HaLoop {
                         deadline,
                         fence,
                         failsafe,
+                        pins,
                         () -> config.first().json());
         this.reader =
                 new FactReader(
-                        ports, () -> runMode, deadline, runner, fence, failsafe, records, config);
+                        ports,
+                        () -> runMode,
+                        deadline,
+                        runner,
+                        fence,
+                        failsafe,
+                        pins,
+                        records,
+                        config);
         this.memory = LoopMemory.fresh(ports.time().now());
     }
 
@@ -213,7 +228,7 @@ public final class HaLoop {
     }
 
     private void publish(Observation seen, Decision decision, Monotonic now) {
-        ClusterView lastView = reader.lastView();
+        ClusterView lastView = withOwnRecord(reader.lastView(), seen);
         ticks++;
         snapshots.publish(
                 new Snapshot(
@@ -236,5 +251,14 @@ public final class HaLoop {
                         ticks,
                         reader.leaderChanges(),
                         memory.rejoinState()));
+    }
+
+    /// The member key of a leader with a pinned lock can expire, and a full etcd accepts no new
+    // one.
+    /// The poolers and HAProxy of this node must still find their primary.
+    private @Nullable ClusterView withOwnRecord(@Nullable ClusterView view, Observation seen) {
+        return view != null && seen.writes().pinned() && view.members().isEmpty()
+                ? view.withMembers(List.of(Decider.ownRecord(seen)))
+                : view;
     }
 }

@@ -95,6 +95,13 @@ final class MembershipCoordinator {
             releaseLock();
             return new CoordinationResult(plan.step(), false);
         }
+        if (plan.change() instanceof MembershipChange.AddLearner && me.primaryIsPinned()) {
+            String reason =
+                    "the agent of %s has not enabled the fencing of its primary yet"
+                            .formatted(me.primary());
+            return new CoordinationResult(
+                    new MembershipStep(MembershipRule.ADDING_WAITS, reason, List.of()), true);
+        }
         if (plan.step().rule() == MembershipRule.LEARNER_FAILED && !areUnchanged(records)) {
             return new CoordinationResult(plan.step(), true);
         }

@@ -17,6 +17,7 @@ import io.tamada.core.port.Poolers;
 import io.tamada.core.port.PostgresControl;
 import io.tamada.core.port.PrimaryLink;
 import io.tamada.core.port.TimeSource;
+import io.tamada.core.postgres.LocalPostgres;
 import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.quorum.SyncTransition.UnresolvedWrite;
 import io.tamada.core.time.DurationFraction;
@@ -29,11 +30,11 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the steps of a plan in order, and stops at the first step that fails. Only this class and
-/// [FailsafeCoordinator] change the [WriteDeadline].
+/// Runs the steps of a plan in order, and stops at the first step that fails. Only this class,
+/// [FailsafeCoordinator] and [PinCoordinator] change the [WriteDeadline].
 final class PlanRunner {
 
-    /// The minimum timeout of a call, however close the deadline is.
+    /// The minimum timeout of a primary's call, however close the deadline is.
     private static final Duration MIN_CALL_TIMEOUT = Duration.ofMillis(100);
     private static final String TOO_LATE = "the lease is not confirmed for the current time";
 
@@ -45,6 +46,7 @@ final class PlanRunner {
     private final WriteDeadline deadline;
     private final FencingCoordinator fence;
     private final FailsafeCoordinator failsafe;
+    private final PinCoordinator pins;
     private final Supplier<String> firstConfigJson;
 
     private @Nullable Monotonic confirmedSentAt;
@@ -67,6 +69,7 @@ final class PlanRunner {
             WriteDeadline deadline,
             FencingCoordinator fence,
             FailsafeCoordinator failsafe,
+            PinCoordinator pins,
             Supplier<String> firstConfigJson) {
         this.store = store;
         this.postgres = postgres;
@@ -76,6 +79,7 @@ final class PlanRunner {
         this.deadline = deadline;
         this.fence = fence;
         this.failsafe = failsafe;
+        this.pins = pins;
         this.firstConfigJson = firstConfigJson;
     }
 
@@ -110,6 +114,11 @@ final class PlanRunner {
         WriteDeadline.Term term = deadline.current();
         switch (read) {
             case ReadResult.View(ClusterView view, boolean holdsLeaderKey, _) -> {
+                if (holdsLeaderKey && term != null && term.unlimited() && !isPinned(view)) {
+                    // etcd was restored to a state before the key was pinned.
+                    revoke();
+                    return new LeaderLease.Held(now);
+                }
                 if (holdsLeaderKey) {
                     // This member holds the key, but it may not write until a renewal has been
                     // confirmed.
@@ -140,8 +149,13 @@ final class PlanRunner {
         }
     }
 
+    private static boolean isPinned(ClusterView view) {
+        return view.leader() != null && view.leader().isPinned();
+    }
+
     DcsWriteState writes() {
-        return new DcsWriteState(unconfirmedRenewals, statusWrittenAt, pendingSyncWrite);
+        return new DcsWriteState(
+                unconfirmedRenewals, statusWrittenAt, pendingSyncWrite, deadline.isUnlimited());
     }
 
     /// Returns when the lease is due for renewal, or null if this member holds none.
@@ -197,7 +211,7 @@ final class PlanRunner {
         Duration timeout = timeout(context.timing());
         return switch (action) {
             case Action.KeepSession() -> keepSession(context, timeout);
-            case Action.RenewLease() -> renew(context, timeout);
+            case Action.RenewLease() -> keepLock(context, timeout);
             case Action.AcquireLease() -> {
                 String refusal = mayNotClaim(context);
                 yield refusal != null
@@ -208,7 +222,8 @@ final class PlanRunner {
                                 context);
             }
             case Action.AdoptLease() -> {
-                String refusal = mayNotClaim(context);
+                String foreign = pins.whyForeign(context.view(), postgres.observe());
+                String refusal = foreign != null ? foreign : mayNotClaim(context);
                 yield refusal != null
                         ? refusal
                         : acquired(
@@ -217,6 +232,12 @@ final class PlanRunner {
                                 context);
             }
             case Action.ReleaseLease _ -> release(timeout);
+            case Action.DeletePinnedLock(var key) -> {
+                String foreign = pins.whyForeign(context.view(), postgres.observe());
+                yield foreign != null
+                        ? foreign
+                        : written(store.deletePinnedLeadership(key, timeout));
+            }
             case Action.PublishMember(Member member) -> publish(member, context, timeout);
             case Action.ClaimInitialization() -> written(store.claimInitialization(timeout));
             case Action.CompleteInitialization(var system) ->
@@ -309,10 +330,15 @@ final class PlanRunner {
     /// Returns why the leader key must not be requested now, or null if it may be.
     private @Nullable String mayNotClaim(Context context) {
         String promised = failsafe.claim();
-        return promised != null
-                ? promised
+        if (promised != null) {
+            return promised;
+        }
+        LocalPostgres server = postgres.observe();
+        String recorded = server.mayBePrimary() ? pins.whyNoLeasedPrimary() : null;
+        return recorded != null
+                ? recorded
                 : fence.beforeClaim(
-                        postgres.observe(),
+                        server,
                         new WriteDeadline.Term(
                                 time.now().plus(context.timing().ttl()), context.timing()));
     }
@@ -342,7 +368,9 @@ final class PlanRunner {
                 DurationFraction.of(
                         time.now().until(term.timing().demoteBy(term.mayWriteUntil())), shares);
         if (left.compareTo(MIN_CALL_TIMEOUT) < 0) {
-            return MIN_CALL_TIMEOUT;
+            // Haste serves only to stop a primary. Afterward, it would keep a slow etcd from ever
+            // confirming the lease.
+            return postgres.observe().mayBePrimary() ? MIN_CALL_TIMEOUT : usual;
         }
         return left.compareTo(usual) < 0 ? left : usual;
     }
@@ -356,6 +384,21 @@ final class PlanRunner {
         String failure = written(store.keepSession(ttl, timeout));
         sessionKeptAt = failure == null ? now : null;
         sessionTtl = ttl;
+        return failure;
+    }
+
+    /// Keeps the leader lock, either pinned or on a lease.
+    private @Nullable String keepLock(Context context, Duration timeout) {
+        if (pins.staysPinned(postgres.observe(), context.timing())) {
+            // Only the member key depends on the session now.
+            String _ = keepSession(context, timeout);
+            return null;
+        }
+        String failure = renew(context, timeout);
+        if (failure == null
+                && pins.pin(postgres.observe(), context.timing(), timeout(context.timing()))) {
+            confirmedSentAt = null;
+        }
         return failure;
     }
 
@@ -510,6 +553,10 @@ final class PlanRunner {
         String promised = failsafe.claim();
         if (promised != null) {
             return promised;
+        }
+        String recorded = pins.whyNoLeasedPrimary();
+        if (recorded != null) {
+            return recorded;
         }
         String unfenced = deadline.covers(time.now()) ? fence.beforePrimary() : null;
         if (unfenced != null) {

@@ -52,4 +52,13 @@ public record Snapshot(
                 || decision.rule() == RuleId.GATE_SHUT
                 || decision.rule() == RuleId.SYNC_CATCHES_UP;
     }
+
+    /// Returns whether this member is the only node, and has pinned the leader lock for that
+    // reason.
+    public boolean holdsPinnedLock() {
+        return (lease instanceof LeaderLease.Held || lease instanceof LeaderLease.Unconfirmed)
+                && view != null
+                && view.leader() != null
+                && view.leader().isPinned();
+    }
 }

@@ -36,4 +36,13 @@ public record MembershipStatus(
                 .findFirst()
                 .orElse("the etcd member at " + String.join(", ", member.peerUrls()));
     }
+
+    /// Returns whether etcd has any node besides the given one on record.
+    public Neighbors neighborsOf(NodeId self) {
+        if (members.stream().anyMatch(it -> !it.name().equals(self.value()))
+                || nodes.stream().anyMatch(it -> !it.id().equals(self))) {
+            return Neighbors.SOME;
+        }
+        return members.isEmpty() || nodes.isEmpty() ? Neighbors.UNKNOWN : Neighbors.NONE;
+    }
 }

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// @param leaves whether it goes for good, by the operator's word.
 /// @param systemIdentifier of its PostgreSQL data; null when it has none.
 /// @param primary who leads the PostgreSQL cluster, as far as is known.
+/// @param primaryIsPinned whether that member's lock is pinned, so that nothing fences it.
 /// @param synchronous the standbys that commits wait for.
 /// @param synchronousPeers the other members of the `sync` key as this node last recorded it on
 ///     disk, including the primary; empty if that key lists no standby.
@@ -29,6 +30,7 @@ public record ThisNode(
         boolean leaves,
         @Nullable String systemIdentifier,
         @Nullable MemberName primary,
+        boolean primaryIsPinned,
         List<MemberName> synchronous,
         List<String> synchronousPeers,
         @Nullable String site,

@@ -2,6 +2,7 @@ package io.tamada.core.port;
 
 import io.tamada.core.cluster.ClusterStatus;
 import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.cluster.LeaderKey;
 import io.tamada.core.cluster.PauseNote;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.cluster.SystemIdentifier;
@@ -72,6 +73,16 @@ public interface ClusterStore {
 
         record Unknown(String reason) implements AcquireResult {}
     }
+
+    /// Takes the leader key that this process has won off its lease. The next renewal puts it back.
+    WriteResult pinLeadership(Duration timeout);
+
+    /// Treats a pinned leader key with this member's name as won by this process. This sends no
+    /// request, so it also works while etcd is unreachable or full.
+    void resumePinnedLeadership();
+
+    /// Deletes a pinned leader key that an earlier run of this agent has left, if it is unchanged.
+    WriteResult deletePinnedLeadership(LeaderKey seen, Duration timeout);
 
     /// Deletes the leader key if it is the one this process has won. Never revokes the lease.
     /// Refused means that it was not ours any more, which is as good.

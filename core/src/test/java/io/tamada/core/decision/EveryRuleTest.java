@@ -125,6 +125,11 @@ class EveryRuleTest {
                     Scene.dcsUnreachable().process(down()).neverRead(ago(60));
             case STORE_SILENT_LEASE_GOOD ->
                     Scene.leading().storeAnswers(false).lease(new LeaderLease.Unconfirmed(in(25)));
+            case STORE_SILENT_ONLY_NODE ->
+                    Scene.leading()
+                            .pinned()
+                            .storeAnswers(false)
+                            .lease(new LeaderLease.Unconfirmed(in(9999)));
             case STORE_SILENT_DEADLINE_REACHED ->
                     Scene.leading().storeAnswers(false).lease(new LeaderLease.Unconfirmed(in(9)));
             case STORE_SILENT_PRIMARY_WITHOUT_LEASE ->

@@ -180,7 +180,8 @@ final class SmallDomain {
             return new DcsWriteState(
                     unconfirmedRenewals,
                     null,
-                    SyncTransition.UnresolvedWrite.EARLIER_WRITE_MAY_ARRIVE);
+                    SyncTransition.UnresolvedWrite.EARLIER_WRITE_MAY_ARRIVE,
+                    false);
         }
 
         LoopMemory memory(@Nullable Monotonic storageProblemSeenAt) {

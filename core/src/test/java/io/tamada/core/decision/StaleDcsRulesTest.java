@@ -235,6 +235,19 @@ class StaleDcsRulesTest {
     }
 
     @Test
+    void aPinnedKeyOfAPreviousRunIsDeletedWhereAnotherOneWouldExpire() {
+        Scene stale = outdated(ago(1)).lease(new LeaderLease.PreviousRun());
+        Scene paused =
+                Scene.following().lease(new LeaderLease.PreviousRun()).config(config().pause());
+
+        for (Scene scene : List.of(stale, paused)) {
+            assertThat(scene.decide().plan()).noneMatch(Action.DeletePinnedLock.class::isInstance);
+            assertThat(scene.pinned().decide().plan())
+                    .anyMatch(Action.DeletePinnedLock.class::isInstance);
+        }
+    }
+
+    @Test
     void aKeyInAnOutdatedStoreMakesNoStandbyALeader() {
         Scene former = outdated(ago(1)).lease(new LeaderLease.PreviousRun());
         assertThat(former.decide().plan()).isEmpty();

@@ -40,6 +40,7 @@ import io.tamada.core.lease.WriteDeadline;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberTags;
+import io.tamada.core.membership.Neighbors;
 import io.tamada.core.order.ServerRequestSlot;
 import io.tamada.core.port.ClusterStore.AcquireResult;
 import io.tamada.core.port.ClusterStore.ReadResult;
@@ -100,7 +101,8 @@ class FailsafeLoopTest {
                                     new UnusedPrimaryLink(),
                                     () -> now,
                                     journal(),
-                                    new RegionInquiry(() -> {})),
+                                    new RegionInquiry(() -> {}),
+                                    () -> Neighbors.SOME),
                             () -> profile(MemberTags.NONE),
                             config -> config,
                             ClusterConfig.DEFAULTS,

@@ -2,6 +2,7 @@ package io.tamada.core.loop;
 
 import io.tamada.core.cluster.ClusterStatus;
 import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.cluster.LeaderKey;
 import io.tamada.core.cluster.PauseNote;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.cluster.SystemIdentifier;
@@ -28,6 +29,7 @@ final class FakeStore implements ClusterStore {
     WriteResult session = DONE;
     WriteResult publication = DONE;
     WriteResult release = DONE;
+    WriteResult pin = DONE;
     WriteResult config = DONE;
     WriteResult pauseEnd = DONE;
     WriteResult status = DONE;
@@ -72,6 +74,21 @@ final class FakeStore implements ClusterStore {
     @Override
     public AcquireResult adoptLeadership(ClusterView seen, Duration ttl, Duration timeout) {
         return answer("adopt", timeout, acquisition);
+    }
+
+    @Override
+    public WriteResult pinLeadership(Duration timeout) {
+        return answer("pin", timeout, pin);
+    }
+
+    @Override
+    public void resumePinnedLeadership() {
+        calls.add("resume");
+    }
+
+    @Override
+    public WriteResult deletePinnedLeadership(LeaderKey seen, Duration timeout) {
+        return answer("deletePinned", timeout, DONE);
     }
 
     @Override

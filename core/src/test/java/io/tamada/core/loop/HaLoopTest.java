@@ -46,6 +46,7 @@ import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberRole;
 import io.tamada.core.member.MemberState;
 import io.tamada.core.member.MemberTags;
+import io.tamada.core.membership.Neighbors;
 import io.tamada.core.order.ServerRequestSlot;
 import io.tamada.core.port.ClusterStore;
 import io.tamada.core.port.ClusterStore.AcquireResult;
@@ -160,7 +161,8 @@ class HaLoopTest {
                                     failures.add(reason);
                                 }
                             },
-                            new RegionInquiry(() -> {})),
+                            new RegionInquiry(() -> {}),
+                            () -> Neighbors.SOME),
                     () -> profile(MemberTags.NONE),
                     config -> config,
                     ClusterConfig.DEFAULTS,

@@ -46,6 +46,7 @@ class KnownNodesTest {
                 false,
                 null,
                 null,
+                false,
                 List.of(),
                 List.of(),
                 null,

@@ -21,6 +21,7 @@ import io.tamada.core.lease.WriteDeadline;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberRole;
 import io.tamada.core.member.MemberState;
+import io.tamada.core.membership.Neighbors;
 import io.tamada.core.port.ClusterStore.AcquireResult;
 import io.tamada.core.port.ClusterStore.RenewResult;
 import io.tamada.core.port.ClusterStore.WriteResult;
@@ -77,6 +78,13 @@ class PlanRunnerTest {
                     deadline,
                     fence,
                     failsafe,
+                    new PinCoordinator(
+                            store,
+                            time,
+                            () -> Neighbors.SOME,
+                            deadline,
+                            fence,
+                            new ClusterRecorder(knowledge.ports(), time.now())),
                     () -> "{}");
 
     private static LeaseTiming timing(int ttl, int loopWait) {
@@ -404,5 +412,8 @@ class PlanRunnerTest {
         assertThat(runner.timeout(timing)).isEqualTo(Duration.ofSeconds(2));
         now = in(11);
         assertThat(runner.timeout(timing)).isEqualTo(Duration.ofMillis(100));
+        postgres.local =
+                new LocalPostgres(postgres.local.directory(), down(), new ServerTask.None());
+        assertThat(runner.timeout(timing)).as("after the stop").isEqualTo(Duration.ofSeconds(5));
     }
 }

@@ -22,6 +22,7 @@ import io.tamada.core.decision.Decision;
 import io.tamada.core.lease.LeaseTiming;
 import io.tamada.core.lease.WriteDeadline;
 import io.tamada.core.member.MemberTags;
+import io.tamada.core.membership.Neighbors;
 import io.tamada.core.order.ServerRequestSlot;
 import io.tamada.core.port.ClusterStore.ReadResult;
 import io.tamada.core.port.LoopJournal;
@@ -65,7 +66,8 @@ class RememberedConfigTest {
                         new UnusedPrimaryLink(),
                         () -> now,
                         silent(),
-                        new RegionInquiry(() -> {})),
+                        new RegionInquiry(() -> {}),
+                        () -> Neighbors.SOME),
                 () -> profile(MemberTags.NONE),
                 config -> config,
                 ClusterConfig.DEFAULTS,

@@ -231,6 +231,7 @@ class EtcdBootstrapPlannerTest {
                                 false,
                                 systemIdentifier,
                                 null,
+                                false,
                                 List.of(),
                                 List.of(),
                                 null,

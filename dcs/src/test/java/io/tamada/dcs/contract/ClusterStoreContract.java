@@ -436,6 +436,44 @@ public abstract class ClusterStoreContract {
     }
 
     @Test
+    void aPinnedKeyOutlastsTheLeaseAndReturnsToOneAtTheNextRenewal() {
+        acquire(a);
+        renewed(a, SHORT_TTL);
+        done(a.pinLeadership(IN_TIME));
+        pass(SHORT_TTL.multipliedBy(2));
+
+        assertThat(leader(b).isPinned()).isTrue();
+        acquireIsRefused(b);
+        assertThat(read(a).holdsLeaderKey()).isTrue();
+        done(a.writeHistory(HISTORY, IN_TIME));
+
+        renewed(a, TTL);
+        assertThat(leader(b).isPinned()).isFalse();
+    }
+
+    @Test
+    void aNewAgentResumesOrDeletesThePinnedKeyOfItsMember() {
+        acquire(a);
+        LeaderKey leased = leader(b);
+        done(a.pinLeadership(IN_TIME));
+        LeaderKey pinned = leader(b);
+        ClusterStore next = store(etcd(), "a");
+        assertThat(read(next).holdsLeaderKey()).isFalse();
+
+        next.resumePinnedLeadership();
+        b.resumePinnedLeadership();
+        assertThat(read(next).holdsLeaderKey()).isTrue();
+        assertThat(read(b).holdsLeaderKey()).isFalse();
+
+        assertThat(b.deletePinnedLeadership(pinned, IN_TIME))
+                .isInstanceOf(WriteResult.Refused.class);
+        assertThat(next.deletePinnedLeadership(leased, IN_TIME))
+                .isInstanceOf(WriteResult.Refused.class);
+        done(next.deletePinnedLeadership(pinned, IN_TIME));
+        assertThat(raw("leader")).isEmpty();
+    }
+
+    @Test
     void theLeaderKeyMovesToANewLeaseWhenTheTtlChanges() {
         acquire(a);
         LeaderKey before = leader(b);

@@ -263,6 +263,9 @@ public final class ClusterRecordFile implements ClusterRecords, AutoCloseable {
         if (record.failsafe().released()) {
             json.put("released", true);
         }
+        if (record.pinned()) {
+            json.put("pinned", true);
+        }
         json.put("ttl_ms", record.failsafe().ttl().toMillis());
         json.put("leader_optime", record.leaderState().optime().value());
         json.put("taken_timeline", record.leaderState().highestTimeline().id());
@@ -306,7 +309,8 @@ public final class ClusterRecordFile implements ClusterRecords, AutoCloseable {
                             json.path("failsafe_mode").asBoolean(),
                             Duration.ofMillis(json.path("ttl_ms").asLong()),
                             json.path("released").asBoolean()),
-                    leaderState(json));
+                    leaderState(json),
+                    json.path("pinned").asBoolean());
         } catch (JsonProcessingException | IllegalArgumentException unreadable) {
             LOG.warn("{} cannot be read: {}", file, unreadable.getMessage());
             return null;

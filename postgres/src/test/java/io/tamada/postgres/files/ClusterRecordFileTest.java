@@ -38,7 +38,8 @@ class ClusterRecordFileTest {
                     new ClusterRecord.LastLeaderState(
                             new Lsn(0x5000060),
                             new SyncState("b", List.of("a", "c"), 1),
-                            new Timeline(9)));
+                            new Timeline(9)),
+                    /* pinned= */ true);
 
     @TempDir private Path directory;
     private final Semaphore written = new Semaphore(0);

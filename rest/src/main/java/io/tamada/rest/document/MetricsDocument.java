@@ -174,7 +174,7 @@ public final class MetricsDocument {
         metrics.gauge(
                 "tamada_lease_remaining_seconds",
                 "Seconds for which this member may still accept writes unless it renews"
-                        + " its lease, 0 if it is not the leader.",
+                        + " its lease, 0 if it is not the leader. The only node of a cluster reports decades.",
                 term == null ? 0 : remaining(now.until(term.mayWriteUntil())));
         Snapshot snapshot = facts.snapshot();
         if (snapshot != null) {

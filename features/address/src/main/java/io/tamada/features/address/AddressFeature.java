@@ -171,7 +171,8 @@ final class AddressFeature implements Feature, SharedAddress {
                 proxy == null ? 0 : proxy.directPort(),
                 isLeader(snapshot),
                 preferred,
-                Objects.requireNonNull(context.etcd()).raftTerm());
+                Objects.requireNonNull(context.etcd()).raftTerm(),
+                snapshot.holdsPinnedLock());
     }
 
     private boolean isLeader(Snapshot snapshot) {

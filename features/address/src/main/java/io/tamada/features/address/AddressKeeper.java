@@ -26,6 +26,10 @@ final class AddressKeeper {
     /// The address outlasts a restart of the agent, which does not interrupt the poolers.
     private static final Duration RESTART_LIFETIME = Duration.ofSeconds(20);
 
+    /// The address of the only node outlasts a stall, and a crash of the agent. The helper program
+    /// accepts no longer lifetime.
+    private static final Duration LONE_LIFETIME = Duration.ofSeconds(30);
+
     /// A holder whose poolers or HAProxy are restarting keeps the address for this long.
     private static final Duration GRACE = Duration.ofSeconds(1);
 
@@ -40,12 +44,14 @@ final class AddressKeeper {
     ///
     /// @param ports null unless it serves clients.
     /// @param raftTerm changes with every election in etcd.
+    /// @param isAlone whether this node has pinned the leader lock.
     record NodeFacts(
             @Nullable ClientPorts ports,
             int directPort,
             boolean isPrimary,
             @Nullable String preferred,
-            long raftTerm) {}
+            long raftTerm,
+            boolean isAlone) {}
 
     /// The feature's section of `GET /v1/features`.
     ///
@@ -133,13 +139,15 @@ final class AddressKeeper {
             suspicionEnd = clock.now().plus(SUSPICION);
             noteOnPar(clock.now());
             isConfirmed =
-                    (claims.isHeldBy(self) || (isHeld && claims.holder() == null))
-                            && began.isBefore(graceEnd)
-                            && majorityConfirms.getAsBoolean();
+                    began.isBefore(graceEnd)
+                            && (node.isAlone()
+                                    || ((claims.isHeldBy(self)
+                                                    || (isHeld && claims.holder() == null))
+                                            && majorityConfirms.getAsBoolean()));
         }
         if (isConfirmed) {
             confirmedAt = began;
-            hold();
+            hold(node.isAlone() ? LONE_LIFETIME : LIFETIME);
         } else if ((claims.holder() != null && !claims.isHeldBy(self))
                 || clock.now().isAtOrAfter(confirmedAt.plus(LIFETIME))) {
             release("neither etcd nor a majority of the members confirms it as the holder");
@@ -244,9 +252,10 @@ final class AddressKeeper {
                 && probe() == AddressMover.AddressUse.FREE;
     }
 
-    private void hold() {
+    private void hold(Duration lifetime) {
         try {
-            mover.hold(LIFETIME);
+            mayHaveAddress = true;
+            mover.hold(lifetime);
             if (!isHeld) {
                 LOG.info("this node now has the virtual IP address {}", address);
             }
