@@ -153,6 +153,14 @@ record MemberChecks(Diagnosis diagnosis, @Nullable LeaderChange change) {
             return;
         }
         String leader = view.leader().name().value();
+        if (view.leader().isPinned() && view.leaderMember() == null) {
+            diagnosis.fail(
+                    "leader",
+                    "%s has the leader lock, but its agent is not running or cannot write to etcd"
+                            .formatted(leader),
+                    "check the agent's log on that node, and start the agent if it is down");
+            return;
+        }
         MemberReport own = reported.get(leader);
         if (own != null && own.status() == null) {
             LeaderChangeCheck.reportUnreachableLeader(view, leader, diagnosis);

@@ -10,6 +10,7 @@ import io.tamada.config.mapping.SettingsAsWritten;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterStatus;
 import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.cluster.LeaderKey;
 import io.tamada.core.cluster.LeaderTerm;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.member.MemberName;
@@ -152,6 +153,17 @@ class DoctorTest {
                         "FAIL  b: its REST API does not answer: refused; check that its agent is running");
         new MemberChecks(diagnosis).leader(ClusterViews.view(null), Map.of());
         assertThat(diagnosis.text()).contains("FAIL  leader: the cluster has no leader");
+    }
+
+    @Test
+    void aPinnedLockIsNoProofOfARunningAgent() {
+        var pinned = new LeaderKey(new MemberName("a"), 1, 1, 0);
+
+        new MemberChecks(diagnosis).leader(ClusterViews.view(null).withLeader(pinned), Map.of());
+
+        assertThat(diagnosis.text())
+                .contains("FAIL  leader: a has the leader lock, but its agent is not running")
+                .doesNotContain("agree");
     }
 
     @Test

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// @param statusWrittenAt when this agent last wrote the `status` key; null if it has not.
 /// @param sync whether a write of the `sync` key may still be in flight. A newly started agent
 ///     assumes so, because its previous run may have sent one.
-/// @param pinned whether this member holds the leader lock without a lease.
+/// @param pinned whether this member holds the leader lock without a lease or a deadline.
 public record DcsWriteState(
         int unconfirmedRenewals,
         @Nullable Monotonic statusWrittenAt,

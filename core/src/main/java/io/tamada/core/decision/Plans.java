@@ -101,6 +101,9 @@ final class Plans {
             // The shutdown has outlasted the write deadline. Without a renewal, nothing could be
             // written as the leader, and the key would remain until it expires.
             plan.add(new Action.RenewLease());
+        } else if (seen.writes().pinned()) {
+            // The session of the member key may have expired, although the lock has not.
+            plan.add(new Action.RenewLease());
         }
         ControlData control = seen.postgres().control();
         ClusterView view = seen.view();

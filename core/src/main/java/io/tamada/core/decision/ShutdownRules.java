@@ -40,11 +40,13 @@ final class ShutdownRules {
                     : new Decision(RuleId.SHUTDOWN_STOP_HANGS, hangs, plan, Plans.SOON);
         }
         if (storeAnswers && seen.lease() instanceof LeaderLease.Held) {
-            return new Decision(
-                    RuleId.SHUTDOWN_HANDS_OVER,
-                    "",
-                    Plans.stepDown(seen, RuleId.SHUTDOWN_HANDS_OVER.message()),
-                    Plans.NO_DELAY);
+            List<Action> plan = Plans.stepDown(seen, RuleId.SHUTDOWN_HANDS_OVER.message());
+            if (seen.writes().pinned()) {
+                // A full etcd refuses these writes, and the lock would never expire. No other
+                // member is waiting for it, and the next agent adopts it.
+                plan.addFirst(new Action.Exit(0, RuleId.SHUTDOWN_COMPLETE.message()));
+            }
+            return new Decision(RuleId.SHUTDOWN_HANDS_OVER, "", plan, Plans.NO_DELAY);
         }
         // The final member record is published last, so that the agent exits even if that write
         // fails.

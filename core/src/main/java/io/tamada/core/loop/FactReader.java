@@ -136,7 +136,7 @@ final class FactReader {
                 config.current(),
                 config.timing(self, lastView),
                 ports.time().now());
-        pins.observed(self.name(), view, config.current());
+        pins.observed(self.name(), view, config.current(), postgres, config.timing(self, lastView));
         Monotonic peersAskedAt = ports.time().now();
         boolean awaitsTakeover =
                 PeerPolling.awaitsTakeover(

@@ -86,6 +86,13 @@ final class FencingCoordinator {
         return paused || engaged == Engaged.DISARMED ? null : arm();
     }
 
+    /// Replaces the unlimited deadline of a pinned lock that this member no longer holds.
+    void pinLost(WriteDeadline.Term term) {
+        if (!paused && engaged != Engaged.DISARMED) {
+            arm(term);
+        }
+    }
+
     /// Arms the layers before a step that produces a primary.
     ///
     /// @return why the step must not run; null if it may.

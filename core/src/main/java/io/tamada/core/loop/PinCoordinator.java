@@ -14,15 +14,19 @@ import io.tamada.core.port.ClusterStore;
 import io.tamada.core.port.TimeSource;
 import io.tamada.core.postgres.DataDirectory;
 import io.tamada.core.postgres.LocalPostgres;
+import io.tamada.core.time.Monotonic;
 import java.time.Duration;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Pins and unpins the leader lock as [PinRule] chooses, in the order that keeps two invariants:
+/// Pins and unpins the leader lock as [PinRule] chooses. Each of these facts implies the next one,
+/// wherever the agent crashes:
 ///
-/// - The write deadline is unlimited only while the lock in etcd has no lease.
-/// - While the server is a primary, the record on disk says "pinned" only if that is true as well.
-///   A new agent can therefore rely on the record when etcd is unreachable.
+/// 1. The write deadline, or that of a fencing layer, is unlimited.
+/// 2. The cluster record on disk says that the lock is pinned.
+/// 3. The lock in etcd has no lease, or the server is not a primary.
+///
+/// A new agent can therefore rely on the record when etcd is unreachable.
 final class PinCoordinator {
 
     private static final String STILL_RECORDED =
@@ -37,6 +41,9 @@ final class PinCoordinator {
 
     private PinChoice choice = PinChoice.KEEP;
     private boolean hasStarted;
+
+    /// Whether etcd has confirmed the pin, and nothing has been sent that could undo it.
+    private boolean isPinned;
 
     PinCoordinator(
             ClusterStore store,
@@ -59,57 +66,78 @@ final class PinCoordinator {
         ClusterRecord record = records.record();
         if (!hasStarted && record != null && record.pinned() && postgres.mayBePrimary()) {
             store.resumePinnedLeadership();
+            isPinned = true;
             deadline.lift(time.now(), timing);
         }
         hasStarted = true;
     }
 
+    boolean isPinned() {
+        return isPinned;
+    }
+
     /// @param view null if etcd is unreachable.
-    void observed(MemberName self, @Nullable ClusterView view, ClusterConfig config) {
+    void observed(
+            MemberName self,
+            @Nullable ClusterView view,
+            ClusterConfig config,
+            LocalPostgres postgres,
+            LeaseTiming timing) {
         if (view != null) {
             choice = PinRule.choose(self, view, config, neighbors.get());
         }
-        boolean _ = records.recordPinned(deadline.isUnlimited() && choice != PinChoice.UNPIN);
-    }
-
-    /// Pins the lock if this member is alone. The lease must have been confirmed. If the request
-    /// fails, the deadline of that lease stays in force.
-    ///
-    /// @return whether the lock is pinned now.
-    boolean pin(LocalPostgres postgres, LeaseTiming timing, Duration timeout) {
-        if (choice != PinChoice.PIN
-                || !(store.pinLeadership(timeout) instanceof ClusterStore.WriteResult.Done)) {
-            return false;
+        if (isPinned && deadline.current() == null) {
+            // The lock was released, or was removed from etcd.
+            isPinned = false;
+            fence.pinLost(new WriteDeadline.Term(time.now().plus(timing.ttl()), timing));
         }
-        deadline.lift(time.now(), timing);
-        boolean _ = records.recordPinned(true);
-        fence.extended(postgres);
-        return true;
-    }
-
-    /// Prepares the return to a lease if this member is no longer alone: the record is cleared, and
-    /// then every fencing layer gets a deadline. The caller renews the lease afterward.
-    ///
-    /// @return whether the lock has to stay pinned in this cycle.
-    boolean staysPinned(LocalPostgres postgres, LeaseTiming timing) {
-        if (!deadline.isUnlimited()) {
-            return false;
-        }
-        if (choice != PinChoice.UNPIN || !records.recordPinned(false)) {
-            return true;
-        }
-        deadline.limit(time.now().plus(timing.ttl()), timing);
-        if (fence.limited() != null) {
+        if (!isPinned) {
+            boolean _ = records.recordPinned(false);
+        } else if (choice != PinChoice.UNPIN
+                && records.recordPinned(true)
+                && !deadline.isUnlimited()) {
             deadline.lift(time.now(), timing);
             fence.extended(postgres);
+        }
+    }
+
+    /// Pins the lock if this member is alone. The lease must have been confirmed, and its deadline
+    /// stays in force until the pin is on record.
+    ///
+    /// @return whether the lock is pinned now.
+    boolean pin(Duration timeout) {
+        isPinned =
+                choice == PinChoice.PIN
+                        && store.pinLeadership(timeout) instanceof ClusterStore.WriteResult.Done;
+        if (isPinned) {
+            boolean _ = records.recordPinned(true);
+        }
+        return isPinned;
+    }
+
+    /// Takes the place of a renewal while the lock is pinned. During a transition, the deadline is
+    /// one `ttl` away. If this member is no longer alone, every fencing layer gets that deadline,
+    /// and then the record is cleared.
+    ///
+    /// @return false if the caller has to renew the lease, which puts the lock back on it.
+    boolean staysPinned(LeaseTiming timing) {
+        if (!isPinned || deadline.current() == null) {
+            return false;
+        }
+        if (choice != PinChoice.UNPIN && deadline.isUnlimited()) {
             return true;
         }
-        return false;
+        Monotonic until = time.now().plus(timing.ttl());
+        deadline.limit(until, timing);
+        deadline.extend(until, timing);
+        boolean isFenced = fence.limited() == null;
+        isPinned = !(choice == PinChoice.UNPIN && isFenced && records.recordPinned(false));
+        return isPinned;
     }
 
     /// Returns why the server must not be a primary under a lease now, or null if it may.
     @Nullable String whyNoLeasedPrimary() {
-        return deadline.isUnlimited() || records.recordPinned(false) ? null : STILL_RECORDED;
+        return isPinned || records.recordPinned(false) ? null : STILL_RECORDED;
     }
 
     /// Returns why a leader key with this member's name must be left alone, or null. A new node can

@@ -114,7 +114,7 @@ final class PlanRunner {
         WriteDeadline.Term term = deadline.current();
         switch (read) {
             case ReadResult.View(ClusterView view, boolean holdsLeaderKey, _) -> {
-                if (holdsLeaderKey && term != null && term.unlimited() && !isPinned(view)) {
+                if (holdsLeaderKey && pins.isPinned() && !isPinned(view)) {
                     // etcd was restored to a state before the key was pinned.
                     revoke();
                     return new LeaderLease.Held(now);
@@ -389,14 +389,13 @@ final class PlanRunner {
 
     /// Keeps the leader lock, either pinned or on a lease.
     private @Nullable String keepLock(Context context, Duration timeout) {
-        if (pins.staysPinned(postgres.observe(), context.timing())) {
+        if (pins.staysPinned(context.timing())) {
             // Only the member key depends on the session now.
             String _ = keepSession(context, timeout);
             return null;
         }
         String failure = renew(context, timeout);
-        if (failure == null
-                && pins.pin(postgres.observe(), context.timing(), timeout(context.timing()))) {
+        if (failure == null && pins.pin(timeout(context.timing()))) {
             confirmedSentAt = null;
         }
         return failure;

@@ -51,6 +51,15 @@ class ShutdownRulesTest {
     }
 
     @Test
+    void theOnlyNodeExitsEvenIfEtcdRefusesTheReleaseOfItsLock() {
+        var plan = ending().pinned().process(down()).decide().plan();
+
+        assertThat(plan.getFirst()).isInstanceOf(Action.Exit.class);
+        assertThat(plan).contains(new Action.RenewLease());
+        assertThat(plan.getLast()).isInstanceOf(Action.ReleaseLease.class);
+    }
+
+    @Test
     void theStopIsHardWhenAnotherLeads() {
         assertThat(commands(ending().lease(new LeaderLease.HeldByOther(B)).decide()))
                 .containsExactly(IMMEDIATE);

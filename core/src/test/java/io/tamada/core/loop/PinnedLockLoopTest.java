@@ -143,8 +143,9 @@ class PinnedLockLoopTest {
         showOwnKey(false, true);
         tickAt(0);
         assertThat(store.calls).containsSubsequence("renew 30", "pin");
-        assertThat(Long.parseLong(fencing.calls.getLast())).isGreaterThan(3650 * DAY);
         showOwnKey(true, true);
+        tickAt(1);
+        assertThat(Long.parseLong(fencing.calls.getLast())).isGreaterThan(3650 * DAY);
         postgres.submitted.clear();
     }
 
@@ -217,6 +218,8 @@ class PinnedLockLoopTest {
                 };
 
         tickAt(100);
+        assertThat(fencing.calls).endsWith("130");
+        tickAt(100);
 
         assertThat(store.calls).contains("renew 30").doesNotContain("pin");
     }
@@ -230,7 +233,8 @@ class PinnedLockLoopTest {
         tickAt(100);
 
         assertThat(store.calls).doesNotContain("renew 30");
-        assertThat(deadline.isUnlimited()).isTrue();
+        assertThat(deadline.covers(in(129))).isTrue();
+        assertThat(isRecordedAsPinned()).isTrue();
     }
 
     @Test
@@ -242,7 +246,32 @@ class PinnedLockLoopTest {
         tickAt(100);
 
         assertThat(store.calls).doesNotContain("renew 30");
-        assertThat(deadline.isUnlimited()).isTrue();
+        assertThat(deadline.covers(in(129))).isTrue();
+        assertThat(isRecordedAsPinned()).isTrue();
+    }
+
+    @Test
+    void theDeadlineStaysLimitedUntilThePinIsOnRecord() {
+        showOwnKey(false, true);
+        disk.diskWorks = false;
+        tickAt(0);
+        showOwnKey(true, true);
+
+        tickAt(10);
+
+        assertThat(store.calls).doesNotContain("renew 30");
+        assertThat(fencing.calls).endsWith("40");
+    }
+
+    @Test
+    void theGuardGetsADeadlineIfThePinnedKeyIsLost() {
+        leadAlone();
+        showOwnKey(false, false);
+
+        tickAt(100);
+
+        assertThat(fencing.calls).endsWith("130");
+        assertThat(isRecordedAsPinned()).isFalse();
     }
 
     @Test
