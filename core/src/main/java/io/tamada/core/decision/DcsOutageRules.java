@@ -16,8 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The rules that apply while the DCS is unreachable. Nothing is stopped while the lease is still
 /// valid. Once the deadline is reached, the primary is stopped, whatever caused the outage. A
-// pinned
-/// lock has no deadline.
+/// pinned lock has no deadline.
 final class DcsOutageRules {
 
     private DcsOutageRules() {}

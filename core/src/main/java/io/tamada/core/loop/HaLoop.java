@@ -254,8 +254,7 @@ public final class HaLoop {
     }
 
     /// The member key of a leader with a pinned lock can expire, and a full etcd accepts no new
-    // one.
-    /// The poolers and HAProxy of this node must still find their primary.
+    /// one. The poolers and HAProxy of this node must still find their primary.
     private @Nullable ClusterView withOwnRecord(@Nullable ClusterView view, Observation seen) {
         return view != null && seen.writes().pinned() && view.members().isEmpty()
                 ? view.withMembers(List.of(Decider.ownRecord(seen)))

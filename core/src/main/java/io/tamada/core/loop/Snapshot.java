@@ -54,7 +54,7 @@ public record Snapshot(
     }
 
     /// Returns whether this member is the only node, and has pinned the leader lock for that
-    // reason.
+    /// reason.
     public boolean holdsPinnedLock() {
         return (lease instanceof LeaderLease.Held || lease instanceof LeaderLease.Unconfirmed)
                 && view != null
