@@ -1,4 +1,4 @@
-package io.tamada.core.lease;
+package io.tamada.core.fencing;
 
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
