@@ -115,7 +115,7 @@ final class CollationSimulationTest {
                                             450 * SECOND,
                                             () ->
                                                     world.request(
-                                                            "{\"leader\":\"%s\"}"
+                                                            "{\"leader\":\"%s\",\"tamada\":{\"abort_transactions\":true}}"
                                                                     .formatted(
                                                                             primary(world)
                                                                                     .name())));
