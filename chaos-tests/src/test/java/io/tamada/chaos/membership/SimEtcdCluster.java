@@ -387,6 +387,10 @@ final class SimEtcdCluster {
                             + silence / MembershipWorld.SECOND
                             + " s after it was healthy");
         }
+        // The other voter might never learn that the removal was committed.
+        if (voters() == 2 && member == leader() && world.lastFaultAt < world.checkedAt) {
+            throw new MembershipViolation(member.node + " is removed as the leader of two voters");
+        }
         members.remove(id);
         listed = null;
         checkQuorum("removing " + member.node);

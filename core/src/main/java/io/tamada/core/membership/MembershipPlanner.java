@@ -183,13 +183,8 @@ public final class MembershipPlanner {
                 return null;
             }
             next = new MembershipChange.Promote(stays.member().id());
-        } else if (goes.leads()) {
-            // Removing etcd's leader would cost an election, during which no lease is renewed.
-            next =
-                    new MembershipChange.MoveLeader(
-                            goes.member().clientUrls().getFirst(), stays.member().id());
         } else {
-            next = new MembershipChange.Remove(goes.member().id());
+            next = removeOrMoveLeader(goes, Comparator.comparing(it -> !it.equals(stays)));
         }
         return change(
                 MembershipRule.VOTE_FOLLOWS_PRIMARY,
@@ -265,10 +260,29 @@ public final class MembershipPlanner {
                         MembershipRule.LEAVES,
                         named(node),
                         List.of("its node record says that it is leaving"),
-                        new MembershipChange.Remove(member.member().id()));
+                        removeOrMoveLeader(member, Comparator.comparing(this::isLeaving)));
             }
         }
         return null;
+    }
+
+    /// Removes a member that responds, after it has transferred the etcd leadership. Removing the
+    /// leader would cost an election, during which no lease is renewed. If it is one of two voters
+    /// and stops before the other one knows of the removal, that election can never succeed.
+    ///
+    /// @param preference orders the other voters, with the best successor first.
+    private MembershipChange removeOrMoveLeader(
+            ObservedMember member, Comparator<ObservedMember> preference) {
+        if (!member.leads()) {
+            return new MembershipChange.Remove(member.member().id());
+        }
+        ObservedMember successor =
+                voters.stream()
+                        .filter(it -> it.answers() && !it.equals(member))
+                        .min(preference)
+                        .orElseThrow();
+        return new MembershipChange.MoveLeader(
+                member.member().clientUrls().getFirst(), successor.member().id());
     }
 
     /// Returns why PostgreSQL still needs the node. Its member key must not be deleted until then.
@@ -628,18 +642,7 @@ public final class MembershipPlanner {
         if (goes == null) {
             return null;
         }
-        // Removing etcd's leader would cost an election, during which no lease is renewed.
-        ObservedMember heir =
-                voters.stream()
-                        .filter(it -> !it.equals(goes))
-                        .min(Comparator.comparing(this::isSurplus))
-                        .orElseThrow();
-        return surplus(
-                goes,
-                goes.leads()
-                        ? new MembershipChange.MoveLeader(
-                                goes.member().clientUrls().getFirst(), heir.member().id())
-                        : new MembershipChange.Remove(goes.member().id()));
+        return surplus(goes, removeOrMoveLeader(goes, Comparator.comparing(this::isSurplus)));
     }
 
     private MembershipPlan surplus(ObservedMember member, MembershipChange change) {

@@ -21,6 +21,7 @@ class MembershipPlannerTest {
     private final List<ObservedNode> nodes = new ArrayList<>();
     private @Nullable MemberName primary = new MemberName("elsewhere");
     private List<MemberName> synchronous = List.of();
+    private int etcdLeader = 1;
 
     @Test
     void aNodeThatWantsAVoteIsALearnerFirst() {
@@ -156,6 +157,31 @@ class MembershipPlannerTest {
         leaver(3);
 
         assertThat(plan()).isEqualTo(new MembershipChange.Remove(3));
+    }
+
+    @Test
+    void aLeavingMemberTransfersTheEtcdLeadershipBeforeItsRemoval() {
+        etcdLeader = 2;
+        voter(1);
+        member(2, false, true, 1_000_000);
+        leaver(2);
+
+        assertThat(plan()).isEqualTo(new MembershipChange.MoveLeader("https://10.0.0.2:2379", 1));
+    }
+
+    @Test
+    void theEtcdLeadershipGoesToAMemberThatRespondsAndStays() {
+        etcdLeader = 2;
+        for (int leaving = 2; leaving <= 3; leaving++) {
+            member(leaving, false, true, 1_000_000);
+            leaver(leaving);
+        }
+        member(4, false, false, 0);
+        node(4);
+        voter(5);
+        voter(1);
+
+        assertThat(plan()).isEqualTo(new MembershipChange.MoveLeader("https://10.0.0.2:2379", 5));
     }
 
     @Test
@@ -452,7 +478,7 @@ class MembershipPlannerTest {
                                 List.of("https://10.0.0." + number + ":2379"),
                                 learner),
                         answers,
-                        number == 1,
+                        number == etcdLeader,
                         index,
                         Duration.ofHours(1)));
     }

@@ -14,6 +14,7 @@ import io.tamada.dcs.etcd.EtcdServer;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.dcs.kv.KvResult;
 import io.tamada.dcs.kv.Txn;
+import io.tamada.platform.runtime.Deadline;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.Test;
 final class EtcdReplacedTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(8);
-    private static final int TRIES = 200;
+    private static final Duration PROGRESS_TIMEOUT = Duration.ofSeconds(100);
 
     @Test
     void aConnectionGoesOnWhenEveryMemberItWasOpenedWithIsGone()
@@ -51,13 +52,16 @@ final class EtcdReplacedTest {
             next.join(List.of("e0=" + former.peerUrls().getFirst(), "next=" + next.peerUrl()));
             long id = learner.id();
             until(() -> cluster.promote(id, TIMEOUT));
-            for (int i = 0; i < TRIES && etcd.endpointCount() < 2; i++) {
+            Deadline discovery = Deadline.after(PROGRESS_TIMEOUT);
+            while (!discovery.hasPassed() && etcd.endpointCount() < 2) {
                 Thread.sleep(200);
             }
             assertThat(etcd.endpointCount()).isEqualTo(2);
 
+            // A leader that removes itself can stop before the other member knows of the removal.
+            until(() -> cluster.moveLeader(old.clientUrl(), id, TIMEOUT));
             long leaving = former.id();
-            // A member that removes itself can stop before it answers, so the list decides.
+            // The removed member can stop before it answers, so the list decides.
             until(
                     () -> {
                         EtcdResult<Members> removed = cluster.remove(leaving, TIMEOUT);
@@ -67,11 +71,7 @@ final class EtcdReplacedTest {
                     });
             old.kill();
             woken.drainPermits();
-            until(
-                    () ->
-                            put(etcd) instanceof KvResult.Answered
-                                    ? new EtcdResult.Done<>(true)
-                                    : refused());
+            awaitWrite(etcd);
             assertThat(woken.tryAcquire(20, TimeUnit.SECONDS)).as("the watch has moved").isTrue();
         } finally {
             old.close();
@@ -89,21 +89,13 @@ final class EtcdReplacedTest {
                 server.kill();
                 server.start();
                 server.awaitReady();
-                until(
-                        () ->
-                                put(etcd) instanceof KvResult.Answered
-                                        ? new EtcdResult.Done<>(true)
-                                        : refused());
+                awaitWrite(etcd);
             }
             server.kill();
             server.empty();
             server.start();
             server.awaitReady();
-            until(
-                    () ->
-                            put(etcd) instanceof KvResult.Answered
-                                    ? new EtcdResult.Done<>(true)
-                                    : refused());
+            awaitWrite(etcd);
         } finally {
             server.close();
         }
@@ -117,8 +109,14 @@ final class EtcdReplacedTest {
                 : listed;
     }
 
-    private static EtcdResult<Boolean> refused() {
-        return new EtcdResult.Refused<>("not written");
+    private static void awaitWrite(EtcdConnection etcd) throws InterruptedException {
+        until(
+                () -> {
+                    KvResult<?> result = put(etcd);
+                    return result instanceof KvResult.Answered
+                            ? new EtcdResult.Done<>(true)
+                            : new EtcdResult.Refused<>(result.toString());
+                });
     }
 
     private static EtcdClientSettings searching(HostPort named) {
@@ -139,8 +137,9 @@ final class EtcdReplacedTest {
     }
 
     private static <T> T until(Supplier<EtcdResult<T>> call) throws InterruptedException {
+        Deadline deadline = Deadline.after(PROGRESS_TIMEOUT);
         EtcdResult<T> response = call.get();
-        for (int i = 0; i < TRIES && !(response instanceof EtcdResult.Done); i++) {
+        while (!deadline.hasPassed() && !(response instanceof EtcdResult.Done)) {
             Thread.sleep(500);
             response = call.get();
         }
