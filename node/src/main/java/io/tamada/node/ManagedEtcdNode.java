@@ -249,7 +249,7 @@ final class ManagedEtcdNode implements NodeServices, AutoCloseable {
                 leaves,
                 StoredSystem.identifier(settings.places().data()),
                 view == null || view.leader() == null ? null : view.leader().name(),
-                view != null && view.leader() != null && view.leader().isPinned(),
+                view != null && view.hasPinnedLock(),
                 synchronous,
                 RecoveredEtcdRules.synchronousPeers(name, LastKnownConfig.record(agent)),
                 site,

@@ -247,8 +247,8 @@ record Options(
     /// Each node takes itself for the only one whenever it sees no other member. That is harder on
     /// the leader than a real removal, because the other node returns at any moment, with its data.
     ///
-    /// The faults that take the leader key away are left out. A pinned key relies on etcd keeping
-    /// it until a second node has been admitted.
+    /// With several nodes, the faults that take the leader key away are left out. A pinned key
+    /// relies on etcd keeping it until a second node has been admitted.
     Options withLoneNodes(int nodes) {
         return new Options(
                         cluster.withNodes(nodes).withLone(true),

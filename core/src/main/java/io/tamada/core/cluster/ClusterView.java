@@ -86,6 +86,11 @@ public record ClusterView(
         witnesses = List.copyOf(witnesses);
     }
 
+    /// Returns whether the leader key exists and has no lease.
+    public boolean hasPinnedLock() {
+        return leader != null && leader.isPinned();
+    }
+
     /// Returns the members and the witnesses.
     public List<Member> agents() {
         return Stream.concat(members.stream(), witnesses.stream()).toList();

@@ -95,14 +95,13 @@ final class Plans {
     /// Returns the plan that releases the leader lock after the server has stopped.
     static List<Action> stepDown(Observation seen, String reason) {
         List<Action> plan = new ArrayList<>();
-        if (seen.lease() instanceof LeaderLease.Held(Monotonic mayWriteUntil)
-                && seen.now().isAtOrAfter(mayWriteUntil)
-                && !LeaseHolderRules.isDisowned(seen)) {
-            // The shutdown has outlasted the write deadline. Without a renewal, nothing could be
-            // written as the leader, and the key would remain until it expires.
-            plan.add(new Action.RenewLease());
-        } else if (seen.writes().pinned()) {
-            // The session of the member key may have expired, although the lock has not.
+        boolean deadlineHasPassed =
+                seen.lease() instanceof LeaderLease.Held(Monotonic mayWriteUntil)
+                        && seen.now().isAtOrAfter(mayWriteUntil)
+                        && !LeaseHolderRules.isDisowned(seen);
+        // The lease may have expired during the shutdown, even if the lock is pinned. Without a
+        // renewal, nothing could be written as the leader, and the key would remain.
+        if (deadlineHasPassed || seen.writes().pinned()) {
             plan.add(new Action.RenewLease());
         }
         ControlData control = seen.postgres().control();

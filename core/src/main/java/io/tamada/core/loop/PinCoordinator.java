@@ -3,7 +3,6 @@ package io.tamada.core.loop;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterRecord;
 import io.tamada.core.cluster.ClusterView;
-import io.tamada.core.cluster.LeaderKey;
 import io.tamada.core.fencing.PinRule;
 import io.tamada.core.fencing.PinRule.PinChoice;
 import io.tamada.core.lease.LeaseTiming;
@@ -143,9 +142,7 @@ final class PinCoordinator {
     /// Returns why a leader key with this member's name must be left alone, or null. A new node can
     /// have the name of a leader whose agent is down, and whose primary runs without a deadline.
     @Nullable String whyForeign(ClusterView view, LocalPostgres postgres) {
-        LeaderKey key = view.leader();
-        return key != null
-                        && key.isPinned()
+        return view.hasPinnedLock()
                         && !(postgres.directory() instanceof DataDirectory.Ready)
                         && neighbors.get() == Neighbors.SOME
                 ? "another node with this name has pinned the leader lock; start its agent"

@@ -114,7 +114,7 @@ final class PlanRunner {
         WriteDeadline.Term term = deadline.current();
         switch (read) {
             case ReadResult.View(ClusterView view, boolean holdsLeaderKey, _) -> {
-                if (holdsLeaderKey && pins.isPinned() && !isPinned(view)) {
+                if (holdsLeaderKey && pins.isPinned() && !view.hasPinnedLock()) {
                     // etcd was restored to a state before the key was pinned.
                     revoke();
                     return new LeaderLease.Held(now);
@@ -147,10 +147,6 @@ final class PlanRunner {
                 return new LeaderLease.Unknown();
             }
         }
-    }
-
-    private static boolean isPinned(ClusterView view) {
-        return view.leader() != null && view.leader().isPinned();
     }
 
     DcsWriteState writes() {

@@ -58,7 +58,6 @@ public record Snapshot(
     public boolean holdsPinnedLock() {
         return (lease instanceof LeaderLease.Held || lease instanceof LeaderLease.Unconfirmed)
                 && view != null
-                && view.leader() != null
-                && view.leader().isPinned();
+                && view.hasPinnedLock();
     }
 }

@@ -154,7 +154,7 @@ class PinnedLockLoopTest {
     }
 
     @Test
-    void thePrimaryOutlastsEtcdAndTheAgent() {
+    void thePrimarySurvivesTheLossOfEtcdAndOfTheAgent() {
         leadAlone();
         store.read = new ReadResult.Unreachable("no response");
         assertThat(tickAt(DAY).decision().rule()).isEqualTo(RuleId.STORE_SILENT_ONLY_NODE);

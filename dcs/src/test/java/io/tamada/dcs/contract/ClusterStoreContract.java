@@ -436,7 +436,7 @@ public abstract class ClusterStoreContract {
     }
 
     @Test
-    void aPinnedKeyOutlastsTheLeaseAndReturnsToOneAtTheNextRenewal() {
+    void aPinnedKeySurvivesTheLeaseAndReturnsToOneAtTheNextRenewal() {
         acquire(a);
         renewed(a, SHORT_TTL);
         done(a.pinLeadership(IN_TIME));

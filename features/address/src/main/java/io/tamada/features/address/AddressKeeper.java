@@ -26,7 +26,7 @@ final class AddressKeeper {
     /// The address outlasts a restart of the agent, which does not interrupt the poolers.
     private static final Duration RESTART_LIFETIME = Duration.ofSeconds(20);
 
-    /// The address of the only node outlasts a stall, and a crash of the agent. The helper program
+    /// The address of the only node survives a stall, and a crash of the agent. The helper program
     /// accepts no longer lifetime.
     private static final Duration LONE_LIFETIME = Duration.ofSeconds(30);
 
