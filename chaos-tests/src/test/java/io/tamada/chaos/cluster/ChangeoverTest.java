@@ -442,7 +442,7 @@ class ChangeoverTest {
     /// The versions are those that Debian's pgBackRest supports.
     @Test
     @Thorough
-    void aCancelledConfirmationKeepsTheReplacedDedicatedCluster() throws IOException {
+    void bothClustersAreKeptUntilTheConfirmationAndTheBackupsAfterIt() throws IOException {
         var _ = TestBinaries.ofVersion(15);
         startHost(14, 1);
         operate("db create shop --dedicated");
@@ -456,25 +456,19 @@ class ChangeoverTest {
         startApplication();
         operate("upgrade run --cluster shop --to 15 --changeover --name store");
         assertThat(nodes.tamada(1, "show-config store")).doesNotContain("blog");
-        String password = nodes.tamada(1, "rotate show api");
 
-        // The list cannot be written while etcd of the new cluster is frozen.
-        List<Long> etcd =
-                List.copyOf(Processes.withArgument("--data-dir=" + nodes.clusters(1) + "/store"));
-        assertThat(etcd).hasSize(1);
-        etcd.forEach(TestSignal.STOP::to);
-        String copying = beginConfirmation(password, "shop", "store");
-        awaitStep(copying, 2);
-        post(password, "/%s/cancel".formatted(copying), "{}");
-        etcd.forEach(TestSignal.CONT::to);
-        assertThat(awaitResult(copying)).contains("was cancelled");
-        assertThat(log()).doesNotContain("Operation %s, step 3 of".formatted(copying));
-
-        String backingUp = beginConfirmation(password, "shop", "store");
-        awaitStep(backingUp, 3);
-        post(password, "/%s/cancel".formatted(backingUp), "{}");
-        assertThat(awaitResult(backingUp)).contains("was cancelled");
-        assertThat(log()).doesNotContain("Operation %s, step 4 of".formatted(backingUp));
+        String refusal = "takes part in a changeover";
+        for (String cluster : List.of("shop", "store")) {
+            nodes.assertRefused(
+                    1,
+                    "cluster destroy %s --confirm %1$s --no-backup".formatted(cluster),
+                    1,
+                    refusal);
+            nodes.await(
+                    "tamada -c '%s/%s.yml' restore --in-place --at '1s ago' --confirm %2$s 2>&1 | grep -q '%3$s'"
+                            .formatted(nodes.clusters(1), cluster, refusal),
+                    OPERATION_TIMEOUT);
+        }
         assertThat(nodes.tamada(1, "cluster list")).containsPattern("shop +. replaced");
         assertRuns(15);
 
@@ -490,6 +484,8 @@ class ChangeoverTest {
         assertThat(nodes.tamada(1, "cluster list"))
                 .doesNotContain("| shop")
                 .contains("The backups of the destroyed cluster shop are kept");
+        nodes.tamada(1, "db detach shop --app web");
+        nodes.tamada(1, "cluster destroy store --confirm store --no-backup");
     }
 
     private String beginConfirmation(String password, String replaced, String replacement) {

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -18,8 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/// Cancels the operations on dedicated clusters in each step, and kills the leader's agent in each
-/// step. `ForksAndFollowersTest` also interrupts a base backup and the restart of a follower.
+/// Cancels the creation and the removal of a dedicated database in each step, and kills the agent
+/// in each step. For forks and followers, the model tests do that.
 @Tag("slow")
 @Thorough
 @Isolated("it starts several clusters")
@@ -70,67 +69,6 @@ class ClusterInterruptionsTest {
         }
         assertThat(killAgent(drop, 1, 2, 3)).contains("Its backups are kept in");
         assertThat(nodes.clusters(1)).isEmptyDirectory();
-    }
-
-    @Test
-    void aFollowerIsCreatedAndUnfollowedAndItsApplicationKeepsWorking() {
-        nodes.tamada(1, "db create orders");
-        nodes.tamada(1, "db psql orders -- -c 'CREATE TABLE kept AS SELECT 42'");
-        String follow = "cluster follow main reports";
-        for (int step : new int[] {1, 2, 4}) {
-            cancel(follow, step);
-            assertThat(nodes.clusters(1)).isEmptyDirectory();
-            assertThat(nodes.tamada(1, "show-config")).doesNotContain("tamada_follower");
-        }
-        killAgent(follow, 1, 2, 3, 4);
-        nodes.tamada(1, "db attach orders --app dashboard --cluster reports");
-        String url =
-                nodes.run(
-                                "tamada -c db1.yml db url orders --app dashboard --cluster reports 2>/dev/null")
-                        .lastLine();
-
-        // Only an enabled subscription gives the first and the third step something to do.
-        nodes.run(
-                "PGPASSWORD=$(tamada -c db1.yml rotate show superuser) psql -h 127.0.0.1 -p %d -U postgres -c \"CREATE SUBSCRIPTION feed CONNECTION 'host=127.0.0.1 port=%1$d' PUBLICATION absent WITH (connect = false)\" -c 'ALTER SUBSCRIPTION feed ENABLE'"
-                        .formatted(nodes.postgres));
-        nodes.await(
-                "[ \"$(psql '%s' -XAtc 'SELECT subenabled FROM pg_subscription')\" = t ]"
-                        .formatted(url));
-        killAgent("cluster unfollow reports", 1, 2, 3, 4, 5, 6);
-        assertThat(
-                        nodes.run(
-                                        "psql '%s' -XAtc 'SELECT pg_is_in_recovery(), * FROM kept'"
-                                                .formatted(url))
-                                .lastLine())
-                .isEqualTo("f|42");
-        assertThat(nodes.tamada(1, "show-config")).doesNotContain("tamada_follower");
-    }
-
-    @Test
-    void aForkIsCreatedCompletelyOrNotAtAll() {
-        nodes.tamada(1, "db create orders");
-        nodes.tamada(1, "db attach orders --app web");
-        String fork = "cluster fork main staging";
-        for (int step = 1; step <= 3; step++) {
-            cancel(fork, step);
-            assertThat(nodes.clusters(1)).isEmptyDirectory();
-        }
-        killAgent(fork, 1, 2, 3);
-
-        nodes.tamada(1, "db attach orders --app qa --cluster staging");
-        for (Map.Entry<String, String> attached :
-                Map.of("web", "main", "qa", "staging").entrySet()) {
-            assertThat(
-                            nodes.tamada(
-                                    1,
-                                    "db run %s -- sh -c 'psql -XAt \"$DATABASE_URL\" -c \"SHOW cluster_name\"'"
-                                            .formatted(attached.getKey())))
-                    .isEqualTo(attached.getValue());
-        }
-        assertThat(nodes.tamada(1, "db psql orders -- -XAtc 'SHOW cluster_name'"))
-                .as("the original takes precedence")
-                .isEqualTo("main");
-        assertThat(nodes.tamada(1, "db show orders --cluster staging")).doesNotContain("web");
     }
 
     /// The request is sent with curl, because a short step would end before `tamada` has started.

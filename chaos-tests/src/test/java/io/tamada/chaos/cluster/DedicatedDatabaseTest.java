@@ -82,6 +82,9 @@ class DedicatedDatabaseTest {
 
         assertThat(nodes.tamada(1, "db attach orders --app web --cluster reports --as REPORTS"))
                 .contains("REPORTS_URL=", ":%d/orders".formatted(nodes.firstClusterPort()));
+        String url =
+                nodes.run("tamada -c db1.yml db url orders --app web --cluster reports 2>/dev/null")
+                        .lastLine();
         assertThat(nodes.tamada(1, "db list"))
                 .contains("web, web (reports)")
                 .containsOnlyOnce("orders_owner");
@@ -106,6 +109,8 @@ class DedicatedDatabaseTest {
         nodes.tamada(1, "cluster unfollow reports");
         assertThat(nodes.tamada(1, "db env web")).isEqualTo(before);
         assertThat(nodes.tamada(1, query)).isEqualTo("main|f|42\nreports|f|42");
+        String rows = "psql '%s' -XAtc 'SELECT current_setting($$cluster_name$$), * FROM kept'";
+        assertThat(nodes.run(rows.formatted(url)).lastLine()).isEqualTo("reports|42");
         assertThat(nodes.tamada(1, "db show orders")).doesNotContain("REPORTS_URL");
     }
 }

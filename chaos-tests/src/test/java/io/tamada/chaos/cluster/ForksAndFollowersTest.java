@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
@@ -242,6 +243,19 @@ class ForksAndFollowersTest {
         nodes.tamada(1, "db attach orders --app web");
         operate(1, "cluster fork main staging");
         nodes.tamada(1, "db attach orders --app qa --cluster staging");
+        for (Map.Entry<String, String> attached :
+                Map.of("web", "main", "qa", "staging").entrySet()) {
+            assertThat(
+                            nodes.tamada(
+                                    1,
+                                    "db run %s -- sh -c 'psql -XAt \"$DATABASE_URL\" -c \"SHOW cluster_name\"'"
+                                            .formatted(attached.getKey())))
+                    .isEqualTo(attached.getValue());
+        }
+        assertThat(nodes.tamada(1, "db psql orders -- -XAtc 'SHOW cluster_name'"))
+                .as("the original takes precedence")
+                .isEqualTo("main");
+        assertThat(nodes.tamada(1, "db show orders --cluster staging")).doesNotContain("web");
 
         // The agent does not start a paused cluster's server again.
         nodes.tamada(1, "pause staging --wait");

@@ -12,18 +12,15 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /// Checks that no command removes or replaces what an unconfirmed upgrade depends on.
 @Tag("slow")
 @Thorough
-@Isolated("it starts several clusters")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 class OperationDependenciesTest {
 
     private static final Duration OPERATION_TIMEOUT = Duration.ofMinutes(8);
     private static final String UNCONFIRMED = "is not confirmed";
-    private static final String CHANGEOVER = "takes part in a changeover";
 
     private static String repository(SetupNodes nodes) throws IOException {
         Path repository = Files.createDirectory(nodes.place.resolve("repository"));
@@ -133,33 +130,6 @@ class OperationDependenciesTest {
 
             nodes.operate(1, "upgrade rollback --confirm main", OPERATION_TIMEOUT);
             assertThat(nodes.run(nodes.psql(1, "TABLE note")).lastLine()).isEqualTo("old");
-        }
-    }
-
-    @Test
-    void neitherClusterOfAChangeoverIsDestroyedOrRestored() throws IOException {
-        var _ = TestBinaries.ofVersion(15);
-        try (var nodes = new SetupNodes(TestBinaries.ofVersion(14))) {
-            nodes.first("--backup-to " + repository(nodes));
-            nodes.allowClusters(1);
-            nodes.tamada(1, "cluster create shop");
-            nodes.operate(1, "upgrade run --to 15 --changeover --cluster shop", OPERATION_TIMEOUT);
-
-            for (String cluster : new String[] {"shop", "shop-15"}) {
-                nodes.assertRefused(
-                        1,
-                        "cluster destroy %s --confirm %1$s --no-backup".formatted(cluster),
-                        1,
-                        CHANGEOVER);
-                nodes.await(
-                        "tamada -c 'db1, data.clusters/%s.yml' restore --in-place --at '1s ago' --confirm %1$s 2>&1 | grep -q '%s'"
-                                .formatted(cluster, CHANGEOVER),
-                        OPERATION_TIMEOUT);
-            }
-
-            nodes.operate(
-                    1, "upgrade confirm --cluster shop --confirm shop --force", OPERATION_TIMEOUT);
-            nodes.tamada(1, "cluster destroy shop-15 --confirm shop-15 --no-backup");
         }
     }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tamada.chaos.Thorough;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -51,7 +50,10 @@ class RollingRestartTest {
         clients.awaitAll(TIMEOUT);
         assertThat(clients.takeFailures()).isEmpty();
         assertThat(command.output())
-                .contains("Switch over from " + leader + ": done", "has succeeded");
+                .contains(
+                        "runs the operation",
+                        "Switch over from " + leader + ": done",
+                        "has succeeded");
         assertRestarted(cluster.nodes(), before);
         assertThat(cluster.awaitOnePrimaryAndStreaming(3, TIMEOUT)).isNotSameAs(leader);
         assertThat(command.output())
@@ -71,46 +73,6 @@ class RollingRestartTest {
                         "/v1/operations",
                         "{\"kind\": \"rolling-restart\"}");
         assertThat(refused.json().path("code").asText()).isEqualTo("authentication_not_configured");
-    }
-
-    @Test
-    @Thorough
-    void completesWhenTheLeaderIsKilledAndWhenTheRunnerIsKilled() {
-        TestCluster cluster =
-                CLUSTERS.planned(ClusterPlan.threeNodes().withDcs("synchronous_mode", "quorum"))
-                        .start();
-        TestNode leader = cluster.awaitOnePrimaryAndStreaming(3, TestCluster.BOOTSTRAP);
-        cluster.awaitSynchronousStandbys("quorum", 2, TIMEOUT);
-        Map<TestNode, String> before = startTimes(cluster);
-
-        Launched command = startRollingRestart(cluster);
-        awaitOutput(command, "[3/5]");
-        leader.killHard();
-
-        assertThat(command.exitWithin(TIMEOUT)).as(command.output()).isZero();
-        assertThat(command.output()).contains(leader + " was not restarted");
-        assertRestarted(cluster.others(leader), before);
-
-        leader.start();
-        cluster.awaitOnePrimaryAndStreaming(3, TIMEOUT);
-        cluster.awaitSynchronousStandbys("quorum", 2, TIMEOUT);
-        before = startTimes(cluster);
-
-        Launched second = startRollingRestart(cluster);
-        awaitOutput(second, "[2/5]");
-        TestNode runner = runners(cluster, second).getFirst();
-        runner.killHard();
-        // The node stays down until another agent has taken over.
-        Await.until(
-                "another runner",
-                TIMEOUT,
-                () -> runners(cluster, second).size() > 1,
-                second::output);
-        runner.start();
-
-        assertThat(second.exitWithin(TIMEOUT)).as(second.output()).isZero();
-        cluster.awaitOnePrimaryAndStreaming(3, TIMEOUT);
-        assertRestarted(cluster.nodes(), before);
     }
 
     @Test
@@ -182,12 +144,6 @@ class RollingRestartTest {
                         url));
     }
 
-    private static List<TestNode> runners(TestCluster cluster, Launched command) {
-        return cluster.nodes().stream()
-                .filter(node -> command.output().contains("The agent of " + node + " runs"))
-                .toList();
-    }
-
     private static Launched startRollingRestart(TestCluster cluster) {
         String config = cluster.nodes().getFirst().configFile().toString();
         Launched command =
@@ -205,10 +161,6 @@ class RollingRestartTest {
                                 "--force"));
         cluster.atEnd(command::kill);
         return command;
-    }
-
-    private static void awaitOutput(Launched command, String text) {
-        Await.until(text, TIMEOUT, () -> command.output().contains(text), command::output);
     }
 
     private static JsonNode latestOperation(TestNode node) {

@@ -115,6 +115,7 @@ class ChangeoverConfirmationModelTest extends OperationContract<HostModel> {
         assertThat(run.cancel()).isTrue();
         assertThat(run.finish().state()).isEqualTo(OperationState.CANCELLED);
         assertThat(replacement.config().at("/tamada/databases")).hasSize(2);
+        assertThat(backups).as("the final backup has not begun").isEmpty();
     }
 
     @Nested

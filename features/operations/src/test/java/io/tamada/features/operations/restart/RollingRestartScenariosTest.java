@@ -247,6 +247,28 @@ class RollingRestartScenariosTest {
     }
 
     @Test
+    void theStandbysAreRestartedIfTheLeaderIsLost() throws Exception {
+        ModelRun<RestartModel> run = model.request("{}").start("1");
+        run.runUntil(now -> now.currentIndex() == 2);
+        model.cluster.lose(model.cluster.member("a"));
+
+        assertThat(run.finish().state()).isEqualTo(OperationState.SUCCEEDED);
+        assertThat(run.operation().result()).contains("Restarted b, c.", "a was not restarted");
+    }
+
+    @Test
+    void everyMemberIsRestartedIfTheRunnersMachineFailsAndReturns() throws Exception {
+        ModelRun<RestartModel> run = model.request("{}").start("1");
+        run.runUntil(now -> now.currentIndex() == 1);
+        model.cluster.lose(model.cluster.member("a"));
+        run.move(2);
+        model.cluster.member("a").isUp = true;
+
+        assertThat(run.finish().state()).isEqualTo(OperationState.SUCCEEDED);
+        assertThat(model.cluster.members()).allMatch(it -> it.isRunning && it.starts > 0);
+    }
+
+    @Test
     void aLeaderThatHasCrashedIsNotRestartedAgain() throws Exception {
         DurableOperation operation = runUntil(start("{}"), now -> now.currentIndex() == 2);
         model.cluster.member("a").starts++;
