@@ -1,10 +1,12 @@
 package io.tamada.features.operations.store;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.ResourceClaims;
 import io.tamada.platform.dependency.ClusterResource;
 import io.tamada.platform.dependency.ClusterResource.ResourceKind;
 import java.util.HashSet;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
@@ -33,33 +35,6 @@ final class ClaimKeys {
                     ResourceKind.DEDICATED_CLUSTER,
                     "cluster-");
 
-    private static final ResourceClaims NEW_DATA = ResourceClaims.replacing(ClusterResource.DATA);
-    private static final ResourceClaims NEW_VERSION =
-            ResourceClaims.replacing(ClusterResource.DATA, ClusterResource.MAJOR_VERSION);
-    private static final ResourceClaims ROUTINE = ResourceClaims.NONE.asRoutine();
-
-    /// What the locks of an operation that an earlier release has started do not say.
-    private static final Map<String, ResourceClaims> RELEASED_KINDS =
-            Map.of(
-                    "restore-in-place",
-                    NEW_DATA,
-                    "second-restore-in-place",
-                    NEW_DATA,
-                    "upgrade",
-                    NEW_VERSION,
-                    "upgrade-rollback",
-                    NEW_VERSION,
-                    "import-database",
-                    ResourceClaims.NONE.needing(ClusterResource.DATA),
-                    "backup",
-                    ROUTINE,
-                    "second-backup",
-                    ROUTINE,
-                    "backup-proof",
-                    ROUTINE,
-                    "second-backup-proof",
-                    ROUTINE);
-
     private static final String ACTIVE = "active/";
     private static final String ROUTINE_WORK = "routine/";
     private static final String REPLACES = "replaces/";
@@ -71,7 +46,7 @@ final class ClaimKeys {
     static Set<String> encode(DurableOperation operation, ResourceClaims claims) {
         String id = operation.id();
         Set<String> names = new HashSet<>();
-        if (RELEASED_KINDS.containsKey(operation.kind())) {
+        if (!impliedByKind(operation).equals(ResourceClaims.NONE)) {
             // No earlier release writes this name, so it shows that the other names are complete.
             names.add(ACTIVE + id);
         }
@@ -109,7 +84,36 @@ final class ClaimKeys {
         var claims = new ResourceClaims(replaces, needs, names.contains(ROUTINE_WORK + id));
         return names.isEmpty() || names.contains(ACTIVE + id)
                 ? claims
-                : claims.and(RELEASED_KINDS.getOrDefault(operation.kind(), ResourceClaims.NONE));
+                : claims.and(impliedByKind(operation));
+    }
+
+    /// Returns what the locks of an operation that an earlier release has started do not say.
+    private static ResourceClaims impliedByKind(DurableOperation operation) {
+        ResourceClaims none = ResourceClaims.NONE;
+        return switch (operation.kind()) {
+            case "restore-in-place", "second-restore-in-place" ->
+                    ResourceClaims.replacing(ClusterResource.DATA);
+            case "upgrade", "upgrade-rollback" ->
+                    ResourceClaims.replacing(ClusterResource.DATA, ClusterResource.MAJOR_VERSION);
+            case "import-database" -> none.needing(ClusterResource.DATA, ClusterResource.DATABASES);
+            case "backup", "second-backup", "backup-proof", "second-backup-proof" ->
+                    none.needing(ClusterResource.MAJOR_VERSION).asRoutine();
+            case "backup-setup", "second-backup-setup" ->
+                    none.needing(ClusterResource.MAJOR_VERSION);
+            case "rotate-password" ->
+                    ResourceClaims.replacing(
+                            ClusterResource.password(parameter(operation, "account", "")));
+            case "rotate-secret" ->
+                    parameter(operation, "action", "start").equals("start")
+                            ? ResourceClaims.replacing(ClusterResource.SECRET)
+                            : none;
+            default -> none;
+        };
+    }
+
+    private static String parameter(DurableOperation operation, String name, String fallback) {
+        JsonNode value = operation.parameters().path(name);
+        return value.isTextual() ? value.asText().toLowerCase(Locale.ROOT) : fallback;
     }
 
     private static void addIfNamed(

@@ -216,6 +216,44 @@ class OperationStoreTest {
     }
 
     @Test
+    void anOperationOfAnEarlierReleaseKeepsWhatItNeeds() throws Exception {
+        for (String kind : List.of("second-backup", "second-backup-proof", "second-backup-setup")) {
+            startAsReleased(kind, kind, "second-backup");
+            assertThat(store.conflict(ResourceClaims.replacing(ClusterResource.MAJOR_VERSION)))
+                    .as("an upgrade during %s", kind)
+                    .isNotNull();
+            store.cancel(kind, "bob");
+        }
+        startAsReleased("1", "import-database", "import-shop");
+        assertThat(store.conflict(ResourceClaims.replacing(ClusterResource.DATABASES)))
+                .as("a changeover during an import")
+                .isNotNull();
+    }
+
+    @Test
+    void aRotationOfAnEarlierReleaseReplacesItsCredential() throws Exception {
+        assertThat(releasedRotation("rotate-password", "{'account':'Superuser'}"))
+                .containsExactlyInAnyOrder(
+                        ClusterResource.SERVERS, ClusterResource.password("superuser"));
+        assertThat(releasedRotation("rotate-secret", "{}"))
+                .containsExactlyInAnyOrder(ClusterResource.SERVERS, ClusterResource.SECRET);
+        assertThat(releasedRotation("rotate-secret", "{'action':'finish'}"))
+                .containsExactly(ClusterResource.SERVERS);
+    }
+
+    private Set<ClusterResource> releasedRotation(String kind, String parameters)
+            throws OperationStoreException {
+        startAsReleased("1", kind, "servers");
+        editRecord(
+                "1",
+                json ->
+                        json.replace(
+                                "\"parameters\":{}",
+                                "\"parameters\":" + parameters.replace('\'', '"')));
+        return find("1").claims().replaces();
+    }
+
+    @Test
     void onlyAnOperationOfAnEarlierReleaseGetsClaimsFromItsKind() throws Exception {
         ResourceClaims stored = ResourceClaims.replacing(ClusterResource.SERVERS);
         store.start(SampleKind.operation("1", step("a")).withKind("upgrade"), stored);
