@@ -74,7 +74,20 @@ class OperationCommandsTest {
     }
 
     private CliRun tamada(String arguments) {
+        return tamada(arguments, new StringWriter());
+    }
+
+    /// Returns when the command is waiting for another operation, or has ended.
+    private CompletableFuture<CliRun> queue(String arguments) throws InterruptedException {
         StringWriter text = new StringWriter();
+        var command = CompletableFuture.supplyAsync(() -> tamada(arguments, text));
+        while (!text.toString().contains("Waiting for operation") && !command.isDone()) {
+            Thread.sleep(20);
+        }
+        return command;
+    }
+
+    private CliRun tamada(String arguments, StringWriter text) {
         PrintWriter writer = new PrintWriter(text, true);
         String line = arguments.replace("CLUSTER", scope) + " -c=" + config;
         int code = CommandLines.all().setOut(writer).setErr(writer).execute(line.split(" "));
@@ -118,6 +131,26 @@ class OperationCommandsTest {
                                         Instant.now()),
                                 ResourceClaims.replacing(ClusterResource.SERVERS)))
                 .isInstanceOf(OperationStore.StartResult.Created.class);
+    }
+
+    private void startOperation(String id, String kind, ResourceClaims claims)
+            throws OperationStoreException {
+        var parameters = ApiJson.MAPPER.createObjectNode();
+        assertThat(
+                        store.start(
+                                DurableOperation.planned(
+                                        id, kind, "ann", parameters, steps(""), Instant.now()),
+                                claims))
+                .isInstanceOf(OperationStore.StartResult.Created.class);
+    }
+
+    private static List<OperationStep> steps(String target) {
+        return List.of(OperationStep.of("copy", target, "Copy the data", Duration.ofMinutes(1)));
+    }
+
+    private void startScheduledBackup() throws OperationStoreException {
+        startOperation(
+                ID, "backup", ResourceClaims.replacing(ClusterResource.REPOSITORY).asRoutine());
     }
 
     private OperationState state() throws OperationStoreException {
@@ -186,6 +219,19 @@ class OperationCommandsTest {
 
         command.get().assertEnds(0, "3. Switch over from a", "Started operation " + started.id());
         tamada("restart --rolling --force").assertEnds(1, started.id(), "conflicts");
+    }
+
+    @Test
+    void nothingWaitsForABackupIfAnotherOperationRefusesItAnyway() throws Exception {
+        putCluster();
+        startScheduledBackup();
+        startOperation("1", "import-database", ResourceClaims.NONE.needing(ClusterResource.DATA));
+
+        var command = queue("upgrade run --to 18 --yes");
+        store.cancel(ID, "bob");
+
+        assertThat(command.get().text()).doesNotContain("Waiting for operation");
+        assertThat(command.get().code()).isEqualTo(1);
     }
 
     @Test

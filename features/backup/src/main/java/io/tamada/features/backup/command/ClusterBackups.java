@@ -147,7 +147,8 @@ record ClusterBackups(
         RepositoryNumber other = repositoryNumber.other();
         if (own instanceof PlanResult.Planned planned
                 && noWait.waits()
-                && Admission.contested(planned.claims(), RepositoryClaims.on(other)) != null) {
+                && Admission.contested(planned.claims(), RepositoryClaims.on(other)) != null
+                && !client.hasLastingConflict(planned.claims())) {
             // A repository that hangs must not prevent a restore from the other one.
             cancelFailingWork(client, other, noWait);
         }

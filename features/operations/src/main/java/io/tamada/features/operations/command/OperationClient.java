@@ -163,11 +163,21 @@ public final class OperationClient implements AutoCloseable {
         return conflict == null ? null : conflict.message();
     }
 
-    /// Waits for the routine work that conflicts with these claims, whatever its result. One
-    /// scheduled operation often follows another, so a later [#run] should queue too.
-    public void awaitRoutineWork(ResourceClaims claims) throws CommandException {
+    /// Whether these claims conflict with an active operation that is not routine work. Waiting
+    /// for routine work would then only delay the refusal.
+    public boolean hasLastingConflict(ResourceClaims claims) throws CommandException {
+        OperationStore.StartResult.Conflict conflict =
+                request(operations -> operations.conflict(claims));
+        return conflict != null && !conflict.withRoutineWork();
+    }
 
-        awaitRoutineWork(claims, true, _ -> false);
+    /// Waits for the routine work that conflicts with these claims, whatever its result. One
+    /// scheduled operation often follows another, so a later [#run] should queue too. The method
+    /// returns at once if another operation would refuse the claims anyway.
+    public void awaitRoutineWork(ResourceClaims claims) throws CommandException {
+        if (!hasLastingConflict(claims)) {
+            awaitRoutineWork(claims, true, _ -> false);
+        }
     }
 
     /// Waits for the routine work that conflicts with these claims, but cancels an operation as
@@ -272,7 +282,7 @@ public final class OperationClient implements AutoCloseable {
             boolean isConflict =
                     result instanceof ApiResult.Rejected<?>(Problem problem)
                             && problem.code().equals("operation_conflict");
-            if (!isConflict || retry == retries) {
+            if (!isConflict || retry == retries || hasLastingConflict(claims)) {
                 return RemoteCluster.valueOf(result).id();
             }
             awaitRoutineWork(claims, true, _ -> false);
