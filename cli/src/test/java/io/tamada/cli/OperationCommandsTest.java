@@ -1,13 +1,19 @@
 package io.tamada.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tamada.config.DcsSettings;
+import io.tamada.config.DcsSettings.DcsSettingsResult;
 import io.tamada.dcs.ClusterKeys;
 import io.tamada.dcs.etcd.EtcdServer;
 import io.tamada.dcs.grpc.EtcdConnection;
+import io.tamada.features.operations.command.NoWaitOption;
+import io.tamada.features.operations.command.OperationClient;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationState;
 import io.tamada.features.operations.model.OperationStep;
+import io.tamada.features.operations.model.PlanResult;
 import io.tamada.features.operations.model.ResourceClaims;
 import io.tamada.features.operations.store.OperationStore;
 import io.tamada.features.operations.store.OperationStoreException;
@@ -23,8 +29,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
@@ -219,6 +227,71 @@ class OperationCommandsTest {
 
         command.get().assertEnds(0, "3. Switch over from a", "Started operation " + started.id());
         tamada("restart --rolling --force").assertEnds(1, started.id(), "conflicts");
+    }
+
+    @Test
+    void aQueuedBackupIsRefusedIfItsRegionWasDemotedMeanwhile() throws Exception {
+        String dynamic =
+                """
+                {%s "tamada": {"backup": {"repository": "/backups"}, "region": {"id": "1",
+                 "name": "east", "other": "west", "term": 1, "primary": "east", "handover": "%s"}}}""";
+        putCluster();
+        put("config", dynamic.formatted("", ""));
+        startScheduledBackup();
+        var command = queue("backup create");
+
+        put(
+                "config",
+                dynamic.formatted(
+                        "\"standby_cluster\": {\"restore_command\": \"false\"},", "0a1b2c3d"));
+        store.cancel(ID, "the demotion of this region");
+
+        command.get()
+                .assertEnds(1, "Waiting for operation " + ID, "A switch is moving the primary");
+        assertThat(store.list()).hasSize(1);
+    }
+
+    @Test
+    void anOperationStartsWithTheLatestPlanUnlessThatHasANewWarning() throws Exception {
+        var claims = ResourceClaims.replacing(ClusterResource.DATA);
+        var shown = new PlanResult.Planned(steps("a"), claims, List.of());
+        var lossy = new PlanResult.Planned(steps("b"), claims, List.of("Commits will be lost."));
+        var moved = new PlanResult.Planned(steps("b"), claims, List.of());
+        var read = (DcsSettingsResult.Loaded) DcsSettings.read(config, null, Map.of());
+
+        try (var client = new OperationClient(read.settings(), scope, _ -> {})) {
+            assertThatThrownBy(
+                            () ->
+                                    client.run(
+                                            "restore",
+                                            Map.of(),
+                                            shown,
+                                            () -> lossy,
+                                            new NoWaitOption(),
+                                            true))
+                    .hasMessageContaining("The cluster has changed");
+            assertThat(store.list()).isEmpty();
+
+            var command =
+                    new FutureTask<>(
+                            () ->
+                                    client.run(
+                                            "restore",
+                                            Map.of(),
+                                            shown,
+                                            () -> moved,
+                                            new NoWaitOption(),
+                                            true));
+            Thread.startVirtualThread(command);
+            while (store.active().isEmpty() && !command.isDone()) {
+                Thread.sleep(20);
+            }
+            StoredOperation started = store.active().getFirst();
+            store.cancel(started.id(), "bob");
+
+            assertThat(started.operation().steps()).isEqualTo(moved.steps());
+            assertThatThrownBy(command::get).hasMessageContaining("was cancelled");
+        }
     }
 
     @Test

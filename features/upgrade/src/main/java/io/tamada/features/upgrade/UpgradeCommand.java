@@ -283,7 +283,12 @@ final class UpgradeCommand extends DcsCommand {
                         "Stop all servers of %s, and upgrade them to PostgreSQL %d?"
                                 .formatted(scope(options), major));
                 client.run(
-                        InPlaceUpgradeOperation.KIND, request, planned, noWait, /* queues= */ true);
+                        InPlaceUpgradeOperation.KIND,
+                        request,
+                        planned,
+                        () -> InPlaceUpgradeOperation.plan(request, view(options)),
+                        noWait,
+                        /* queues= */ true);
             }
             printDocument(options);
         }
@@ -303,7 +308,9 @@ final class UpgradeCommand extends DcsCommand {
 
         @Mixin private NoWaitOption noWait = new NoWaitOption();
 
-        void endInPlace(DcsOptions options, String kind, PlanResult plan) throws CommandException {
+        void endInPlace(DcsOptions options, String kind, OperationClient.Planner planner)
+                throws CommandException {
+            PlanResult plan = planner.plan();
             if (plan instanceof PlanResult.Planned) {
                 checkConfirmation(scope(options));
             }
@@ -315,7 +322,7 @@ final class UpgradeCommand extends DcsCommand {
                 if (planned != null) {
                     promptForName(scope(options));
                     client.awaitRoutineWork(planned.claims());
-                    client.run(kind, Map.of(), planned, noWait, /* queues= */ true);
+                    client.run(kind, Map.of(), planned, planner, noWait, /* queues= */ true);
                 }
             }
             printDocument(options);
@@ -387,7 +394,7 @@ final class UpgradeCommand extends DcsCommand {
                 endInPlace(
                         options,
                         UpgradeConfirmOperation.KIND,
-                        UpgradeConfirmOperation.plan(view(options)));
+                        () -> UpgradeConfirmOperation.plan(view(options)));
             }
         }
     }
@@ -417,7 +424,7 @@ final class UpgradeCommand extends DcsCommand {
                 endInPlace(
                         options,
                         UpgradeRollbackOperation.KIND,
-                        UpgradeRollbackOperation.plan(view(options)));
+                        () -> UpgradeRollbackOperation.plan(view(options)));
             }
         }
     }

@@ -10,6 +10,7 @@ import io.tamada.command.HelpGroup;
 import io.tamada.command.NodeOnly;
 import io.tamada.command.OperatorIdentity;
 import io.tamada.command.YesOption;
+import io.tamada.core.cluster.ClusterView;
 import io.tamada.dcs.grpc.EtcdConnection;
 import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.create.BackupOperation;
@@ -29,6 +30,7 @@ import io.tamada.postgres.config.ManagedArchiveCommand;
 import io.tamada.rest.api.Unaudited;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -153,12 +155,13 @@ public final class BackupCommand extends DcsCommand {
                         "--format prints the finished backup, so it cannot be combined with --no-wait");
             }
             var request = new BackupRequest(full, keep, note);
-            PlanResult plan =
-                    BackupOperation.plan(request, backups.repositoryNumber(), backups.view());
+            Function<ClusterView, PlanResult> planner =
+                    view -> BackupOperation.plan(request, backups.repositoryNumber(), view);
+            PlanResult plan = planner.apply(backups.view());
             if (dryRun.shows(this, output, plan)) {
                 return;
             }
-            backups.run(BackupOperation.KIND, request, plan, noWait);
+            backups.run(BackupOperation.KIND, request, planner, noWait);
             if (printsDocument()) {
                 print(output.write(find(backups.readableOverview(), "latest"), ""));
             }
@@ -233,14 +236,15 @@ public final class BackupCommand extends DcsCommand {
                                     .toList(),
                             overview));
             var request = new DeleteOperation.DeleteRequest(exact);
-            PlanResult plan =
-                    DeleteOperation.plan(request, backups.repositoryNumber(), backups.view());
+            Function<ClusterView, PlanResult> planner =
+                    view -> DeleteOperation.plan(request, backups.repositoryNumber(), view);
+            PlanResult plan = planner.apply(backups.view());
             if (dryRun.shows(this, plan)) {
                 return;
             } else if (!yes.confirms(this, "Delete these backups permanently?")) {
                 throw new CommandException(1, "No backup was deleted.");
             }
-            backups.runBeforeFailingWork(DeleteOperation.KIND, request, plan, noWait);
+            backups.runBeforeFailingWork(DeleteOperation.KIND, request, planner, noWait);
         }
     }
 

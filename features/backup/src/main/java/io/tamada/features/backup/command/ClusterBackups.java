@@ -28,6 +28,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the backups of a cluster from its members, and runs operations on them, for a command.
@@ -59,6 +60,12 @@ record ClusterBackups(
     /// Returns the cluster with the settings of this repository in the place of the first one's.
     ClusterView view() {
         return RepositorySettings.project(repositoryNumber, stored);
+    }
+
+    /// Reads the cluster from etcd again.
+    ClusterBackups reread() throws CommandException {
+        return new ClusterBackups(
+                settings, scope, repositoryNumber, DcsOptions.readExisting(settings, scope), out);
     }
 
     OperationClient operations() throws CommandException {
@@ -140,10 +147,10 @@ record ClusterBackups(
             OperationClient client,
             String kind,
             Object parameters,
-            PlanResult plan,
+            Function<ClusterView, PlanResult> planner,
             NoWaitOption noWait)
             throws CommandException {
-        PlanResult own = RepositoryClaims.apply(repositoryNumber, plan);
+        PlanResult own = plan(planner);
         RepositoryNumber other = repositoryNumber.other();
         if (own instanceof PlanResult.Planned planned
                 && noWait.waits()
@@ -152,7 +159,17 @@ record ClusterBackups(
             // A repository that hangs must not prevent a restore from the other one.
             cancelFailingWork(client, other, noWait);
         }
-        return client.run(repositoryNumber.named(kind), parameters, own, noWait);
+        return client.run(
+                repositoryNumber.named(kind),
+                parameters,
+                own,
+                () -> reread().plan(planner),
+                noWait,
+                /* queues= */ noWait.waits());
+    }
+
+    private PlanResult plan(Function<ClusterView, PlanResult> planner) {
+        return RepositoryClaims.apply(repositoryNumber, planner.apply(view()));
     }
 
     /// Runs an operation that changes nothing, and returns its notes.
@@ -168,12 +185,16 @@ record ClusterBackups(
 
     /// Runs an operation that frees space. In a full repository, a backup or a proof is active
     /// without being able to finish, so it is cancelled as soon as it or archiving fails.
-    void runBeforeFailingWork(String kind, Object parameters, PlanResult plan, NoWaitOption noWait)
+    void runBeforeFailingWork(
+            String kind,
+            Object parameters,
+            Function<ClusterView, PlanResult> planner,
+            NoWaitOption noWait)
             throws CommandException {
         try (var client = operations()) {
             cancelFailingWork(client, repositoryNumber, noWait);
         }
-        run(kind, parameters, plan, noWait);
+        run(kind, parameters, planner, noWait);
     }
 
     private void cancelFailingWork(
@@ -197,10 +218,14 @@ record ClusterBackups(
     }
 
     /// Starts an operation and, unless `--no-wait` was given, shows its progress.
-    void run(String kind, Object parameters, PlanResult plan, NoWaitOption noWait)
+    void run(
+            String kind,
+            Object parameters,
+            Function<ClusterView, PlanResult> planner,
+            NoWaitOption noWait)
             throws CommandException {
         try (var client = operations()) {
-            var _ = run(client, kind, parameters, plan, noWait);
+            var _ = run(client, kind, parameters, planner, noWait);
         }
     }
 }

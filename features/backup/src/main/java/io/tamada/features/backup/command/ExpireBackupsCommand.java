@@ -76,11 +76,11 @@ final class ExpireBackupsCommand extends BackupSubcommand {
             throw new CommandException(1, "Nothing was removed.");
         }
         Instant asOf = Instant.parse(Objects.requireNonNull(preview.get(ExpireOperation.AS_OF)));
-        request = new ExpireRequest(retention, false, asOf);
+        var confirmed = new ExpireRequest(retention, false, asOf);
         backups.runBeforeFailingWork(
                 ExpireOperation.KIND,
-                request,
-                ExpireOperation.plan(request, backups.repositoryNumber(), backups.view()),
+                confirmed,
+                view -> ExpireOperation.plan(confirmed, backups.repositoryNumber(), view),
                 noWait);
     }
 }

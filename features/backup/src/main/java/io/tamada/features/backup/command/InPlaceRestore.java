@@ -5,6 +5,7 @@ import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.OperatorCommand;
 import io.tamada.command.ReadableUnits;
+import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;
 import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.catalog.RestoreTarget;
@@ -19,6 +20,7 @@ import io.tamada.features.operations.model.PlanResult;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -76,8 +78,9 @@ final class InPlaceRestore {
                     "--confirm: found '%.80s', expected the name of the cluster, %s"
                             .formatted(confirmation, backups.scope()));
         }
-        PlanResult plan =
-                InPlaceRestoreOperation.plan(request, backups.repositoryNumber(), backups.view());
+        Function<ClusterView, PlanResult> planner =
+                view -> InPlaceRestoreOperation.plan(request, backups.repositoryNumber(), view);
+        PlanResult plan = planner.apply(backups.view());
         try (var client = backups.operations()) {
             if (plan instanceof PlanResult.Planned) {
                 command.print(describe(backups.scope(), request, preview(backups, request)));
@@ -85,7 +88,7 @@ final class InPlaceRestore {
             if (dryRun.shows(command, plan)) {
                 return;
             }
-            PlanResult.Planned planned = Objects.requireNonNull(client.present(plan));
+            var _ = Objects.requireNonNull(client.present(plan));
             if (confirmation == null
                     && !command.dialogue()
                             .prompt("Type the name of the cluster to restore it", null)
@@ -93,7 +96,7 @@ final class InPlaceRestore {
                 throw new CommandException(
                         1, "That is not the name of the cluster. Nothing was changed.");
             }
-            var _ = backups.run(client, InPlaceRestoreOperation.KIND, request, planned, noWait);
+            var _ = backups.run(client, InPlaceRestoreOperation.KIND, request, planner, noWait);
         }
     }
 

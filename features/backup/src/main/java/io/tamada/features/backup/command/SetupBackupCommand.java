@@ -170,16 +170,16 @@ final class SetupBackupCommand extends BackupSubcommand {
         if (!restarted.isEmpty()) {
             turnOnArchiveMode(backups, members);
         }
-        request = BackupSetupRequest.of(repository, replaceCommand, takesOver);
+        var confirmed = BackupSetupRequest.of(repository, replaceCommand, takesOver);
         if (takesOver) {
             print(TAKEOVER_WARNING.formatted(repository.location()) + "\n");
         }
-        ClusterView view = DcsOptions.read(backups.settings(), backups.scope()).view();
-        backups.run(
-                BackupSetupOperation.KIND,
-                request,
-                BackupSetupOperation.plan(request, view),
-                noWait);
+        backups.reread()
+                .run(
+                        BackupSetupOperation.KIND,
+                        confirmed,
+                        view -> BackupSetupOperation.plan(confirmed, view),
+                        noWait);
         print(
                 "\n"
                         + RecoverySheetCommand.sheet(backups, repository, secrets, store.agent())

@@ -3,11 +3,13 @@ package io.tamada.features.backup.command;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.DocumentFormatOption;
+import io.tamada.core.cluster.ClusterView;
 import io.tamada.features.backup.proof.ProofOperation;
 import io.tamada.features.backup.recovery.RecoveryChoices;
 import io.tamada.features.operations.command.DryRunOption;
 import io.tamada.features.operations.command.NoWaitOption;
 import io.tamada.features.operations.model.PlanResult;
+import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -38,7 +40,9 @@ final class VerifyBackupCommand extends BackupSubcommand {
     @Override
     void run(ClusterBackups backups, DcsOptions store) throws CommandException {
         RecoveryChoices choices = recovery.choices();
-        PlanResult plan = ProofOperation.plan(backups.repositoryNumber(), backups.view());
+        Function<ClusterView, PlanResult> planner =
+                view -> ProofOperation.plan(backups.repositoryNumber(), view);
+        PlanResult plan = planner.apply(backups.view());
         if (dryRun.shows(this, output, plan)) {
             return;
         }
@@ -46,7 +50,7 @@ final class VerifyBackupCommand extends BackupSubcommand {
                 new ProofOperation.ProofRequest(
                         false, choices.baseBackup(), choices.settingsOrNull());
         try (var client = backups.operations()) {
-            String id = backups.run(client, ProofOperation.KIND, request, plan, noWait);
+            String id = backups.run(client, ProofOperation.KIND, request, planner, noWait);
             if (printsDocument() && id != null) {
                 print(output.write(client.document(id), ""));
             }

@@ -56,6 +56,11 @@ public final class OperationClient implements AutoCloseable {
         T send(OperationStore store) throws OperationStoreException;
     }
 
+    /// Plans an operation for the state that the cluster has now.
+    public interface Planner {
+        PlanResult plan() throws CommandException;
+    }
+
     private final DcsSettings settings;
     private final StoreConnection etcd;
     private final OperationStore store;
@@ -106,20 +111,27 @@ public final class OperationClient implements AutoCloseable {
     public @Nullable String run(
             String kind, Object parameters, PlanResult plan, NoWaitOption noWait)
             throws CommandException {
-        return run(kind, parameters, plan, noWait, /* queues= */ noWait.waits());
+        return run(kind, parameters, plan, () -> plan, noWait, /* queues= */ noWait.waits());
     }
 
-    /// Runs an operation like the other method of this name.
+    /// Runs an operation that routine work can delay. That can take hours, during which the primary
+    /// may change or the region may be demoted, so the operation is planned again when it starts.
     ///
+    /// @param plan the plan that the operator has seen.
     /// @param queues whether to wait for routine work that is in the way, also with `--no-wait`.
     public @Nullable String run(
-            String kind, Object parameters, PlanResult plan, NoWaitOption noWait, boolean queues)
+            String kind,
+            Object parameters,
+            PlanResult plan,
+            Planner planner,
+            NoWaitOption noWait,
+            boolean queues)
             throws CommandException {
         if (!(plan instanceof PlanResult.Planned planned)) {
             var _ = present(plan);
             return null;
         }
-        String id = begin(kind, ApiJson.MAPPER.valueToTree(parameters), planned, queues);
+        String id = begin(kind, ApiJson.MAPPER.valueToTree(parameters), planned, planner, queues);
         out.accept("Started operation %s (%s).\n".formatted(id, kind));
         if (noWait.waits()) {
             out.accept(
@@ -137,7 +149,12 @@ public final class OperationClient implements AutoCloseable {
             throws CommandException {
         PlanResult.Planned planned = Objects.requireNonNull(present(plan, _ -> {}));
         String id =
-                begin(kind, ApiJson.MAPPER.valueToTree(parameters), planned, /* queues= */ true);
+                begin(
+                        kind,
+                        ApiJson.MAPPER.valueToTree(parameters),
+                        planned,
+                        () -> planned,
+                        /* queues= */ true);
         StoredOperation finished = poll(id, null, stored -> !stored.isActive());
         if (finished.operation().state() != OperationState.SUCCEEDED) {
             requireState(finished, OperationState.SUCCEEDED);
@@ -235,25 +252,38 @@ public final class OperationClient implements AutoCloseable {
     }
 
     /// @param queues whether to wait for routine work that is in the way.
-    private String begin(String kind, JsonNode parameters, PlanResult.Planned plan, boolean queues)
+    private String begin(
+            String kind,
+            JsonNode parameters,
+            PlanResult.Planned shown,
+            Planner planner,
+            boolean queues)
             throws CommandException {
         int retries = queues ? START_RETRIES : 0;
         if (settings.isRemote()) {
-            return beginThroughApi(kind, parameters, plan.claims(), retries);
+            return beginThroughApi(kind, parameters, shown, planner, retries);
         }
         String id = OperationStore.newId();
-        DurableOperation operation =
-                DurableOperation.planned(
-                        id, kind, OperatorIdentity.name(), parameters, plan.steps(), Instant.now());
-        OperationStore.StartResult result = start(operation, plan);
-        for (int retry = 0;
-                retry < retries
-                        && result instanceof OperationStore.StartResult.Conflict conflict
-                        && conflict.withRoutineWork();
-                retry++) {
-            awaitRoutineWork(plan.claims(), true, _ -> false);
-            operation = operation.with().startedAt(Instant.now()).updatedAt(Instant.now()).build();
+        DurableOperation operation;
+        OperationStore.StartResult result;
+        for (int retry = 0; ; retry++) {
+            PlanResult.Planned plan = planAgain(shown, planner);
+            operation =
+                    DurableOperation.planned(
+                            id,
+                            kind,
+                            OperatorIdentity.name(),
+                            parameters,
+                            plan.steps(),
+                            Instant.now());
             result = start(operation, plan);
+            boolean mustWait =
+                    result instanceof OperationStore.StartResult.Conflict conflict
+                            && conflict.withRoutineWork();
+            if (!mustWait || retry == retries) {
+                break;
+            }
+            awaitRoutineWork(plan.claims(), true, _ -> false);
         }
         switch (result) {
             case OperationStore.StartResult.Created() -> awaitRunner(operation);
@@ -267,11 +297,28 @@ public final class OperationClient implements AutoCloseable {
         return id;
     }
 
+    /// The steps may differ from those that were shown. A new warning needs a new confirmation.
+    private static PlanResult.Planned planAgain(PlanResult.Planned shown, Planner planner)
+            throws CommandException {
+        PlanResult.Planned plan = present(planner.plan(), _ -> {});
+        if (plan == null || !shown.warnings().containsAll(plan.warnings())) {
+            throw new CommandException(
+                    1,
+                    "The cluster has changed since the operation was planned, so the operation was not started. Run the command again to see the new plan.");
+        }
+        return plan;
+    }
+
     private String beginThroughApi(
-            String kind, JsonNode parameters, ResourceClaims claims, int retries)
+            String kind,
+            JsonNode parameters,
+            PlanResult.Planned shown,
+            Planner planner,
+            int retries)
             throws CommandException {
         var request = Map.of("kind", kind, "parameters", parameters);
         for (int retry = 0; ; retry++) {
+            ResourceClaims claims = planAgain(shown, planner).claims();
             ApiResult<OperationDocument> result =
                     RemoteCluster.attempt(
                             settings,
