@@ -42,10 +42,9 @@ final class ConnectionBudget {
         int needed = largest(pools, pool -> Math.max(pool.demand(), pool.connected()));
         // A burst of new clients must not fill the server before the next round. When the server
         // refuses a login, PgBouncer rejects the clients of a pool that has no connection.
-        int ramp =
-                Math.max(
-                        Math.max(MIN_STARTING_SIZE, budget / STARTING_POOLS),
-                        2 * largest(pools, PoolUsage::slots));
+        // Password lookups do not count, because they precede the burst.
+        int reached = largest(pools, pool -> pool.isForLookups() ? 0 : pool.slots());
+        int ramp = Math.max(Math.max(MIN_STARTING_SIZE, budget / STARTING_POOLS), 2 * reached);
         // Idle connections count until they are closed.
         int fitting =
                 largestSize(

@@ -1,7 +1,6 @@
 package io.tamada.features.pooler;
 
 import io.tamada.core.time.Monotonic;
-import io.tamada.postgres.pooler.PoolerRole;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -42,9 +41,7 @@ final class FailingLogins {
         for (PoolUsage pool : pools) {
             PoolKey key = new PoolKey(pool.database(), pool.user());
             Monotonic since = before.getOrDefault(key, now);
-            if (pool.waiting() > 0
-                    && pool.connected() == 0
-                    && !pool.user().equals(PoolerRole.NAME)) {
+            if (pool.waiting() > 0 && pool.connected() == 0 && !pool.isForLookups()) {
                 failingSince.put(key, since);
                 if (now.isAtOrAfter(since.plus(LOGIN_TIMEOUT))) {
                     failed = key;

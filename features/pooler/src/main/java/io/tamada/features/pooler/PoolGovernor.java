@@ -5,7 +5,6 @@ import io.tamada.core.time.Monotonic;
 import io.tamada.postgres.pooler.ClientRules;
 import io.tamada.postgres.pooler.ConnectionSlots;
 import io.tamada.postgres.pooler.PgBouncerRelease;
-import io.tamada.postgres.pooler.PoolerRole;
 import io.tamada.postgres.pooler.ServerLoad;
 import io.tamada.postgres.pooler.ServerProbe;
 import io.tamada.postgres.pooler.TargetWatch;
@@ -118,13 +117,7 @@ final class PoolGovernor implements TargetWatch.Inspector {
     private List<PoolUsage> pools() throws IOException {
         List<PoolUsage> pools = process.pools();
         poolsInUse =
-                (int)
-                        pools.stream()
-                                .filter(
-                                        pool ->
-                                                pool.isInUse()
-                                                        && !pool.user().equals(PoolerRole.NAME))
-                                .count();
+                (int) pools.stream().filter(pool -> pool.isInUse() && !pool.isForLookups()).count();
         return pools;
     }
 
@@ -205,7 +198,7 @@ final class PoolGovernor implements TargetWatch.Inspector {
         Set<String> databases = new TreeSet<>();
         for (PoolUsage pool : pools) {
             if (pool.connected() > 0
-                    && !pool.user().equals(PoolerRole.NAME)
+                    && !pool.isForLookups()
                     && !server.mayConnect(pool.user(), pool.database())) {
                 databases.add(pool.database());
             }

@@ -1,5 +1,6 @@
 package io.tamada.features.pooler;
 
+import io.tamada.postgres.pooler.PoolerRole;
 import java.util.Map;
 
 /// One row of `SHOW POOLS`: the clients and server connections of one user in one database.
@@ -52,6 +53,11 @@ record PoolUsage(
     /// The connection slots that the pool takes on the server.
     int slots() {
         return connected + connecting;
+    }
+
+    /// Whether the pooler uses this pool to look up passwords.
+    boolean isForLookups() {
+        return user.equals(PoolerRole.NAME);
     }
 
     boolean isInUse() {

@@ -6,6 +6,7 @@ import static io.tamada.features.pooler.Fixtures.busy;
 import static io.tamada.features.pooler.Fixtures.idle;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.postgres.pooler.PoolerRole;
 import io.tamada.postgres.pooler.ServerLoad;
 import java.time.Duration;
 import java.util.Arrays;
@@ -50,6 +51,18 @@ class ConnectionBudgetTest {
             }
         }
         assertThat(Arrays.stream(sizes).min().orElseThrow()).isBetween(leastSize, 25);
+    }
+
+    /// Clients that are still authenticating are in no pool, and may then all arrive at once.
+    @Test
+    void thePasswordLookupsOfABurstDoNotEnlargeThePools() {
+        PoolLimits unused = limits(List.of(), AGENT_SESSIONS, 2);
+        int size = unused.size() + unused.reserve();
+        var lookups = new PoolUsage("d", PoolerRole.NAME, 0, 0, 0, size, 0, 0, 0);
+
+        PoolLimits limits = limits(Collections.nCopies(4, lookups), AGENT_SESSIONS, 2);
+
+        assertThat(limits.size() + limits.reserve()).isEqualTo(size);
     }
 
     @Test
