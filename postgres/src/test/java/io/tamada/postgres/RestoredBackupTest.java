@@ -155,6 +155,33 @@ class RestoredBackupTest {
         }
     }
 
+    @Test
+    void aPromotionEndsTheRetentionOfAllWalEvenIfTheArchiveHangs() throws Exception {
+        Path hangs = root.resolve("hangs");
+        Path waiting = root.resolve("waiting");
+        String command = "while test -e %s; do touch %s; sleep 0.1; done; false";
+        Map<String, String> parameters =
+                Map.of("archive_mode", "on", "archive_command", command.formatted(hangs, waiting));
+        try (TestInstance a =
+                new TestInstance(root, "node-a", TestInstance.parameters(parameters))) {
+            a.bootstrap();
+            a.query("SELECT pg_switch_wal()");
+            a.succeed(new PostgresCommand.Stop(StopMode.FAST));
+            Files.createFile(hangs);
+            try {
+                a.succeed(new PostgresCommand.StartAsStandby(null));
+                a.await(_ -> Files.exists(waiting));
+                assertThat(a.query("SHOW wal_keep_size")).isEqualTo("1000TB");
+
+                a.succeed(new PostgresCommand.Promote(new Timeline(2)));
+
+                a.awaitAnswer("SHOW wal_keep_size", "128MB");
+            } finally {
+                Files.delete(hangs);
+            }
+        }
+    }
+
     private static void kill(TestInstance node) throws Exception {
         PosixKill.signal(postmaster(node), PosixKill.SIGKILL);
         node.await(LocalPostgres::isDown);

@@ -6,6 +6,8 @@ import io.tamada.core.postgres.DataDirectory;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.postgres.Upstream;
 import io.tamada.platform.files.DurableFiles;
+import io.tamada.platform.process.Tool;
+import io.tamada.platform.runtime.Deadline;
 import io.tamada.postgres.files.StateDirectory;
 import io.tamada.postgres.server.InstanceParts;
 import java.io.IOException;
@@ -32,6 +34,9 @@ public final class UnarchivedWal implements AutoCloseable {
 
     /// How long a demotion waits for one segment if the two sites are connected by streaming.
     private static final Duration DEMOTION_TIMEOUT = Duration.ofSeconds(5);
+
+    /// How long a segment may still take after the server was promoted.
+    private static final Duration PROMOTION_TIMEOUT = Duration.ofSeconds(10);
 
     /// How long the exit of the agent waits for one segment.
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(15);
@@ -192,18 +197,17 @@ public final class UnarchivedWal implements AutoCloseable {
     }
 
     private void settle() throws IOException, InterruptedException {
-        ServerStatus status = instance.monitor().status();
-        if (status == null) {
+        if (instance.monitor().status() == null) {
             return;
         }
-        if (!status.inRecovery()) {
+        SortedSet<String> owed = new TreeSet<>(instance.state().owedWal());
+        String failure = isPrimary() ? null : archive(owed);
+        if (isPrimary()) {
             // The archiver of a primary handles the remaining files.
             instance.state().owesWal(new TreeSet<>());
             settled.run();
             return;
         }
-        SortedSet<String> owed = new TreeSet<>(instance.state().owedWal());
-        String failure = archive(owed);
         if (failure != null && !hasFreeSpace()) {
             LOG.error(
                     "The disk is almost full, so unarchived WAL is released for removal: {}"
@@ -240,17 +244,13 @@ public final class UnarchivedWal implements AutoCloseable {
                                 + " so take a new base backup",
                         segment);
             } else {
-                String failure =
-                        backlog.archive(
-                                command,
-                                segment,
-                                tool -> ArchiveBacklog.await(tool, ArchiveBacklog.SEGMENT_TIMEOUT));
+                String failure = backlog.archive(command, segment, this::awaitCommand);
                 if (failure != null) {
                     return failure;
                 }
             }
             owed.remove(segment);
-            if (closed || isBusy.getAsBoolean()) {
+            if (closed || isBusy.getAsBoolean() || isPrimary()) {
                 return null;
             }
         }
@@ -258,6 +258,25 @@ public final class UnarchivedWal implements AutoCloseable {
             owed.clear();
         }
         return null;
+    }
+
+    /// A promotion shortens the timeout, because the new primary keeps all WAL until the command
+    /// has ended. The command is not killed at once, because it could leave a partial file.
+    private Tool.ToolResult awaitCommand(Tool started) throws IOException, InterruptedException {
+        Deadline deadline = Deadline.after(ArchiveBacklog.SEGMENT_TIMEOUT);
+        try {
+            while (started.exitCode() == null && !deadline.hasPassed() && !isPrimary()) {
+                var _ = started.await(MIN_RETRY_DELAY);
+            }
+            return ArchiveBacklog.await(started, isPrimary() ? PROMOTION_TIMEOUT : Duration.ZERO);
+        } finally {
+            started.kill();
+        }
+    }
+
+    private boolean isPrimary() {
+        ServerStatus status = instance.monitor().status();
+        return status != null && !status.inRecovery();
     }
 
     private boolean hasFreeSpace() throws IOException {
