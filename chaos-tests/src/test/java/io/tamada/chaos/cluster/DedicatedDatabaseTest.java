@@ -109,8 +109,10 @@ class DedicatedDatabaseTest {
         nodes.tamada(1, "cluster unfollow reports");
         assertThat(nodes.tamada(1, "db env web")).isEqualTo(before);
         assertThat(nodes.tamada(1, query)).isEqualTo("main|f|42\nreports|f|42");
-        String rows = "psql '%s' -XAtc 'SELECT current_setting($$cluster_name$$), * FROM kept'";
-        assertThat(nodes.run(rows.formatted(url)).lastLine()).isEqualTo("reports|42");
+        String command =
+                "psql '%s' -XAtc 'SELECT current_setting($$cluster_name$$), * FROM kept'"
+                        .formatted(url);
+        assertThat(nodes.run(command).lastLine()).isEqualTo("reports|42");
         assertThat(nodes.tamada(1, "db show orders")).doesNotContain("REPORTS_URL");
     }
 }
