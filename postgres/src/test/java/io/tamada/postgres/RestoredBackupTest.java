@@ -159,9 +159,9 @@ class RestoredBackupTest {
     void aPromotionEndsTheRetentionOfAllWalEvenIfTheArchiveHangs() throws Exception {
         Path hangs = root.resolve("hangs");
         Path waiting = root.resolve("waiting");
-        String command = "while test -e %s; do touch %s; sleep 0.1; done; false";
-        Map<String, String> parameters =
-                Map.of("archive_mode", "on", "archive_command", command.formatted(hangs, waiting));
+        String command =
+                "while test -e %s; do touch %s; sleep 0.1; done; false".formatted(hangs, waiting);
+        Map<String, String> parameters = Map.of("archive_mode", "on", "archive_command", command);
         try (TestInstance a =
                 new TestInstance(root, "node-a", TestInstance.parameters(parameters))) {
             a.bootstrap();
