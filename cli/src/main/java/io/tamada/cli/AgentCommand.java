@@ -13,6 +13,7 @@ import io.tamada.node.DepartureFiles;
 import io.tamada.platform.log.AgentLog;
 import io.tamada.platform.os.Privileges;
 import io.tamada.platform.process.AddressProgram;
+import io.tamada.platform.process.AgentPriority;
 import io.tamada.platform.runtime.UncaughtFailure;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -74,6 +75,7 @@ final class AgentCommand implements Callable<Integer> {
     private static int run(SettingsResult.Loaded loaded, @Nullable Path file) {
         UncaughtFailure.install();
         AgentSettings settings = loaded.settings();
+        AgentPriority.claim(false);
         Path guard = GuardBinary.ofThisInstallation().file();
         if (guard != null) {
             AddressProgram.startIfRoot(guard.resolveSibling(AddressProgram.NAME));

@@ -10,6 +10,7 @@ import io.tamada.node.etcd.NodeCertificates;
 import io.tamada.platform.log.AgentLog;
 import io.tamada.platform.os.FileFailure;
 import io.tamada.platform.os.Privileges;
+import io.tamada.platform.process.AgentPriority;
 import io.tamada.platform.runtime.Signals;
 import io.tamada.platform.runtime.Systemd;
 import io.tamada.platform.runtime.UncaughtFailure;
@@ -119,6 +120,7 @@ public final class NodeProcess {
         UncaughtFailure.install();
         shortenDnsCache();
         NodeSettings settings = container.node();
+        AgentPriority.claim(true);
         if (Privileges.dropFor(settings.places().data()) instanceof Privileges.Refused(var why)) {
             return refused(List.of(why));
         }

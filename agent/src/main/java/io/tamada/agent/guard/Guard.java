@@ -10,6 +10,7 @@ import io.tamada.core.fencing.FencingStatus.Layer;
 import io.tamada.core.port.TimeSource;
 import io.tamada.core.time.Monotonic;
 import io.tamada.platform.os.PosixKill;
+import io.tamada.platform.process.AgentPriority;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
@@ -288,6 +289,11 @@ public final class Guard implements AutoCloseable {
     }
 
     private void welcome(GuardResponse response) {
+        try {
+            AgentPriority.share(place.pid());
+        } catch (IOException unreadable) {
+            LOG.debug("guard: its priority is not raised: {}", unreadable.getMessage());
+        }
         desk.present(response, hadOne);
         LOG.info(
                 "guard: connected to the guard process, which is {}{}",

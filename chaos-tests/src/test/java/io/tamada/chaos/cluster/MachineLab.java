@@ -143,7 +143,8 @@ public final class MachineLab implements AutoCloseable {
         var _ =
                 start(
                         node,
-                        "tamada agent $PWD/n%d/main.yml >>n%1$d/agent.log 2>&1".formatted(node));
+                        "exec '%s' agent $PWD/n%d/main.yml >>n%2$d/agent.log 2>&1"
+                                .formatted(AgentProgram.launcher(), node));
     }
 
     public Launched start(int machine, String line) {

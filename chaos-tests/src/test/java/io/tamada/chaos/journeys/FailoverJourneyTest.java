@@ -6,6 +6,7 @@ import io.tamada.chaos.Journey;
 import io.tamada.chaos.cluster.Launched;
 import io.tamada.chaos.cluster.MachineLab;
 import io.tamada.chaos.cluster.TestSignal;
+import io.tamada.platform.os.PosixPriority;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,6 +38,7 @@ class FailoverJourneyTest {
                 });
         journey.plannedStep(
                 "change a parameter with a rolling restart", this::restartWithParameter);
+        journey.plannedStep("compare the priorities", this::comparePriorities);
         journey.step("kill the postmaster", this::killPostmaster);
         journey.step(
                 "lose the primary's machine, and start it again",
@@ -69,6 +71,22 @@ class FailoverJourneyTest {
             assertThat(journey.peek(node, "SHOW max_connections")).isEqualTo("123");
         }
         journey.awaitStandbys(2);
+    }
+
+    /// Busy queries must not delay what renews the lease, in a control group or outside one.
+    private void comparePriorities() throws IOException {
+        int primary = journey.primary();
+        long server = journey.lab().processes(primary, "checkpointer").getFirst();
+        int ordinary = PosixPriority.nice(server);
+        boolean isRaised = ordinary == PosixPriority.nice(ProcessHandle.current().pid());
+        for (String program : List.of(LabJourney.AGENT, "--listen-peer-urls", "tamada-guard")) {
+            long pid = journey.lab().processes(primary, program).getFirst();
+            assertThat(PosixPriority.nice(pid)).as(program).isEqualTo(ordinary - 10);
+            Path session = Path.of("/proc/%d/autogroup".formatted(pid));
+            if (isRaised && Files.exists(session)) {
+                assertThat(session).as(program).content().contains("nice " + (ordinary - 10));
+            }
+        }
     }
 
     private void killPostmaster() {

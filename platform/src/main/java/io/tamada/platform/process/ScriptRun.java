@@ -8,7 +8,6 @@ import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -37,10 +36,7 @@ public final class ScriptRun {
     }
 
     public static ScriptRun start(String name, List<String> command) throws IOException {
-        List<String> inSession = new ArrayList<>();
-        inSession.add("setsid");
-        inSession.addAll(command);
-        ProcessBuilder builder = new ProcessBuilder(inSession);
+        ProcessBuilder builder = new ProcessBuilder(AgentPriority.inLowerSession(command));
         builder.environment().clear();
         builder.environment().putAll(CleanEnvironment.forServer());
         builder.redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()));

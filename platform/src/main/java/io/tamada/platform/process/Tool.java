@@ -8,7 +8,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -57,10 +56,7 @@ public final class Tool {
             @Nullable File directory,
             Path output)
             throws IOException {
-        List<String> inSession = new ArrayList<>(command.size() + 1);
-        inSession.add("setsid");
-        inSession.addAll(command);
-        ProcessBuilder builder = new ProcessBuilder(inSession);
+        ProcessBuilder builder = new ProcessBuilder(AgentPriority.inLowerSession(command));
         builder.environment().clear();
         builder.environment().putAll(environment);
         builder.directory(directory);

@@ -2,6 +2,7 @@ package io.tamada.platform.supervision;
 
 import io.tamada.platform.os.FileFailure;
 import io.tamada.platform.os.PosixKill;
+import io.tamada.platform.process.AgentPriority;
 import io.tamada.platform.runtime.Deadline;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -77,6 +78,7 @@ public final class Supervisor implements AutoCloseable {
         SupervisedProcess found = SupervisedProcess.find(program);
         if (found != null) {
             LOG.info("{} is already running, pid {}", name, found.pid());
+            AgentPriority.share(found.pid());
             output.begin();
             synchronized (this) {
                 process = found;
@@ -275,6 +277,7 @@ public final class Supervisor implements AutoCloseable {
             output.begin();
             started = SupervisedProcess.start(commandLine, file);
             LOG.info("Started {}, pid {}", name, started.pid());
+            AgentPriority.share(started.pid());
         } catch (IOException | RuntimeException failure) {
             waitLonger();
             throw failure;

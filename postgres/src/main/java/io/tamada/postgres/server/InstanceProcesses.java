@@ -1,6 +1,7 @@
 package io.tamada.postgres.server;
 
 import io.tamada.platform.os.PosixKill;
+import io.tamada.platform.process.AgentPriority;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -113,9 +114,8 @@ public final class InstanceProcesses {
 
     /// Whether the process is still the launcher, which can be observed on a busy machine.
     private static boolean isStarting(long pid) throws IOException {
-        return Files.readString(PROC.resolve(Long.toString(pid)).resolve("comm"))
-                .strip()
-                .equals(Postmaster.LAUNCHER);
+        return AgentPriority.isLauncher(
+                Files.readString(PROC.resolve(Long.toString(pid)).resolve("comm")).strip());
     }
 
     /// Sends a signal to the postmaster, if there is one.

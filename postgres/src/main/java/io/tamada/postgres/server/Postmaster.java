@@ -2,6 +2,7 @@ package io.tamada.postgres.server;
 
 import io.tamada.platform.os.PosixKill;
 import io.tamada.platform.os.PosixPidfd;
+import io.tamada.platform.process.AgentPriority;
 import io.tamada.platform.process.CleanEnvironment;
 import io.tamada.postgres.settings.InstanceSettings;
 import java.io.File;
@@ -23,9 +24,6 @@ public final class Postmaster {
 
     private static final Duration WATCH_ROUND = Duration.ofSeconds(10);
 
-    /// The program that becomes the server, in a session of its own.
-    static final String LAUNCHER = "setsid";
-
     /// Where there is no pidfd, the process table is asked so often.
     private static final Duration POLL_ROUND = Duration.ofMillis(50);
 
@@ -45,10 +43,9 @@ public final class Postmaster {
             InstanceSettings settings, Path log, List<String> arguments, Map<String, String> extra)
             throws IOException {
         List<String> command = new ArrayList<>();
-        command.add(LAUNCHER);
         command.add(settings.binary("postgres").toString());
         command.addAll(arguments);
-        ProcessBuilder builder = new ProcessBuilder(command);
+        ProcessBuilder builder = new ProcessBuilder(AgentPriority.inLowerSession(command));
         builder.environment().clear();
         builder.environment().putAll(CleanEnvironment.forServer());
         builder.environment().putAll(extra);

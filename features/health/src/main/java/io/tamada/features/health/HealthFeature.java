@@ -13,6 +13,7 @@ import io.tamada.features.api.Diagnosis;
 import io.tamada.features.api.Feature;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.api.MemberRouter;
+import io.tamada.platform.process.AgentPriority;
 import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.rest.MonitoringState;
 import java.util.HashSet;
@@ -91,6 +92,13 @@ final class HealthFeature implements Feature {
         EtcdMetricsPoller.EtcdResults results = etcd.results();
         if (isEnabled && results != null) {
             diagnosis.add(results.finding().forDoctor(""));
+        }
+        String why = AgentPriority.whyNoPrecedence();
+        if (why != null) {
+            diagnosis.warn(
+                    "priority",
+                    why + ", so busy queries can delay it until it stops a healthy primary",
+                    "start the agent from a systemd unit with LimitNICE=-20, or as root with setsid");
         }
     }
 
