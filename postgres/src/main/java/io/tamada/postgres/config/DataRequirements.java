@@ -54,7 +54,14 @@ public record DataRequirements(List<Requirement> all) {
                             "logical",
                             "the logical replication slot " + String.join(", ", logical)));
         }
-        if (!slots.isEmpty()) {
+        ReplicationOrigins origins = ReplicationOrigins.of(dataDirectory);
+        if (origins.parameter().equals(SLOTS) && origins.count() > slots.size()) {
+            all.add(
+                    new Requirement(
+                            SLOTS,
+                            Integer.toString(origins.count()),
+                            "the progress of %d replication origins".formatted(origins.count())));
+        } else if (!slots.isEmpty()) {
             all.add(
                     new Requirement(
                             SLOTS,

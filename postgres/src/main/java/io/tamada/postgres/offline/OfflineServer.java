@@ -6,6 +6,7 @@ import io.tamada.platform.process.CleanEnvironment;
 import io.tamada.platform.process.ShortCommand;
 import io.tamada.platform.process.Tool;
 import io.tamada.postgres.config.ParameterFiles;
+import io.tamada.postgres.config.ReplicationOrigins;
 import io.tamada.postgres.sql.SqlSession;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -83,7 +84,7 @@ public record OfflineServer(
 
     /// Returns a command line that runs the server in single-user mode, at most until the calling
     /// thread ends.
-    private List<String> singleUserCommand() {
+    private List<String> singleUserCommand() throws IOException {
         List<String> line =
                 new ArrayList<>(
                         ShortCommand.as(
@@ -98,6 +99,8 @@ public record OfflineServer(
         line.add("--ident_file=" + workDirectory.resolve("server.conf"));
         line.add("--unix_socket_directories=\"" + workDirectory.resolve("lock") + "\"");
         PARAMETERS.forEach(it -> line.add("--" + it));
+        ReplicationOrigins origins = ReplicationOrigins.of(data);
+        line.add("--" + origins.parameter() + "=" + origins.limitForRecovery());
         line.addAll(List.of("--exit_on_error=on", "postgres"));
         return line;
     }

@@ -51,4 +51,23 @@ class DataRequirementsTest {
                 .containsEntry("max_replication_slots", "5")
                 .containsEntry("max_prepared_transactions", "1");
     }
+
+    @Test
+    void theReplicationOriginsNeedTheLimitOfTheirVersion() throws Exception {
+        Path logical = Files.createDirectories(root.resolve("pg_logical"));
+        Files.write(logical.resolve("replorigin_checkpoint"), new byte[4 + 12 * 16 + 4]);
+
+        Files.writeString(root.resolve("PG_VERSION"), "17\n");
+        assertThat(DataRequirements.of(root).all())
+                .containsExactly(
+                        new DataRequirements.Requirement(
+                                "max_replication_slots",
+                                "12",
+                                "the progress of 12 replication origins"));
+
+        Files.writeString(root.resolve("PG_VERSION"), "18\n");
+        assertThat(DataRequirements.of(root).all()).isEmpty();
+        assertThat(ReplicationOrigins.of(root))
+                .isEqualTo(new ReplicationOrigins("max_active_replication_origins", 12));
+    }
 }

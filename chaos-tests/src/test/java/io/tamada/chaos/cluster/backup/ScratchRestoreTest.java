@@ -39,13 +39,18 @@ class ScratchRestoreTest {
 
     @Test
     void restoresADroppedTableAndProvesOrDisprovesTheBackup() throws Exception {
-        BackedUpCluster backups = BackedUpCluster.start(CLUSTERS, BackedUpCluster.plan(1));
+        BackedUpCluster backups =
+                BackedUpCluster.start(
+                        CLUSTERS,
+                        BackedUpCluster.plan(1).withParameter("max_replication_slots", "30"));
         TestNode node = backups.primary();
         Path tablespace = createTablespace(backups, "early");
+        createOrigins(node, "before_backup");
         sql(node, "CREATE TABLE orders TABLESPACE early AS SELECT '" + PRIVATE_VALUE + "' AS card");
         sql(node, "ALTER SYSTEM SET external_pid_file = '" + node.directory() + "/external.pid'");
         backups.withDirectory();
         String label = overview(backups).path("backups").path(0).path("label").asText();
+        createOrigins(node, "after_backup");
         sql(node, "INSERT INTO orders VALUES ('second')");
         String lsn = value(node, "SELECT pg_current_wal_insert_lsn()");
         String segment = value(node, "SELECT pg_walfile_name(pg_switch_wal())");
@@ -272,6 +277,16 @@ class ScratchRestoreTest {
 
     private static String restore(BackedUpCluster backups, Path directory, String target) {
         return backups.succeed("restore", "--to-dir", directory.toString(), "--at", target);
+    }
+
+    /// Records the progress of more subscriptions than PostgreSQL has room for by default.
+    private static void createOrigins(TestNode node, String prefix) throws SQLException {
+        for (int i = 0; i < 12; i++) {
+            sql(
+                    node,
+                    "SELECT pg_replication_origin_create('%s%d'); SELECT pg_replication_origin_advance('%1$s%2$d', '0/1')"
+                            .formatted(prefix, i));
+        }
     }
 
     private static void remove(BackedUpCluster backups, Path directory) {

@@ -12,6 +12,7 @@ import io.tamada.features.backup.repository.BackupException;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.os.UnixUser;
 import io.tamada.postgres.config.ParameterFiles;
+import io.tamada.postgres.config.ReplicationOrigins;
 import io.tamada.postgres.files.ControlFile;
 import io.tamada.postgres.files.SkippedTimelines;
 import io.tamada.postgres.offline.OfflineServer;
@@ -163,7 +164,11 @@ final class RecoveryConfiguration {
         Path directory = site.configDirectory();
         Path script = site.pgBackRest().workDirectory().resolve("restore-wal");
         SortedMap<String, String> values =
-                parameters().values(control().standbyMinimums(), plan.catalog().segmentSize());
+                parameters()
+                        .values(
+                                control().standbyMinimums(),
+                                ReplicationOrigins.of(site.data()),
+                                plan.catalog().segmentSize());
         values.putAll(stop.parameters());
         // PostgreSQL refuses the number of a timeline whose history file it cannot find.
         values.put(

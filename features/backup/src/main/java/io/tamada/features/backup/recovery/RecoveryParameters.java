@@ -1,6 +1,7 @@
 package io.tamada.features.backup.recovery;
 
 import io.tamada.postgres.config.ParameterFiles;
+import io.tamada.postgres.config.ReplicationOrigins;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -202,7 +203,8 @@ public final class RecoveryParameters {
     }
 
     /// @param limits the values of limits such as `max_connections` in the control file.
-    SortedMap<String, String> values(Map<String, Integer> limits, long segmentSize) {
+    SortedMap<String, String> values(
+            Map<String, Integer> limits, ReplicationOrigins origins, long segmentSize) {
         boolean isStandby = purpose == RecoveryPurpose.READ_ONLY;
         SortedMap<String, String> values = new TreeMap<>();
         values.put("max_connections", "20");
@@ -226,12 +228,11 @@ public final class RecoveryParameters {
         // Only a hot standby needs every limit to be as high as on the primary.
         limits.forEach(
                 (name, limit) -> {
-                    String own = values.getOrDefault(name, "");
-                    if ((isStandby || name.equals(PREPARED))
-                            && (!own.matches("\\d{1,9}") || Integer.parseInt(own) < limit)) {
-                        values.put(name, limit.toString());
+                    if (isStandby || name.equals(PREPARED)) {
+                        raise(values, name, limit);
                     }
                 });
+        raise(values, origins.parameter(), origins.limitForRecovery());
         values.putAll(overrides);
         values.put("hot_standby", isStandby ? "on" : "off");
         values.put("recovery_target_action", isStandby ? "pause" : "promote");
@@ -250,6 +251,13 @@ public final class RecoveryParameters {
         // A statement of the agent can contain a password.
         values.put("log_min_error_statement", "panic");
         return values;
+    }
+
+    private static void raise(Map<String, String> values, String name, int minimum) {
+        String own = values.getOrDefault(name, "");
+        if (!own.matches("\\d{1,9}") || Integer.parseInt(own) < minimum) {
+            values.put(name, Integer.toString(minimum));
+        }
     }
 
     static String text(Map<String, String> values) {

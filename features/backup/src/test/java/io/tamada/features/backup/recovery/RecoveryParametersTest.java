@@ -3,6 +3,7 @@ package io.tamada.features.backup.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.postgres.config.ParameterFiles;
+import io.tamada.postgres.config.ReplicationOrigins;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,6 +25,9 @@ class RecoveryParametersTest {
                     "max_prepared_transactions",
                     30);
 
+    private static final ReplicationOrigins ORIGINS =
+            new ReplicationOrigins("max_replication_slots", 12);
+
     private static final Map<String, String> ORIGINAL =
             Map.of(
                     "archive_command", "cp %p /archive",
@@ -44,7 +48,8 @@ class RecoveryParametersTest {
     @EnumSource
     void everyServerIsIsolatedAndFitsItsData(RecoveryPurpose purpose) {
         Map<String, String> values =
-                parameters(purpose, Map.of("shared_buffers", "1GB")).values(LIMITS, 1L << 30);
+                parameters(purpose, Map.of("shared_buffers", "1GB"))
+                        .values(LIMITS, ORIGINS, 1L << 30);
 
         assertThat(values)
                 .doesNotContainKeys(
@@ -56,6 +61,7 @@ class RecoveryParametersTest {
                 .containsEntry("min_wal_size", "2048MB")
                 .containsEntry("max_wal_size", "4096MB")
                 .containsEntry("max_prepared_transactions", "30")
+                .containsEntry("max_replication_slots", "1012")
                 .containsEntry("shared_buffers", "1GB")
                 .containsEntry("shared_preload_libraries", "pg_stat_statements,\"$libdir/pg_cron\"")
                 .containsEntry(
@@ -101,7 +107,7 @@ class RecoveryParametersTest {
                         parameters.giveUp(
                                 List.of("could not setup io_uring queue: Operation not permitted")))
                 .isNotNull();
-        assertThat(parameters.values(LIMITS, 16L << 20)).doesNotContainKey("io_method");
+        assertThat(parameters.values(LIMITS, ORIGINS, 16L << 20)).doesNotContainKey("io_method");
     }
 
     @Test
@@ -110,7 +116,8 @@ class RecoveryParametersTest {
 
         assertThat(parameters.fitInto(64 * 1024)).isNull();
         assertThat(parameters.fitInto(64 * 1024 - 1)).isNotNull();
-        assertThat(parameters.values(LIMITS, 16L << 20)).containsEntry("shared_buffers", "128MB");
+        assertThat(parameters.values(LIMITS, ORIGINS, 16L << 20))
+                .containsEntry("shared_buffers", "128MB");
     }
 
     @Test
