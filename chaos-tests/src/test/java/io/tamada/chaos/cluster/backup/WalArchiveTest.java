@@ -103,6 +103,22 @@ class WalArchiveTest {
                 .as(() -> first.rest("/events?after=0").body())
                 .isEqualTo(2);
 
+        // The repository has other contents under the name of the next segment.
+        Path stored = archivedFile(awaitArchived(first, writeSegments(first, 1).getLast()));
+        String next =
+                Sql.peek(
+                        first.postgresPort(),
+                        "SELECT pg_walfile_name(pg_logical_emit_message(true, 'a', 'b'))");
+        Files.createLink(
+                stored.resolveSibling(
+                        String.valueOf(stored.getFileName()).replaceFirst("^\\w+", next)),
+                stored);
+        writeSegments(first, 1);
+        awaitProblem(first, "move that segment's file out of the repository");
+        writeSegments(first, 10);
+        awaitEvents(first, "archive_gap", 2);
+        awaitArchived(first, writeSegments(first, 1).getLast());
+
         // A command that reports success without archiving is a failure too.
         Sql.execute(first.postgresPort(), "ALTER SYSTEM SET archive_command = 'true'");
         Sql.execute(first.postgresPort(), "SELECT pg_reload_conf()");
@@ -189,6 +205,13 @@ class WalArchiveTest {
         awaitEvents(node, "archive_recovered", 2);
         assertThat(archived()).containsAll(segments);
         assertThat(events(node, "archive_gap")).isZero();
+    }
+
+    private static String awaitArchived(TestNode primary, String segment) {
+        awaitTrue(
+                primary,
+                "SELECT last_archived_wal >= '%s' FROM pg_stat_archiver".formatted(segment));
+        return segment;
     }
 
     private static void restartAgent(TestNode node) {

@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +30,10 @@ final class ArchiveRules {
 
     /// This is twice the free space at which the HA loop drops the [ArchiveSlot].
     private static final long MIN_FREE_BYTES = 2 * ArchiveSlot.HARMLESS_BYTES;
+
+    private static final Pattern CONFLICT =
+            Pattern.compile(
+                    "'([0-9A-F]{24})' already exists in the [^']*with a different checksum");
 
     private ArchiveRules() {}
 
@@ -88,10 +94,35 @@ final class ArchiveRules {
     /// Returns the part of a backlog that is discarded.
     ///
     /// The oldest segment stays, because a push that hangs may have opened it, and would store
-    /// other contents if the file were recycled. The newest segment stays, so that the gap is
-    /// visible in the repository as soon as archiving works again.
-    static List<WalSegment> discardable(List<WalSegment> backlog) {
-        return backlog.size() < 3 ? List.of() : backlog.subList(1, backlog.size() - 1);
+    /// other contents if the file were recycled. That cannot happen to a segment that conflicts,
+    /// which would block the archiver forever. The newest segment stays, so that the gap is visible
+    /// in the repository as soon as archiving works again.
+    ///
+    /// @param problem the present problem of the archiver, or null.
+    static List<WalSegment> discardable(List<WalSegment> backlog, @Nullable String problem) {
+        if (backlog.size() < 3) {
+            return List.of();
+        }
+        boolean conflicts =
+                problem != null
+                        && backlog.getFirst().toString().equals(conflictingSegment(problem));
+        return backlog.subList(conflicts ? 0 : 1, backlog.size() - 1);
+    }
+
+    /// Returns the problem that a failure of `archive_command` is, with a remedy if one is known.
+    static String commandFailure(String error) {
+        return "archive_command has failed: "
+                + error
+                + (conflictingSegment(error) == null
+                        ? ""
+                        : ". Make sure that no other server writes to the repository, and then move that segment's file out of the repository.");
+    }
+
+    /// Returns the segment that pgBackRest refuses because the repository has other contents under
+    /// its name, or null if the error has another cause.
+    private static @Nullable String conflictingSegment(String error) {
+        Matcher conflict = CONFLICT.matcher(error);
+        return conflict.find() ? conflict.group(1) : null;
     }
 
     /// Returns the position before which all WAL is archived or given up.

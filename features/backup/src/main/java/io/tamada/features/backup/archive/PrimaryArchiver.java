@@ -108,7 +108,7 @@ final class PrimaryArchiver {
                             server.currentSegment(),
                             repair.givenUpBefore());
         }
-        if (isManaged && discardIfNecessary(server, backlog, settings, problem != null)) {
+        if (isManaged && discardIfNecessary(server, backlog, settings, problem)) {
             backlog = wal.backlog();
         } else {
             session.maintainSlot(server, archivedLsn);
@@ -155,7 +155,7 @@ final class PrimaryArchiver {
         }
         String error = ArchiveScript.lastError(pgBackRest);
         if (error != null) {
-            return "archive_command has failed: " + error;
+            return ArchiveRules.commandFailure(error);
         }
         Duration idle = progressAt.until(clock.now());
         return idle.compareTo(PROGRESS_TIMEOUT) > 0 || idle.compareTo(settings.alertDelay()) > 0
@@ -168,13 +168,14 @@ final class PrimaryArchiver {
             ArchiveObservation server,
             List<WalSegment> backlog,
             ArchiveSettings settings,
-            boolean isFailing)
+            @Nullable String problem)
             throws IOException, InterruptedException {
+        boolean isFailing = problem != null;
         WalDirectory wal = server.wal();
         long size = wal.segmentSize();
         long next =
                 backlog.isEmpty() ? server.currentSegment().number() : backlog.getLast().number();
-        List<WalSegment> discardable = ArchiveRules.discardable(backlog);
+        List<WalSegment> discardable = ArchiveRules.discardable(backlog, problem);
         long first = discardable.isEmpty() ? next : discardable.getFirst().number();
         long unarchived = backlog.size() * size;
         // After a restart of the agent, the slot can be far behind although all WAL is archived.

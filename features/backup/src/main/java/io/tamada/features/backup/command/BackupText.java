@@ -132,7 +132,19 @@ final class BackupText {
                                     gap.lastSegment(),
                                     RestoreTargets.shown(gap.after())));
         }
-        line(text, "Gaps", overview.gaps().isEmpty() ? "none" : "");
+        // The repository shows a gap only when it has received the WAL after it.
+        ArchiverStatus archiver = overview.archiver();
+        Instant discardedAt =
+                archiver == null || archiver.problem() == null ? null : archiver.discardedAt();
+        if (overview.gaps().isEmpty()) {
+            line(
+                    text,
+                    "Gaps",
+                    discardedAt == null
+                            ? "none"
+                            : "unarchived WAL was discarded at "
+                                    + RestoreTargets.shown(discardedAt));
+        }
         List<BackupDocument> backups = overview.backups();
         line(
                 text,

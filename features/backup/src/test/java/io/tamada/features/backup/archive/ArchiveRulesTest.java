@@ -58,9 +58,27 @@ class ArchiveRulesTest {
 
     @Test
     void theOldestAndTheNewestSegmentAreNotDiscarded() {
-        assertThat(ArchiveRules.discardable(segments(1, 3, 4, 5, 6))).isEqualTo(segments(1, 4, 5));
-        assertThat(ArchiveRules.discardable(segments(1, 3, 6))).isEmpty();
-        assertThat(ArchiveRules.discardable(List.of())).isEmpty();
+        assertThat(ArchiveRules.discardable(segments(1, 3, 4, 5, 6), null))
+                .isEqualTo(segments(1, 4, 5));
+        assertThat(ArchiveRules.discardable(segments(1, 3, 6), null)).isEmpty();
+        assertThat(ArchiveRules.discardable(List.of(), null)).isEmpty();
+    }
+
+    @Test
+    void theOldestSegmentIsDiscardedOnlyIfTheRepositoryHasOtherContentsUnderItsName() {
+        String problem =
+                ArchiveRules.commandFailure(
+                        "WAL file '000000010000000000000003' already exists in the repo1 archive with a different checksum");
+
+        assertThat(problem).contains("move that segment's file out of the repository");
+        assertThat(ArchiveRules.discardable(segments(1, 3, 4, 5), problem))
+                .isEqualTo(segments(1, 3, 4));
+        assertThat(ArchiveRules.discardable(segments(1, 4, 5, 6), problem))
+                .isEqualTo(segments(1, 5));
+        assertThat(
+                        ArchiveRules.discardable(
+                                segments(1, 3, 4, 5), ArchiveRules.commandFailure("timeout")))
+                .isEqualTo(segments(1, 4));
     }
 
     @Test
