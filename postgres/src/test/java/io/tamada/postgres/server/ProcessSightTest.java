@@ -79,7 +79,7 @@ class ProcessSightTest {
     /// On a busy machine the agent looks before the new process has got that far.
     @Test
     void aProcessThatHasYetToBecomeTheServerIsNoWrapper() throws Exception {
-        Path launcher = sleep.resolveSibling(Postmaster.LAUNCHER);
+        Path launcher = sleep.resolveSibling("setsid");
         Path wrapper = sleep.resolveSibling("wrapper");
         Files.copy(sleep, launcher);
         Files.copy(sleep, wrapper);
