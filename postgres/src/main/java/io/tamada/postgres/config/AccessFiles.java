@@ -112,7 +112,8 @@ public final class AccessFiles {
                         + BlockingHba.of(
                                 whole == null ? "" : whole,
                                 settings.ownRoles(),
-                                List.copyOf(settings.passwords().keySet())));
+                                List.copyOf(settings.passwords().keySet()))
+                        + BlockingHba.MARKER);
     }
 
     /// A restored backup has passwords of its own: until ours are set, the agent comes in without.

@@ -20,6 +20,17 @@ public final class BlockingHba {
 
     static final String BLOCKED = "shut";
 
+    private static final String MARKER_NAME = "tamada_client_gate";
+
+    /// A line that matches no client. It identifies the file on disk, which the server reports
+    /// before it has loaded [#PARAMETER].
+    static final String MARKER =
+            """
+            # The next line marks the file that blocks clients. The poolers ignore such a file.
+            local %1$s %1$s reject
+            """
+                    .formatted(MARKER_NAME);
+
     private static final Pattern LINE =
             Pattern.compile(
                     "\\s*((?:local|host\\w*)\\s+"
@@ -35,6 +46,11 @@ public final class BlockingHba {
 
     public static ClientAdmission admissionOf(@Nullable String parameter) {
         return BLOCKED.equals(parameter) ? ClientAdmission.SHUT : ClientAdmission.OPEN;
+    }
+
+    /// Returns whether the database and the user of a line are those of [#MARKER].
+    public static boolean isMarker(String database, String user) {
+        return database.equals(MARKER_NAME) && user.equals(MARKER_NAME);
     }
 
     /// @param withPassword those of the roles that have one.

@@ -88,6 +88,7 @@ public final class HbaReader {
             // A line without a type has an error, for which the server refuses the whole file.
             usable &=
                     !row.get(0).isEmpty()
+                            && !BlockingHba.isMarker(row.get(1), row.get(2))
                             && BlockingHba.admissionOf(row.get(6)) == ClientAdmission.OPEN;
             awaitsReload |= row.get(7).equals("t");
         }

@@ -1,5 +1,7 @@
 package io.tamada.postgres.config;
 
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tamada.core.postgres.ClientAdmission;
@@ -7,6 +9,11 @@ import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.StandbyNames;
 import io.tamada.postgres.TestInstance;
 import io.tamada.postgres.Unprivileged;
+import io.tamada.postgres.pooler.HbaReader;
+import io.tamada.postgres.pooler.PooledServer;
+import io.tamada.postgres.server.Sessions;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -53,6 +60,7 @@ class ConnectionBlockTest {
         first.awaitStatus(s -> s.synchronous().admission() == ClientAdmission.SHUT);
         first.query("CREATE ROLE app LOGIN PASSWORD 'app'");
         assertClientsAreShutOut(first);
+        String blocking = first.file("pg_hba.conf");
 
         try (TestInstance second = first.successor(UnaryOperator.identity())) {
             second.control.configure(TestInstance.config(new TreeMap<>()));
@@ -62,7 +70,22 @@ class ConnectionBlockTest {
             second.begin(admission(ClientAdmission.OPEN));
             second.awaitStatus(s -> s.synchronous().admission() == ClientAdmission.OPEN);
             awaitClients(second);
+            assertPoolersIgnoreBlockBeforeReload(second, blocking);
         }
+    }
+
+    /// At a promotion, a pooler can read the blocking file before the server has loaded it. The
+    /// pooler would then reject all clients until its next reading, long after the block.
+    private static void assertPoolersIgnoreBlockBeforeReload(TestInstance node, String blocking)
+            throws IOException {
+        PooledServer server = new PooledServer(node.settings, new Sessions(node.settings));
+        HbaReader reader = new HbaReader();
+        String open = requireNonNull(server.access(reader)).rules().text();
+        assertThat(open).contains("host all all 127.0.0.1 ");
+
+        Files.writeString(node.settings.dataDirectory().resolve("pg_hba.conf"), blocking);
+        assertThat(requireNonNull(server.access(reader)).rules().text()).isEqualTo(open);
+        assertThat(server.access(new HbaReader())).as("a pooler that has just started").isNull();
     }
 
     /// The postmaster tells its sessions of new settings first, and then reads pg_hba.conf.
