@@ -3,6 +3,7 @@ package io.tamada.chaos.cluster;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /// Waiting for what no event tells: looks again and again until a deadline.
 public final class Await {
@@ -25,6 +26,12 @@ public final class Await {
     /// @param what reads after "waited for".
     /// @throws AssertionError at the deadline, with what the last look has found.
     public static <T> T value(String what, Duration timeout, Supplier<Seen<T>> look) {
+        return poll(what, timeout, look, UnaryOperator.identity());
+    }
+
+    /// @param explain is called only at the deadline, because it may start a program.
+    private static <T> T poll(
+            String what, Duration timeout, Supplier<Seen<T>> look, UnaryOperator<String> explain) {
         long started = System.nanoTime();
         while (true) {
             long lookStarted = System.nanoTime();
@@ -36,7 +43,8 @@ public final class Await {
                 String because = seen instanceof Seen.NotYet<T>(String text) ? text : "";
                 throw new AssertionError(
                         "waited %.1f s for %s; the last look found: %s"
-                                .formatted(timeout.toMillis() / 1000.0, what, because));
+                                .formatted(
+                                        timeout.toMillis() / 1000.0, what, explain.apply(because)));
             }
             long now = System.nanoTime();
             pause(pollInterval(now - started, now - lookStarted));
@@ -59,13 +67,11 @@ public final class Await {
             String what, Duration timeout, BooleanSupplier holds, Supplier<String> found) {
         long started = System.nanoTime();
         var _ =
-                value(
+                poll(
                         what,
                         timeout,
-                        () ->
-                                holds.getAsBoolean()
-                                        ? new Seen.Yes<>(true)
-                                        : new Seen.NotYet<>(found.get()));
+                        () -> holds.getAsBoolean() ? new Seen.Yes<>(true) : new Seen.NotYet<>(""),
+                        _ -> found.get());
         return Duration.ofNanos(System.nanoTime() - started);
     }
 
