@@ -20,10 +20,12 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /// Two regions that are 40 ms apart, while an application writes with the addresses of both.
 @Tag("slow")
 @Thorough
+@Isolated("it starts two clusters")
 @EnabledIfSystemProperty(named = "user.name", matches = "root")
 class RegionTest {
 
