@@ -395,7 +395,7 @@ public final class DcsOptions {
             throw RemoteCluster.needsNode();
         }
         try {
-            return EtcdConnection.open(SettingsMapping.etcd(settings.etcd3()));
+            return EtcdConnection.openForCommand(SettingsMapping.etcd(settings.etcd3()));
         } catch (IllegalArgumentException wrong) {
             throw CommandException.usage("etcd3: " + wrong.getMessage());
         }

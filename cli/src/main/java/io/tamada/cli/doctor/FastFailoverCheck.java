@@ -50,7 +50,8 @@ final class FastFailoverCheck {
         if (primary == null) {
             return false;
         }
-        try (EtcdConnection etcd = EtcdConnection.open(SettingsMapping.etcd(settings.etcd3()))) {
+        try (EtcdConnection etcd =
+                EtcdConnection.openForCommand(SettingsMapping.etcd(settings.etcd3()))) {
             if (!(etcd.cluster().members(TIMEOUT)
                     instanceof EtcdResult.Done<Members>(Members read))) {
                 return false;

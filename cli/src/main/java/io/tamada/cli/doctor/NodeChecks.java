@@ -118,7 +118,7 @@ final class NodeChecks {
     }
 
     private void endpoint(String about, Etcd3Settings settings) {
-        try (EtcdConnection etcd = EtcdConnection.open(SettingsMapping.etcd(settings))) {
+        try (EtcdConnection etcd = EtcdConnection.openForCommand(SettingsMapping.etcd(settings))) {
             long bestNanos = Long.MAX_VALUE;
             for (int i = 0; i < TRIES; i++) {
                 long before = System.nanoTime();

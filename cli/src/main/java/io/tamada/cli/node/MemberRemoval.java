@@ -60,7 +60,8 @@ final class MemberRemoval {
 
     void run(String typed, LeaveCommand.RemovalPrompt prompt) throws CommandException {
         ClusterView view = view();
-        try (EtcdConnection etcd = EtcdConnection.open(SettingsMapping.etcd(settings.etcd3()))) {
+        try (EtcdConnection etcd =
+                EtcdConnection.openForCommand(SettingsMapping.etcd(settings.etcd3()))) {
             RemovalResult result = check(typed, view, etcd);
             if (result instanceof RemovalResult.LeaseNotExpired(MemberName name)) {
                 requireUnneeded(name, view);

@@ -58,7 +58,7 @@ public record VoteSettling(DcsSettings settings, Consumer<String> out) {
     private VoteWaitResult await(boolean onlyTwoNodes) {
         Deadline deadline = Deadline.after(SETTLE_TIMEOUT);
         try (EtcdConnection connection =
-                EtcdConnection.open(SettingsMapping.etcd(settings.etcd3()))) {
+                EtcdConnection.openForCommand(SettingsMapping.etcd(settings.etcd3()))) {
             EtcdMembership etcd = EtcdMembershipReader.read(connection, settings);
             if (etcd == null
                     || etcd.nodes().isEmpty()

@@ -40,6 +40,7 @@ final class Endpoints {
     private final EndpointLog endpointLog;
     private volatile Ring ring;
     private volatile Runnable refresh = () -> {};
+    private volatile Duration connectionKeptFor = CONNECTION_KEPT_FOR;
     private long clusterId;
     private long highestTerm;
 
@@ -213,10 +214,15 @@ final class Endpoints {
     /// the time that is left for a renewal.
     void late(Endpoint endpoint, Duration waited, String reason) {
         endpoint.markSlowFor(AVOID_UNREACHABLE);
-        if (endpoint.recordTimeout(waited).compareTo(CONNECTION_KEPT_FOR) >= 0) {
+        if (endpoint.recordTimeout(waited).compareTo(connectionKeptFor) >= 0) {
             endpoint.discard();
         }
         failed(endpoint, AVOID_UNREACHABLE, reason);
+    }
+
+    /// Sets how long calls may wait on a connection without a response before it is replaced.
+    void keepConnectionsFor(Duration time) {
+        connectionKeptFor = time;
     }
 
     void timedOut(Endpoint endpoint, String reason) {

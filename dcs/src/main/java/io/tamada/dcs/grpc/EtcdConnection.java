@@ -31,6 +31,8 @@ public final class EtcdConnection implements AutoCloseable {
     /// then costs a timeout.
     private static final Duration MOVE_INTERVAL = Duration.ofSeconds(30);
 
+    private static final Duration COMMAND_CONNECTION_KEPT_FOR = Duration.ofSeconds(10);
+
     private final EventLoopGroup loops;
     private final EndpointLog endpointLog;
 
@@ -70,6 +72,17 @@ public final class EtcdConnection implements AutoCloseable {
     /// @throws IllegalArgumentException naming the certificate file that cannot be used.
     public static EtcdConnection open(EtcdClientSettings settings) {
         return open(settings, new EndpointLog(), new ServiceRecords(null));
+    }
+
+    /// Opens a connection that lets a slow handshake or request finish. On a busy machine, the
+    /// first TLS handshake of a new process takes seconds. An agent instead replaces a silent
+    /// connection early, because it must renew its lease in time.
+    ///
+    /// @throws IllegalArgumentException naming the certificate file that cannot be used.
+    public static EtcdConnection openForCommand(EtcdClientSettings settings) {
+        EtcdConnection connection = open(settings);
+        connection.endpoints.keepConnectionsFor(COMMAND_CONNECTION_KEPT_FOR);
+        return connection;
     }
 
     /// A second connection to the same etcd. Trouble that both meet is told once.

@@ -51,7 +51,8 @@ final class SlowEndpointsTest {
     private final BlockingQueue<HeldRead> reads = new LinkedBlockingQueue<>();
     private final AtomicInteger transactions = new AtomicInteger();
     private final List<Server> servers = new ArrayList<>();
-    private final EtcdConnection connection;
+    private final EtcdClientSettings settings;
+    private EtcdConnection connection;
 
     private record HeldRead(StreamObserver<RangeResponse> client, CountDownLatch cancelled) {
         void respond(long term) {
@@ -93,12 +94,12 @@ final class SlowEndpointsTest {
                             .build()
                             .start());
         }
-        connection =
-                EtcdConnection.open(
-                        EtcdClientSettings.plain(
-                                servers.stream()
-                                        .map(server -> new HostPort("127.0.0.1", server.getPort()))
-                                        .toList()));
+        settings =
+                EtcdClientSettings.plain(
+                        servers.stream()
+                                .map(server -> new HostPort("127.0.0.1", server.getPort()))
+                                .toList());
+        connection = EtcdConnection.open(settings);
         assertThat(termOf(read("immediate", Duration.ofSeconds(30)))).isEqualTo(TERM);
     }
 
@@ -118,6 +119,23 @@ final class SlowEndpointsTest {
 
         assertThat(termOf(result)).isEqualTo(TERM + 1);
         assertThat(second.cancelled().await(2, TimeUnit.SECONDS)).isTrue();
+    }
+
+    @Test
+    void aCommandAcceptsAResponseThatTakesLongerThanAWholeRound() throws InterruptedException {
+        connection.close();
+        connection = EtcdConnection.openForCommand(settings);
+        assertThat(termOf(read("immediate", Duration.ofSeconds(30)))).isEqualTo(TERM);
+        var result = read("held", Duration.ofSeconds(20));
+        HeldRead first = reads.take();
+        for (int later = 0; later < servers.size(); later++) {
+            HeldRead _ = reads.take();
+        }
+
+        assertThat(first.cancelled().getCount()).as("the first request is still open").isOne();
+        first.respond(TERM + 1);
+
+        assertThat(termOf(result)).isEqualTo(TERM + 1);
     }
 
     @Test

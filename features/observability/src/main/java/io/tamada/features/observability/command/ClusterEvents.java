@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 /// Reads the cluster's events from etcd, and formats them for a terminal.
 public final class ClusterEvents implements RecordedEvents {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final double POLL_INTERVAL_SECONDS = 1;
 
     @Override
