@@ -67,5 +67,12 @@
       <artifactId>tamada-agent</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.tamada</groupId>
+      <artifactId>tamada-platform</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -20,5 +20,12 @@
       <groupId>io.tamada</groupId>
       <artifactId>tamada-core</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.tamada</groupId>
+      <artifactId>tamada-platform</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

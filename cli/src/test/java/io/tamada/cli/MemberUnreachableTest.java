@@ -7,9 +7,8 @@ import io.tamada.command.MemberApi;
 import io.tamada.config.DcsSettings;
 import io.tamada.core.member.MemberRole;
 import io.tamada.core.member.MemberTags;
+import io.tamada.platform.os.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,11 +38,7 @@ class MemberUnreachableTest {
 
     @Test
     void nobodyListensThere() throws Exception {
-        int port;
-        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = taken.getLocalPort();
-        }
-        assertThat(silenceOf("127.0.0.1:" + port)).isEqualTo("connection refused");
+        assertThat(silenceOf("127.0.0.1:" + FreePorts.next())).isEqualTo("connection refused");
     }
 
     @Test

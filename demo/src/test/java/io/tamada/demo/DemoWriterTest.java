@@ -2,9 +2,8 @@ package io.tamada.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.platform.os.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -123,9 +122,7 @@ final class DemoWriterTest {
             account = DemoAccount.current();
             bin = DemoBinaries.postgres();
             directory = DemoDirectory.create(account, null);
-            try (var any = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-                port = any.getLocalPort();
-            }
+            port = FreePorts.next();
             Path password = directory.file("password", secrets.superuser());
             run(
                     "initdb",

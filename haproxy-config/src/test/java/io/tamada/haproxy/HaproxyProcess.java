@@ -1,12 +1,10 @@
 package io.tamada.haproxy;
 
+import io.tamada.platform.os.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -25,11 +23,13 @@ final class HaproxyProcess implements AutoCloseable {
 
     HaproxyProcess(ProxySettings wished, ProxySlots slots) throws IOException {
         directory = Files.createTempDirectory("tamada-haproxy");
-        List<Integer> ports = freePorts(3);
         settings =
                 wished.withListen(
                                 new ProxySettings.ProxyListen(
-                                        "127.0.0.1", ports.get(0), ports.get(1), ports.get(2)))
+                                        "127.0.0.1",
+                                        FreePorts.next(),
+                                        FreePorts.next(),
+                                        FreePorts.next()))
                         .withRuntimeSocket(directory.resolve("admin.sock"));
         runtime = new HaproxyRuntime(settings.runtimeSocket(), Duration.ofSeconds(2));
         write(slots);
@@ -95,20 +95,6 @@ final class HaproxyProcess implements AutoCloseable {
 
     private void write(ProxySlots slots) throws IOException {
         Files.writeString(configFile(), HaproxyConfig.render(settings, slots));
-    }
-
-    private static List<Integer> freePorts(int count) throws IOException {
-        var held = new ArrayList<ServerSocket>();
-        var ports = new ArrayList<Integer>();
-        for (int i = 0; i < count; i++) {
-            var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-            held.add(socket);
-            ports.add(socket.getLocalPort());
-        }
-        for (ServerSocket socket : held) {
-            socket.close();
-        }
-        return ports;
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.postgres.StopMode;
 import io.tamada.core.postgres.Upstream;
+import io.tamada.platform.os.FreePorts;
 import io.tamada.platform.os.PosixClock;
 import io.tamada.postgres.hooks.Scripts;
 import io.tamada.postgres.settings.InstanceSettings;

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.chaos.cluster.Await;
 import io.tamada.chaos.cluster.ClusterPlan;
 import io.tamada.chaos.cluster.Launched;
-import io.tamada.chaos.cluster.Ports;
 import io.tamada.chaos.cluster.Sql;
 import io.tamada.chaos.cluster.TestBinaries;
 import io.tamada.chaos.cluster.TestCluster;
 import io.tamada.chaos.cluster.TestNode;
 import io.tamada.chaos.cluster.backup.BackedUpCluster;
+import io.tamada.platform.os.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -124,7 +124,7 @@ final class BackupSpeed {
     /// Like `tamada restore`, this ends when the restored server has finished its recovery.
     private void restoreByHand(String pgBackRest) {
         String control = "%s/pg_ctl -s -D %s ".formatted(TestBinaries.POSTGRES, scratch);
-        int port = Ports.free();
+        int port = FreePorts.next();
         time(
                 "restore by hand",
                 () -> {

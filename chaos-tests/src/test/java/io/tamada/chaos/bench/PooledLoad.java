@@ -5,13 +5,13 @@ import io.tamada.chaos.cluster.Await;
 import io.tamada.chaos.cluster.ClusterPlan;
 import io.tamada.chaos.cluster.Launched;
 import io.tamada.chaos.cluster.PooledClients;
-import io.tamada.chaos.cluster.Ports;
 import io.tamada.chaos.cluster.Rest;
 import io.tamada.chaos.cluster.Sql;
 import io.tamada.chaos.cluster.TestBinaries;
 import io.tamada.chaos.cluster.TestCluster;
 import io.tamada.chaos.cluster.TestNode;
 import io.tamada.chaos.cluster.WriteLedger;
+import io.tamada.platform.os.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -199,7 +199,7 @@ final class PooledLoad {
     private List<Integer> usualChain() throws IOException, SQLException {
         cluster.start();
         PooledClients.createApplication(healthy());
-        int port = Ports.free();
+        int port = FreePorts.next();
         Files.writeString(
                 cluster.directory().resolve("users.txt"),
                 "\"app\" \"" + PooledClients.PASSWORD + "\"\n");

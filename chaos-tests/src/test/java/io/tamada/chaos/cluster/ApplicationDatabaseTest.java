@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.chaos.Thorough;
+import io.tamada.platform.os.FreePorts;
 import io.tamada.postgres.server.Sessions;
 import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
@@ -207,7 +208,7 @@ class ApplicationDatabaseTest {
                                 last.path("label").asText(),
                                 nodes.postgres,
                                 nodes.api,
-                                Ports.pair(),
+                                FreePorts.pair(),
                                 nodes.own(1)));
         nodes.await(
                 "tamada -c db1.yml events --cluster | grep 'shop is disabled, and will be dropped'");

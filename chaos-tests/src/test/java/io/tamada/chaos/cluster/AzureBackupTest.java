@@ -3,6 +3,7 @@ package io.tamada.chaos.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.chaos.cluster.backup.TestAzure;
+import io.tamada.platform.os.FreePorts;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class AzureBackupTest {
 
     private final SetupNodes nodes = new SetupNodes();
-    private final int etcd = Ports.pair();
+    private final int etcd = FreePorts.pair();
 
     @AfterEach
     void cleanUp() throws IOException {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tamada.chaos.Thorough;
+import io.tamada.platform.os.FreePorts;
 import io.tamada.postgres.server.Sessions;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -131,7 +132,7 @@ class DatabaseImportTest {
                 "password authentication failed");
         lab.assertRefused(
                 "import flawed --from postgres://master:s3cr@127.0.0.1:%d/flawed"
-                        .formatted(Ports.free()),
+                        .formatted(FreePorts.next()),
                 2,
                 "Connection refused; check the host");
         assertThat(

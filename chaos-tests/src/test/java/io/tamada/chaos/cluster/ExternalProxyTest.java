@@ -2,6 +2,7 @@ package io.tamada.chaos.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.platform.os.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
@@ -17,7 +18,7 @@ class ExternalProxyTest {
 
     private final SetupNodes nodes = new SetupNodes();
     private final Path file = nodes.place.resolve("haproxy.cfg");
-    private final int writePort = Ports.free();
+    private final int writePort = FreePorts.next();
 
     @AfterEach
     void cleanUp() throws IOException {
@@ -44,7 +45,7 @@ class ExternalProxyTest {
                         .formatted(nodes.api, nodes.place);
         nodes.run(
                 "%s --check-plain --bind 127.0.0.1 --write-port %d --read-port %d --statistics-port %d >%s"
-                        .formatted(command, writePort, Ports.free(), Ports.free(), file));
+                        .formatted(command, writePort, FreePorts.next(), FreePorts.next(), file));
         Launched haproxy = startHaproxy();
         awaitPrimaryThroughProxy(1);
 

@@ -2,6 +2,7 @@ package io.tamada.chaos.cluster;
 
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.http.UrlText;
+import io.tamada.platform.os.FreePorts;
 import io.tamada.postgres.sql.SqlSession;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,7 +25,7 @@ public final class HostedServer implements AutoCloseable {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-    public final int port = Ports.free();
+    public final int port = FreePorts.next();
 
     private final Path binaries;
     private final Path directory;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.chaos.Thorough;
 import io.tamada.platform.files.DurableFiles;
+import io.tamada.platform.os.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -269,7 +270,7 @@ class InPlaceUpgradeTest {
         nodes.destroy(1);
         String setup =
                 "tamada setup --restore-from %s --backup-to same --port %d --api-port %d --etcd-port %d"
-                                .formatted(repository, nodes.postgres, nodes.api, Ports.pair())
+                                .formatted(repository, nodes.postgres, nodes.api, FreePorts.pair())
                         + at
                         + nodes.own(1).replaceFirst("--bin-dir \\S+", "");
         nodes.run("mkdir lone && ln -s %s lone/bin".formatted(newer));

@@ -2,6 +2,7 @@ package io.tamada.chaos.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.platform.files.DurableFiles;
+import io.tamada.platform.os.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -22,9 +23,9 @@ public final class LoopbackNodes implements AutoCloseable {
 
     private final Map<String, String> common = new TreeMap<>();
     private final Map<Integer, Launched> nodes = new TreeMap<>();
-    private final int api = Ports.free();
-    private final int postgres = Ports.free();
-    private final int writes = Ports.free();
+    private final int api = FreePorts.next();
+    private final int postgres = FreePorts.next();
+    private final int writes = FreePorts.next();
     private final Path place;
 
     /// @param variables of every node, besides the usual ones.
@@ -35,8 +36,8 @@ public final class LoopbackNodes implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        common.put("ETCD_CLIENT_PORT", Integer.toString(Ports.free()));
-        common.put("ETCD_PEER_PORT", Integer.toString(Ports.free()));
+        common.put("ETCD_CLIENT_PORT", Integer.toString(FreePorts.next()));
+        common.put("ETCD_PEER_PORT", Integer.toString(FreePorts.next()));
         common.put("POSTGRES_PORT", Integer.toString(postgres));
         common.put("PATRONI_API_PORT", Integer.toString(api));
         common.put("APP_NAME", "whole");
@@ -69,8 +70,8 @@ public final class LoopbackNodes implements AutoCloseable {
         if (node == 1) {
             own.put("HAPROXY", "true");
             own.put("HAPROXY_WRITE_PORT", Integer.toString(writes));
-            own.put("HAPROXY_READ_PORT", Integer.toString(Ports.free()));
-            own.put("HAPROXY_STATISTICS_PORT", Integer.toString(Ports.free()));
+            own.put("HAPROXY_READ_PORT", Integer.toString(FreePorts.next()));
+            own.put("HAPROXY_STATISTICS_PORT", Integer.toString(FreePorts.next()));
         }
         return own;
     }

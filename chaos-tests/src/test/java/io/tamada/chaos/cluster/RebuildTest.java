@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.chaos.Thorough;
 import io.tamada.chaos.cluster.backup.TestS3;
+import io.tamada.platform.os.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class RebuildTest {
 
     private final SetupNodes nodes = new SetupNodes();
-    private final int etcd = Ports.pair();
+    private final int etcd = FreePorts.pair();
 
     @AfterEach
     void cleanUp() throws IOException {

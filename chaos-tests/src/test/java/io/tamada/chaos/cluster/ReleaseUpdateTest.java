@@ -2,6 +2,7 @@ package io.tamada.chaos.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.platform.os.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,7 +61,7 @@ class ReleaseUpdateTest {
                                                 .formatted(
                                                         nodes.postgres,
                                                         nodes.api,
-                                                        Ports.pair(),
+                                                        FreePorts.pair(),
                                                         nodes.pooler)
                                         + nodes.own(1))
                         .lastLine();

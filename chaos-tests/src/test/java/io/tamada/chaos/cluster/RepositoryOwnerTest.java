@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.chaos.Thorough;
 import io.tamada.command.ShellWord;
+import io.tamada.platform.os.FreePorts;
 import io.tamada.postgres.config.ManagedArchiveCommand;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -20,7 +21,7 @@ class RepositoryOwnerTest {
     private static final String REFUSAL = "belongs to another cluster, whose member db";
 
     private final SetupNodes nodes = new SetupNodes();
-    private final int etcd = Ports.pair();
+    private final int etcd = FreePorts.pair();
     private final Path repository = nodes.place.resolve("repository");
 
     @AfterEach

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.platform.files.DurableFiles;
+import io.tamada.platform.os.FreePorts;
 import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -25,9 +26,9 @@ public final class SetupNodes implements AutoCloseable {
 
     private static final int MAX_NODES = 9;
 
-    public final int postgres = Ports.free();
-    public final int api = Ports.free();
-    final int pooler = Ports.pair();
+    public final int postgres = FreePorts.next();
+    public final int api = FreePorts.next();
+    final int pooler = FreePorts.pair();
     public final Path place;
 
     private final Path binDirectory;
@@ -78,7 +79,7 @@ public final class SetupNodes implements AutoCloseable {
         return run(
                 variables
                         + " tamada setup --ttl 20 --port %d --api-port %d --etcd-port %d --pooler-port %d %s"
-                                .formatted(postgres, api, Ports.pair(), pooler, options)
+                                .formatted(postgres, api, FreePorts.pair(), pooler, options)
                         + own(1));
     }
 

@@ -3,6 +3,7 @@ package io.tamada.chaos.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.chaos.Thorough;
+import io.tamada.platform.os.FreePorts;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -23,8 +24,8 @@ class SiteRoutingTest {
     private static final int POOLED_READ_PORT = 5033;
 
     private final SetupNodes nodes = new SetupNodes();
-    private final int ownProxy = Ports.pair();
-    private final int ownPooledProxy = Ports.pair();
+    private final int ownProxy = FreePorts.pair();
+    private final int ownPooledProxy = FreePorts.pair();
 
     @AfterEach
     void close() throws IOException {
@@ -52,7 +53,11 @@ class SiteRoutingTest {
         nodes.run(
                 "tamada config haproxy --from https://127.0.0.1:%d --ca-file ca.pem --check-plain --site a --bind 127.0.0.1 --write-port %d --read-port %d --statistics-port %d --pooling %d --runtime-socket own.sock >own.cfg"
                         .formatted(
-                                nodes.api, ownProxy, ownProxy + 1, Ports.free(), ownPooledProxy));
+                                nodes.api,
+                                ownProxy,
+                                ownProxy + 1,
+                                FreePorts.next(),
+                                ownPooledProxy));
         var _ = nodes.start("exec /usr/sbin/haproxy -db -f " + nodes.place.resolve("own.cfg"));
         awaitReadersOfSiteA(3);
         awaitServer(2, READ_PORT, 2);

@@ -3,6 +3,7 @@ package io.tamada.chaos.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.chaos.Thorough;
+import io.tamada.platform.os.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -133,7 +134,7 @@ class SlowShutdownTest {
                                 "--host",
                                 "127.0.0.1",
                                 "--port",
-                                Integer.toString(Ports.free()),
+                                Integer.toString(FreePorts.next()),
                                 "--force"))
                 .contains("successfully demoted");
 

@@ -1,5 +1,6 @@
 package io.tamada.chaos.cluster;
 
+import io.tamada.platform.os.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -105,7 +106,7 @@ public final class TestCluster implements AutoCloseable {
     /// HAProxy in front of the nodes of this moment.
     public TestProxy proxy() {
         if (proxy == null) {
-            proxy = TestProxy.start(directory, nodes, pooling ? Ports.pair() : 0);
+            proxy = TestProxy.start(directory, nodes, pooling ? FreePorts.pair() : 0);
         }
         return proxy;
     }

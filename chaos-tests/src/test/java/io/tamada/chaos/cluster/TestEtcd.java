@@ -1,5 +1,6 @@
 package io.tamada.chaos.cluster;
 
+import io.tamada.platform.os.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,7 +36,7 @@ public final class TestEtcd {
     public static TestEtcd planned(Path directory, int count, EtcdRoute route) {
         TestEtcd etcd = new TestEtcd(directory, route);
         for (int number = 1; number <= count; number++) {
-            etcd.members.add(new Member("etcd" + number, Ports.free(), Ports.free()));
+            etcd.members.add(new Member("etcd" + number, FreePorts.next(), FreePorts.next()));
         }
         return etcd;
     }

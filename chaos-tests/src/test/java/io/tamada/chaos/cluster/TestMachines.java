@@ -3,6 +3,7 @@ package io.tamada.chaos.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.platform.files.DurableFiles;
+import io.tamada.platform.os.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -27,9 +28,9 @@ final class TestMachines implements AutoCloseable {
     static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final Map<Integer, Launched> agents = new TreeMap<>();
-    private final int api = Ports.free();
-    private final int postgres = Ports.free();
-    private final int etcd = Ports.pair();
+    private final int api = FreePorts.next();
+    private final int postgres = FreePorts.next();
+    private final int etcd = FreePorts.pair();
     private final Path place;
     private int commands;
 

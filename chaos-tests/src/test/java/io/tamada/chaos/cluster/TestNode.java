@@ -2,6 +2,7 @@ package io.tamada.chaos.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.tamada.platform.os.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -20,9 +21,9 @@ public final class TestNode {
     private final Path directory;
     private AgentProgram program;
     private final NodeGroup group;
-    private final int postgresPort = Ports.free();
-    private final int restPort = Ports.free();
-    private final int poolerPort = Ports.pair();
+    private final int postgresPort = FreePorts.next();
+    private final int restPort = FreePorts.next();
+    private final int poolerPort = FreePorts.pair();
     private Path dataDirectory;
     private @Nullable Launched agent;
 

@@ -1,5 +1,6 @@
 package io.tamada.chaos.cluster;
 
+import io.tamada.platform.os.FreePorts;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -16,7 +17,7 @@ final class TestPrometheus implements AutoCloseable {
 
     static final Path SHIPPED = AgentProgram.launcher().resolveSibling("monitoring");
 
-    private final int port = Ports.free();
+    private final int port = FreePorts.next();
     private final Launched process;
 
     TestPrometheus(TestCluster cluster) throws IOException {

@@ -4,6 +4,7 @@ import io.tamada.haproxy.HaproxyConfig;
 import io.tamada.haproxy.ProxyMember;
 import io.tamada.haproxy.ProxySettings;
 import io.tamada.haproxy.ProxySlots;
+import io.tamada.platform.os.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -29,8 +30,8 @@ public final class TestProxy {
 
     /// @param pooledPort zero for none.
     static TestProxy start(Path directory, List<TestNode> nodes, int pooledPort) {
-        int writePort = Ports.free();
-        int statisticsPort = Ports.free();
+        int writePort = FreePorts.next();
+        int statisticsPort = FreePorts.next();
         Path config = directory.resolve("haproxy.cfg");
         try {
             Files.writeString(
@@ -68,7 +69,7 @@ public final class TestProxy {
                 ProxySettings.defaults()
                         .withListen(
                                 new ProxySettings.ProxyListen(
-                                        "127.0.0.1", writePort, Ports.free(), statisticsPort))
+                                        "127.0.0.1", writePort, FreePorts.next(), statisticsPort))
                         .withPooledPort(pooledPort)
                         .withRuntimeSocket(directory.resolve("haproxy.sock"));
         return HaproxyConfig.render(settings, ProxySlots.of(members, members.size()));

@@ -3,8 +3,8 @@ package io.tamada.chaos.containers;
 import io.tamada.chaos.cluster.AgentProgram;
 import io.tamada.chaos.cluster.Await;
 import io.tamada.chaos.cluster.Launched;
-import io.tamada.chaos.cluster.Ports;
 import io.tamada.chaos.cluster.Sql;
+import io.tamada.platform.os.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,8 +20,8 @@ final class Compose implements AutoCloseable {
     private final Path directory =
             Objects.requireNonNull(AgentProgram.launcher().getParent()).resolve("compose");
     private final List<String> files;
-    private final int writes = Ports.free();
-    private final int reads = Ports.free();
+    private final int writes = FreePorts.next();
+    private final int reads = FreePorts.next();
     private String clusterSecret = "only for the tests of containers";
 
     /// @param files a compose file, and any files that override it.

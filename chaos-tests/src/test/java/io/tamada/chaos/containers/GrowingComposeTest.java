@@ -6,8 +6,8 @@ import io.tamada.chaos.Thorough;
 import io.tamada.chaos.cluster.AgentProgram;
 import io.tamada.chaos.cluster.Await;
 import io.tamada.chaos.cluster.Launched;
-import io.tamada.chaos.cluster.Ports;
 import io.tamada.chaos.cluster.Sql;
+import io.tamada.platform.os.FreePorts;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -32,10 +32,10 @@ class GrowingComposeTest {
 
     @TempDir private Path directory = Path.of("/nonexistent");
 
-    private final int writes = Ports.free();
-    private final int reads = Ports.free();
-    private final int pooled = Ports.free();
-    private final int dashboard = Ports.free();
+    private final int writes = FreePorts.next();
+    private final int reads = FreePorts.next();
+    private final int pooled = FreePorts.next();
+    private final int dashboard = FreePorts.next();
 
     private List<String> growing(String arguments) {
         List<String> line =

@@ -3,8 +3,8 @@ package io.tamada.chaos.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tamada.chaos.cluster.Ports;
 import io.tamada.chaos.faults.NetworkFaults.Direction;
+import io.tamada.platform.os.FreePorts;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -33,7 +33,7 @@ class NetworkFaultsTest {
                 found.faults().isPresent(), "no network faults here: " + found.reasons());
         faults = found.faults().orElseThrow();
         server = new ServerSocket();
-        server.bind(new InetSocketAddress("0.0.0.0", Ports.free()));
+        server.bind(new InetSocketAddress("0.0.0.0", FreePorts.next()));
         server.setSoTimeout(SILENCE_MILLIS);
     }
 

@@ -2,7 +2,7 @@ package io.tamada.chaos.faults;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tamada.chaos.cluster.Await;
-import io.tamada.chaos.cluster.Ports;
+import io.tamada.platform.os.FreePorts;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -83,7 +83,7 @@ final class ToxiproxyFaults implements NetworkFaults {
                 proxies.computeIfAbsent(
                         node + "-" + clientPort,
                         name -> {
-                            Proxy made = new Proxy(name, node, Ports.free());
+                            Proxy made = new Proxy(name, node, FreePorts.next());
                             query(
                                     "POST",
                                     "/proxies",

@@ -2,7 +2,7 @@ package io.tamada.chaos.faults;
 
 import io.tamada.chaos.cluster.AgentProgram;
 import io.tamada.chaos.cluster.Launched;
-import io.tamada.chaos.cluster.Ports;
+import io.tamada.platform.os.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -52,7 +52,7 @@ record ToxiproxyServer(String origin, int controlPort, Runnable stop) {
     }
 
     private static ToxiproxyServer fromProgram(Path program) {
-        int port = Ports.free();
+        int port = FreePorts.next();
         Launched process =
                 Launched.start(
                         Launched.As.CALLER,
@@ -69,7 +69,7 @@ record ToxiproxyServer(String origin, int controlPort, Runnable stop) {
     }
 
     private static ToxiproxyServer fromImage(String image) {
-        int port = Ports.free();
+        int port = FreePorts.next();
         GenericContainer<?> container =
                 new GenericContainer<>(DockerImageName.parse(image))
                         .withNetworkMode("host")

@@ -8,12 +8,12 @@ import io.tamada.haproxy.HaproxyRuntime;
 import io.tamada.haproxy.ProxyMember;
 import io.tamada.haproxy.ProxySettings;
 import io.tamada.haproxy.ProxySlots;
+import io.tamada.platform.os.FreePorts;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,9 +63,9 @@ final class HaproxyConfigCommandTest {
                 run(
                         "--member=node1=127.0.0.1:15432,18008",
                         "--bind=127.0.0.1",
-                        "--write-port=" + freePort(),
-                        "--read-port=" + freePort(),
-                        "--statistics-port=" + freePort(),
+                        "--write-port=" + FreePorts.next(),
+                        "--read-port=" + FreePorts.next(),
+                        "--statistics-port=" + FreePorts.next(),
                         "--runtime-socket=" + socket);
         Files.writeString(file, printed.out());
         Process haproxy =
@@ -107,12 +107,6 @@ final class HaproxyConfigCommandTest {
     /// Debian keeps it where the PATH of an ordinary user does not look.
     private static String haproxy() {
         return Files.isExecutable(Path.of("/usr/sbin/haproxy")) ? "/usr/sbin/haproxy" : "haproxy";
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0)) {
-            return socket.getLocalPort();
-        }
     }
 
     @Test

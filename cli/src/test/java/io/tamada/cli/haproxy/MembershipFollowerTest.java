@@ -11,12 +11,12 @@ import io.tamada.haproxy.ProxySettings;
 import io.tamada.haproxy.ProxySlots;
 import io.tamada.haproxy.RuntimeResponse;
 import io.tamada.haproxy.ServerState;
+import io.tamada.platform.os.FreePorts;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -95,18 +95,9 @@ final class MembershipFollowerTest {
 
     @BeforeEach
     void startWithOneMemberAndTwoSlots() throws Exception {
-        ProxySettings.ProxyListen listen;
-        InetAddress loopback = InetAddress.getLoopbackAddress();
-        try (var write = new ServerSocket(0, 1, loopback);
-                var read = new ServerSocket(0, 1, loopback);
-                var statistics = new ServerSocket(0, 1, loopback)) {
-            listen =
-                    new ProxySettings.ProxyListen(
-                            "127.0.0.1",
-                            write.getLocalPort(),
-                            read.getLocalPort(),
-                            statistics.getLocalPort());
-        }
+        var listen =
+                new ProxySettings.ProxyListen(
+                        "127.0.0.1", FreePorts.next(), FreePorts.next(), FreePorts.next());
         Files.writeString(
                 file(),
                 HaproxyConfig.render(

@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.tamada.core.net.HostPort;
 import io.tamada.dcs.EtcdClientSettings;
+import io.tamada.platform.os.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,8 +30,8 @@ public final class EtcdServer implements AutoCloseable {
 
     private final String name;
     private final Path directory;
-    private final int clientPort;
-    private final int peerPort;
+    private final int clientPort = FreePorts.next();
+    private final int peerPort = FreePorts.next();
     private final List<String> extra;
     private List<String> initialCluster = List.of();
     private String state = "new";
@@ -41,15 +41,6 @@ public final class EtcdServer implements AutoCloseable {
         this.name = name;
         this.extra = extra;
         directory = Files.createTempDirectory("tamada-etcd-");
-        try (ServerSocket client = free();
-                ServerSocket peer = free()) {
-            clientPort = client.getLocalPort();
-            peerPort = peer.getLocalPort();
-        }
-    }
-
-    private static ServerSocket free() throws IOException {
-        return new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
     }
 
     /// A single server that answers.
@@ -145,7 +136,9 @@ public final class EtcdServer implements AutoCloseable {
             }
             pause();
         }
-        throw new IllegalStateException("etcd did not start, see " + directory);
+        throw new IllegalStateException(
+                "etcd did not start. Its log ends with:\n"
+                        + run("tail", "-n", "20", directory.resolve("log").toString()));
     }
 
     private boolean logs(String text) throws IOException {

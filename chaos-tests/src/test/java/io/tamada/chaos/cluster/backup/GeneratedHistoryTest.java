@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.chaos.cluster.Await;
 import io.tamada.chaos.cluster.ClusterPlan;
 import io.tamada.chaos.cluster.Clusters;
-import io.tamada.chaos.cluster.Ports;
 import io.tamada.chaos.cluster.backup.CommitHistory.Target;
 import io.tamada.chaos.cluster.backup.HistoryRun.HistoryEvent;
 import io.tamada.chaos.cluster.backup.HistoryRun.RepositoryCopy;
 import io.tamada.chaos.cluster.backup.RestoreForms.RestoreResult;
+import io.tamada.platform.os.FreePorts;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -73,7 +73,7 @@ class GeneratedHistoryTest {
         boolean usesStandby = seed % 3 != 0;
         BackedUpCluster backups =
                 usesStandby
-                        ? BackedUpCluster.startWithStandbyPort(CLUSTERS, plan, Ports.free())
+                        ? BackedUpCluster.startWithStandbyPort(CLUSTERS, plan, FreePorts.next())
                         : BackedUpCluster.start(CLUSTERS, plan);
         run = new HistoryRun(backups, random.split());
         assertThat(backups.awaitOverview("a listing", _ -> true).at("/backups/0").has("standby"))

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.chaos.Thorough;
 import io.tamada.chaos.cluster.Clusters;
 import io.tamada.chaos.cluster.Launched;
-import io.tamada.chaos.cluster.Ports;
 import io.tamada.chaos.cluster.Processes;
 import io.tamada.chaos.cluster.SetupNodes;
 import io.tamada.chaos.cluster.Sql;
 import io.tamada.chaos.cluster.TestCluster;
 import io.tamada.chaos.cluster.TestNode;
 import io.tamada.command.ShellWord;
+import io.tamada.platform.os.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -104,7 +104,8 @@ class PointInTimeTest {
             nodes.run(
                     (inS3 ? variables : "")
                             + "tamada setup --restore-from %s %s --backup-to none --port %d --api-port %d --etcd-port %d"
-                                    .formatted(source, at, nodes.postgres, nodes.api, Ports.pair())
+                                    .formatted(
+                                            source, at, nodes.postgres, nodes.api, FreePorts.pair())
                             + nodes.own(1));
             return nodes.run(nodes.psql(1, DroppedLedger.ROWS)).output().lines().toList();
         }

@@ -7,11 +7,11 @@ import io.tamada.chaos.Thorough;
 import io.tamada.chaos.cluster.Await;
 import io.tamada.chaos.cluster.Clusters;
 import io.tamada.chaos.cluster.Launched;
-import io.tamada.chaos.cluster.Ports;
 import io.tamada.chaos.cluster.Processes;
 import io.tamada.chaos.cluster.SetupNodes;
 import io.tamada.chaos.cluster.Sql;
 import io.tamada.chaos.cluster.TestBinaries;
+import io.tamada.platform.os.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -119,7 +119,7 @@ class RecoveryEngineTest {
                                     older,
                                     nodes.postgres,
                                     nodes.api,
-                                    Ports.pair());
+                                    FreePorts.pair());
             assertThat(nodes.run(setup + nodes.own(1)).output())
                     .contains("shared_buffers is dropped")
                     .doesNotContain(newest);
@@ -255,7 +255,7 @@ class RecoveryEngineTest {
                                     backups.files(),
                                     nodes.postgres,
                                     nodes.api,
-                                    Ports.pair(),
+                                    FreePorts.pair(),
                                     nodes.own(1));
             assertThat(nodes.run("! " + setup).output()).contains("would overwrite those files");
             run(List.of("sh", "-c", "rm -r '%s'/late/*".formatted(place)));

@@ -3,10 +3,10 @@ package io.tamada.chaos.cluster.backup;
 import static io.tamada.chaos.cluster.backup.BackedUpCluster.TIMEOUT;
 
 import io.tamada.chaos.cluster.Launched;
-import io.tamada.chaos.cluster.Ports;
 import io.tamada.chaos.cluster.Processes;
 import io.tamada.chaos.cluster.SetupNodes;
 import io.tamada.platform.files.DurableFiles;
+import io.tamada.platform.os.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -63,7 +63,7 @@ record RestoreForms(BackedUpCluster backups, String query) {
                                                     time,
                                                     nodes.postgres,
                                                     nodes.api,
-                                                    Ports.pair())
+                                                    FreePorts.pair())
                                     + nodes.own(1));
             int code = setup.exitWithin(TIMEOUT);
             return new RestoreResult(

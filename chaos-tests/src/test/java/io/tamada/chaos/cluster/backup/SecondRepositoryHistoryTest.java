@@ -6,9 +6,9 @@ import io.tamada.chaos.Thorough;
 import io.tamada.chaos.cluster.Await;
 import io.tamada.chaos.cluster.Launched;
 import io.tamada.chaos.cluster.MachineLab;
-import io.tamada.chaos.cluster.Ports;
 import io.tamada.chaos.cluster.SetupNodes;
 import io.tamada.chaos.cluster.TestBinaries;
+import io.tamada.platform.os.FreePorts;
 import java.io.IOException;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
@@ -68,7 +68,7 @@ class SecondRepositoryHistoryTest {
                                             nodes.place.resolve("second"),
                                             rebuilt.postgres,
                                             rebuilt.api,
-                                            Ports.pair())
+                                            FreePorts.pair())
                             + rebuilt.own(1));
             assertThat(rebuilt.run(rebuilt.psql(1, "TABLE note")).lastLine()).isEqualTo("kept");
             assertThat(rebuilt.run(TAMADA + "backup status").output())

@@ -7,11 +7,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.chaos.cluster.Await;
 import io.tamada.chaos.cluster.Clusters;
 import io.tamada.chaos.cluster.Launched;
-import io.tamada.chaos.cluster.Ports;
 import io.tamada.chaos.cluster.Processes;
 import io.tamada.chaos.cluster.Sql;
 import io.tamada.chaos.cluster.TestNode;
 import io.tamada.chaos.cluster.TestSignal;
+import io.tamada.platform.os.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -37,7 +37,7 @@ class StandbyBackupTest {
 
     private static final String SUM = "SELECT sum(hashtext(payload) * id::bigint) FROM items";
 
-    private final int port = Ports.free();
+    private final int port = FreePorts.next();
 
     private BackedUpCluster start() throws SQLException {
         BackedUpCluster backups =

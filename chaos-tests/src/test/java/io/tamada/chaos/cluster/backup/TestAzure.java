@@ -2,7 +2,7 @@ package io.tamada.chaos.cluster.backup;
 
 import io.tamada.chaos.cluster.Await;
 import io.tamada.chaos.cluster.Launched;
-import io.tamada.chaos.cluster.Ports;
+import io.tamada.platform.os.FreePorts;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -27,7 +27,7 @@ public final class TestAzure implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     private final Path directory;
-    private final int port = Ports.free();
+    private final int port = FreePorts.next();
     private final Launched server;
 
     /// Starts the server with its files below the given directory, and creates the container.

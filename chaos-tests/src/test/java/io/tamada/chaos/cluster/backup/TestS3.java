@@ -2,7 +2,7 @@ package io.tamada.chaos.cluster.backup;
 
 import io.tamada.chaos.cluster.Await;
 import io.tamada.chaos.cluster.Launched;
-import io.tamada.chaos.cluster.Ports;
+import io.tamada.platform.os.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -25,7 +25,7 @@ public final class TestS3 implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final Path directory;
-    private final int port = Ports.free();
+    private final int port = FreePorts.next();
     private @Nullable Launched server;
 
     /// Starts the server with its files below the given directory.

@@ -1,0 +1,60 @@
+package io.tamada.platform.os;
+
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+
+/// Reserves TCP ports for servers that a test starts later, or stops and starts again.
+///
+/// A port that the kernel has chosen is unsuitable for that, because the kernel may assign it to
+/// any other socket once it is closed. These ports are below the range from which it chooses.
+public final class FreePorts {
+
+    private static final int LOWEST = 15_000;
+    private static final int HIGHEST = 32_000;
+    private static final int MAX_TRIES = 1_000;
+
+    /// The UDP port of the same number stays bound until the JVM exits. It does not hinder the
+    /// server, and it keeps the tests in this JVM and in others from reserving the port again.
+    private static final List<DatagramSocket> RESERVATIONS = new ArrayList<>();
+
+    private FreePorts() {}
+
+    public static int next() {
+        return consecutive(1);
+    }
+
+    /// Reserves two consecutive ports, and returns the first.
+    public static int pair() {
+        return consecutive(2);
+    }
+
+    private static synchronized int consecutive(int count) {
+        for (int tries = 0; tries < MAX_TRIES; tries++) {
+            int first = ThreadLocalRandom.current().nextInt(LOWEST, HIGHEST);
+            int reserved = 0;
+            while (reserved < count && reserve(first + reserved)) {
+                reserved++;
+            }
+            if (reserved == count) {
+                return first;
+            }
+        }
+        throw new IllegalStateException("found no free port in " + MAX_TRIES + " tries");
+    }
+
+    private static boolean reserve(int port) {
+        InetAddress loopback = InetAddress.getLoopbackAddress();
+        try {
+            RESERVATIONS.add(new DatagramSocket(port, loopback));
+            new ServerSocket(port, 1, loopback).close();
+            return true;
+        } catch (IOException _) {
+            return false;
+        }
+    }
+}
