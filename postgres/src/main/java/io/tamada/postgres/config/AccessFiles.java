@@ -36,6 +36,13 @@ public final class AccessFiles {
         this.settings = settings;
     }
 
+    /// Returns the user's `pg_hba.conf` in a directory, or null if it has none. While client
+    /// connections are blocked, and in a backup that was taken then, that file has another name.
+    public static @Nullable String readUsersHba(Path directory) throws IOException {
+        String aside = DurableFiles.readOrNull(directory.resolve(ASIDE));
+        return aside != null ? aside : DurableFiles.readOrNull(directory.resolve(HBA));
+    }
+
     /// Writes the files that say who may connect.
     ///
     /// @return whether anything has changed.

@@ -254,12 +254,14 @@ class ConfigurationFilesTest {
                     .contains("local all \"postgres\",\"replicator\",\"rewinder\"")
                     .doesNotContain("web");
             assertThat(files.synchronousFile()).isEqualTo(shut);
+            assertThat(AccessFiles.readUsersHba(data)).isEqualTo(users);
         }
 
         assertThat(synchronous(dynamic, new SynchronousFile("\"b\"", ClientAdmission.OPEN)))
                 .isTrue();
         assertThat(data.resolve("pg_hba.conf")).hasContent(users);
         assertThat(data.resolve("pg_hba.conf.tamada-open")).doesNotExist();
+        assertThat(AccessFiles.readUsersHba(data)).isEqualTo(users);
     }
 
     @Test

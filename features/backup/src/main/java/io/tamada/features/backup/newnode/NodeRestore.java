@@ -28,6 +28,7 @@ import io.tamada.features.backup.repository.PgBackRestConfig;
 import io.tamada.features.backup.repository.RepositorySecrets;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.os.UnixUser;
+import io.tamada.postgres.config.AccessFiles;
 import io.tamada.postgres.files.PostmasterPid;
 import io.tamada.postgres.offline.OfflineServer;
 import io.tamada.postgres.settings.InstanceSettings;
@@ -372,7 +373,7 @@ record NodeRestore(
                     StandardCopyOption.REPLACE_EXISTING);
             DurableFiles.syncDirectory(data);
         }
-        String hba = DurableFiles.readOrNull(data.resolve("pg_hba.conf"));
+        String hba = AccessFiles.readUsersHba(data);
         return OriginalConfig.of(json, Objects.requireNonNullElse(hba, ""));
     }
 
