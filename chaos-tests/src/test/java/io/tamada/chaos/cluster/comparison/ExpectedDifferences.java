@@ -250,7 +250,17 @@ final class ExpectedDifferences {
                         "\\+ warning: this also deletes the secret store, .*")
                 .expect(
                         "asking: query .*SELECT nonsense.*",
-                        "\\+ warning: ERROR: column \"nonsense\" does not exist.*");
+                        "\\+ warning: ERROR: column \"nonsense\" does not exist.*")
+                .expect(
+                        ".* --scheduled nonsense",
+                        "- Error: Unable to parse scheduled .* format \\(e\\.g\\. ISO 8601\\)",
+                        "\\+ Error: Unable to parse scheduled .* format, such as .*")
+                .expect(
+                        "leading: failover compared --force --candidate node1",
+                        "\\+ warning: Acknowledged commits may be lost, because .*");
+        row("Optional cluster name", Against.ANY, With.TAMADA)
+                // The command asks for a confirmation, and its input is empty.
+                .expect("restarting: reload", "status 2 -> 1", "[-+].*");
         row("`version`", Against.ANY, With.TAMADA)
                 .expect("looking: version.*", "- patronictl version .*", "\\+ tamada .*");
         String lag = "(Lag in MB|(Receive |Replay )?(LSN|Lag))";
@@ -261,11 +271,12 @@ final class ExpectedDifferences {
                         "[-+] cell (\\+ )?node\\d " + lag + ": .*",
                         "[-+] \\[]\\." + lag + " = .*",
                         "[-+] Cluster\tMember\t.*\tTL\t.*Lag.*",
-                        "[-+] compared\tnode\\d\t.*");
+                        "[-+] compared\tnode\\d\t.*")
+                .expect("looking: list -f yaml", "[-+]   " + lag + ": .*");
         row("Usage errors", Against.ANY, With.TAMADA)
                 .expect(
                         "(looking|asking|restarting|removing): (nonsense|list --nonsense"
-                                + "|dsn -r nonsense|query|query -f .*|flush .* nonsense .*|reload"
+                                + "|dsn -r nonsense|query|query -f .*|flush .* nonsense .*"
                                 + "|remove)",
                         "[-+].*")
                 .expect(
