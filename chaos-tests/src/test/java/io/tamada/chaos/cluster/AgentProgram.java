@@ -1,5 +1,6 @@
 package io.tamada.chaos.cluster;
 
+import java.lang.module.ModuleDescriptor.Version;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -60,14 +61,17 @@ public record AgentProgram(String name, List<String> line, Launched.As user) {
 
     /// The first number of that Patroni's version.
     public static int patroniMajor() {
+        return Integer.parseInt(patroniVersion().toString().replaceFirst("\\..*", ""));
+    }
+
+    public static Version patroniVersion() {
         String version =
                 Launched.run(
                         Launched.As.CALLER,
                         Path.of("/tmp"),
                         Duration.ofSeconds(30),
                         List.of(patroniPath().toString(), "--version"));
-        String number = version.strip().replaceFirst(".* ", "");
-        return Integer.parseInt(number.substring(0, number.indexOf('.')));
+        return Version.parse(version.strip().replaceFirst(".* ", ""));
     }
 
     /// `./tamada` of the checkout in which this runs.

@@ -1,5 +1,6 @@
 package io.tamada.chaos.cluster.comparison;
 
+import java.lang.module.ModuleDescriptor.Version;
 import java.util.regex.Pattern;
 
 /// An intentional difference, which is listed in docs/reference/patroni-differences.md.
@@ -12,16 +13,23 @@ import java.util.regex.Pattern;
 record Expected(String row, Against against, With with, Pattern steps, Pattern difference) {
 
     enum Against {
-        ANY,
-        BELOW_4,
-        FROM_4;
+        ANY("0", "999"),
+        BELOW_4("0", "4"),
+        BELOW_4_1("0", "4.1"),
+        FROM_4("4", "999"),
+        FROM_4_1_4("4.1.4", "999");
 
-        boolean covers(int major) {
-            return switch (this) {
-                case ANY -> true;
-                case BELOW_4 -> major < 4;
-                case FROM_4 -> major >= 4;
-            };
+        private final String from;
+        private final String below;
+
+        Against(String from, String below) {
+            this.from = from;
+            this.below = below;
+        }
+
+        boolean covers(Version version) {
+            return version.compareTo(Version.parse(from)) >= 0
+                    && version.compareTo(Version.parse(below)) < 0;
         }
     }
 

@@ -2,6 +2,7 @@ package io.tamada.chaos.cluster.comparison;
 
 import io.tamada.chaos.cluster.comparison.Expected.Against;
 import io.tamada.chaos.cluster.comparison.Expected.With;
+import java.lang.module.ModuleDescriptor.Version;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -21,9 +22,8 @@ final class ExpectedDifferences {
 
     private ExpectedDifferences() {}
 
-    /// @param major the first number of the Patroni that is compared with.
-    static List<Expected> beside(int major) {
-        return all().stream().filter(each -> each.against().covers(major)).toList();
+    static List<Expected> beside(Version patroni) {
+        return all().stream().filter(each -> each.against().covers(patroni)).toList();
     }
 
     static List<Expected> all() {
@@ -63,19 +63,20 @@ final class ExpectedDifferences {
 
     private void documents() {
         row("Additional fields and metrics")
-                .expect(READ + ".*", "\\+ \\.tamada\\..*")
-                .expect(
-                        READ + "/cluster.*",
-                        // The rejoin stage is shown for a while after a standby has joined.
-                        "\\+ \\.members\\[]\\.(rejoin\\..*|(receive_|replay_)?lsn string)",
-                        "\\+ \\.members\\[]\\.(receive|replay)_lag number")
+                // The rejoin stage is shown for a while after a standby has joined.
+                .expect(READ + ".*", "\\+ \\.(tamada|members\\[]\\.rejoin)\\..*")
                 .expect(
                         READ + "/metrics.*",
                         "\\+ TYPE tamada_.*",
                         "\\+ tamada_.*",
                         "\\+ (TYPE )?postgresql_.*",
-                        "\\+ (TYPE )?patroni_(master|patroni_version|cluster_leader|failover_(count|priority)|failsafe_(member|mode_enabled))\\b.*",
-                        "\\+ (TYPE )?patroni_postgres_state.*");
+                        "\\+ (TYPE )?patroni_(master|patroni_version|cluster_leader|failover_(count|priority)|failsafe_(member|mode_enabled))\\b.*");
+        row("Additional fields and metrics", Against.BELOW_4_1, With.ANY)
+                .expect(
+                        READ + "/cluster.*",
+                        "\\+ \\.members\\[]\\.(receive_|replay_)?lsn string",
+                        "\\+ \\.members\\[]\\.(receive|replay)_lag number")
+                .expect(READ + "/metrics.*", "\\+ (TYPE )?patroni_postgres_state.*");
         row("`/liveness` and `/readiness`")
                 .expect(STATE_ONLY, "type none -> application/json", "\\+ \\..*");
         row("Content type of `/metrics`")
@@ -91,7 +92,7 @@ final class ExpectedDifferences {
                 .expect(".* (HEAD|OPTIONS) /failsafe", "status 503 -> 502");
     }
 
-    /// What Patroni itself changed with its version 4.
+    /// What differs between the versions of Patroni itself.
     private void versions() {
         row("Patroni version", Against.BELOW_4, With.ANY)
                 .expect(
@@ -132,6 +133,11 @@ final class ExpectedDifferences {
                         "leading: failover compared --force --candidate node1",
                         "- .* Successfully failed over to \"node1\"",
                         "\\+ .* Successfully switched over to \"node1\"");
+        row("Patroni version", Against.FROM_4_1_4, With.ANY)
+                .expect(
+                        READ + "/metrics",
+                        "- TYPE patroni_postgres_timeline gauge",
+                        "\\+ TYPE patroni_postgres_timeline counter");
         row("Patroni version")
                 .expect(
                         ".* version compared.*",
@@ -264,7 +270,12 @@ final class ExpectedDifferences {
         row("`version`", Against.ANY, With.TAMADA)
                 .expect("looking: version.*", "- patronictl version .*", "\\+ tamada .*");
         String lag = "(Lag in MB|(Receive |Replay )?(LSN|Lag))";
-        row("Patroni version", Against.ANY, With.TAMADA)
+        row("Patroni version", Against.FROM_4_1_4, With.TAMADA)
+                .expect(
+                        "restarting: (restart|reload) .*",
+                        "- Error: No '(any|replica)' among provided members",
+                        "\\+ Error: No (any|replica) among provided members");
+        row("Patroni version", Against.BELOW_4_1, With.TAMADA)
                 .expect(
                         ".*: .*",
                         "[-+] column " + lag,

@@ -22,6 +22,7 @@ final class Names {
 
     private static final Pattern SYSTEM_IDENTIFIER = Pattern.compile("\\b\\d{19}\\b");
     private static final Pattern POSITION = Pattern.compile("\\b\\d{8,9}\\b");
+    private static final Pattern LSN = Pattern.compile("\\b0/[0-9A-F]{7}\\b");
     private static final Pattern DIGIT = Pattern.compile("\\d");
 
     private final Map<String, String> places = new LinkedHashMap<>();
@@ -46,6 +47,7 @@ final class Names {
         plain = zeros(TIME, plain);
         plain = zeros(MINUTE, plain);
         plain = zeros(SYSTEM_IDENTIFIER, plain);
+        plain = LSN.matcher(plain).replaceAll("0/0000000");
         return zeros(POSITION, plain);
     }
 

@@ -49,7 +49,7 @@ class PatroniComparisonTest {
             write("tamada-own-commands", ownCommands);
         }
 
-        Findings findings = new Findings(ExpectedDifferences.beside(major));
+        Findings findings = new Findings(ExpectedDifferences.beside(AgentProgram.patroniVersion()));
         findings.compare("patronictl", patroni.seen(), tamada.seen());
         findings.compare("tamada", commands(patroni), commands(ownCommands));
         Files.writeString(REPORTS.resolve("differences.txt"), findings.report());
