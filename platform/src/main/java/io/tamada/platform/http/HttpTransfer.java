@@ -2,10 +2,12 @@ package io.tamada.platform.http;
 
 import io.tamada.core.net.HostPort;
 import io.tamada.platform.runtime.Deadline;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.security.NoSuchAlgorithmException;
@@ -13,6 +15,7 @@ import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
@@ -136,6 +139,14 @@ final class HttpTransfer {
         return failure;
     }
 
+    /// A server closes the connection of a client that is too slow, for example on a busy machine.
+    /// It has no complete request then, so the caller may send the request again.
+    private static ConnectException closedEarly(IOException cause) {
+        var failure = new ConnectException("the connection was closed before the request was sent");
+        failure.initCause(cause);
+        return failure;
+    }
+
     private void openTunnel(Socket plain, WebProxy proxy, String authority) throws IOException {
         WebRequest request =
                 WebRequest.of("CONNECT", authority, null)
@@ -164,7 +175,13 @@ final class HttpTransfer {
             parameters.setEndpointIdentificationAlgorithm("HTTPS");
             secured.setSSLParameters(parameters);
         }
-        secured.startHandshake();
+        try {
+            secured.startHandshake();
+        } catch (SocketException closed) {
+            throw closedEarly(closed);
+        } catch (SSLHandshakeException failure) {
+            throw failure.getCause() instanceof EOFException ? closedEarly(failure) : failure;
+        }
         return secured;
     }
 
@@ -172,7 +189,11 @@ final class HttpTransfer {
             throws IOException {
         try (HttpMessageCodec codec = new HttpMessageCodec(limit)) {
             beginSending();
-            connected.getOutputStream().write(codec.encode(request, target));
+            try {
+                connected.getOutputStream().write(codec.encode(request, target));
+            } catch (SocketException closed) {
+                throw closedEarly(closed);
+            }
             byte[] buffer = new byte[8192];
             WebResponse response = null;
             while (response == null) {

@@ -53,8 +53,8 @@ public record WebClient(
     /// a name lookup or a blocked write.
     ///
     /// @throws UnknownHostException if the host name cannot be resolved. Nothing was sent.
-    /// @throws ConnectException if no connection was established. Nothing was sent. After a
-    ///     timeout, its cause is a [SocketTimeoutException].
+    /// @throws ConnectException if no connection was established, or if it was closed before the
+    ///     whole request was sent. After a timeout, its cause is a [SocketTimeoutException].
     /// @throws SocketTimeoutException if the response was not complete in time.
     /// @throws InterruptedIOException if the calling thread was interrupted.
     public WebResponse send(WebRequest request, Duration timeout) throws IOException {

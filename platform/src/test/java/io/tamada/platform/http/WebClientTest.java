@@ -184,6 +184,41 @@ class WebClientTest {
         assertThat(WebFailures.wasNotSent(failure)).isTrue();
     }
 
+    /// The body is larger than the buffers of the sockets, so that the client is still writing.
+    @ParameterizedTest
+    @ValueSource(strings = {"http", "https"})
+    void aRequestWhoseConnectionIsClosedEarlyWasNotSent(String scheme) {
+        closeAfterReading(0);
+        WebRequest request =
+                WebRequest.of("POST", scheme + "://" + authority, "x".repeat(32 << 20));
+
+        IOException failure = catchIOException(() -> WebClient.DEFAULT.send(request, AMPLE));
+
+        assertThat(failure).hasMessage("the connection was closed before the request was sent");
+        assertThat(WebFailures.wasNotSent(failure)).isTrue();
+    }
+
+    @Test
+    void aRequestWhoseConnectionIsClosedLaterMayHaveBeenReceived() {
+        closeAfterReading(1);
+
+        IOException failure = catchIOException(() -> WebClient.DEFAULT.send(get, AMPLE));
+
+        assertThat(WebFailures.wasNotSent(failure)).isFalse();
+    }
+
+    private void closeAfterReading(int bytes) {
+        Thread.ofPlatform()
+                .daemon()
+                .start(
+                        new FutureTask<>(
+                                () -> {
+                                    try (Socket client = server.accept()) {
+                                        return client.getInputStream().readNBytes(bytes);
+                                    }
+                                }));
+    }
+
     @Test
     void aBodyThatWouldMakeALargeTreeIsAFailure() {
         var _ = serve("HTTP/1.0 200 OK\r\n\r\n[" + "[[]],".repeat(150_000) + "0]");
