@@ -78,7 +78,7 @@ record AssessmentStep(UpgradeEffects site, boolean mustBePossible) {
         }
         return site.isPrimaryLeader()
                 ? StepCheck.execute("Running pg_upgrade --check.")
-                : StepCheck.fail(site.name() + " is no longer the primary.");
+                : site.awaitPrimary(site.cluster().view());
     }
 
     private StepCheck rehearseStandby(DurableOperation operation)

@@ -42,7 +42,7 @@ record StopServersStep(UpgradeEffects site, boolean needsArchive) {
     StepAction action() {
         var stop =
                 new StopAllServers(
-                        site.cluster(), this::beforeStop, _ -> prepare(), this::checkStopped);
+                        site.cluster(), this::beforeStop, this::prepare, this::checkStopped);
         return StepDefinition.of(stop)
                 .onTarget(
                         site.cluster(),
@@ -82,7 +82,7 @@ record StopServersStep(UpgradeEffects site, boolean needsArchive) {
 
     private StepCheck beforeStop(DurableOperation operation, ClusterView view) {
         if (hasPrimary(operation) && !site.isPrimaryLeader()) {
-            return StepCheck.fail(site.name() + " is no longer the primary.");
+            return site.awaitPrimary(view);
         }
         String obstacle = UpgradeRules.obstacle(view);
         return obstacle != null
@@ -107,13 +107,14 @@ record StopServersStep(UpgradeEffects site, boolean needsArchive) {
         return Objects.requireNonNullElse(view.claimedTimeline(), view.history().current());
     }
 
-    private void prepare() throws IOException, SqlFailure, InterruptedException {
+    private void prepare(DurableOperation operation)
+            throws IOException, SqlFailure, InterruptedException {
         ClusterView before = site.cluster().view();
         if (before.claimedTimeline() == null) {
             ClusterAccess.require(
                     site.cluster().barrier().claimTimeline(before, newestTimeline(before)));
         }
-        if (site.isPrimaryLeader()) {
+        if (hasPrimary(operation) || site.isPrimaryLeader()) {
             if (needsArchive) {
                 site.awaitArchiver();
             }

@@ -27,6 +27,16 @@ interface UpgradeEffects {
     /// Unlike [ClusterAccess#isPrimaryLeader], this is false while etcd does not confirm the lock.
     boolean isPrimaryLeader();
 
+    /// Returns the check of a step that needs [#isPrimaryLeader] while that is false. On a busy
+    /// machine, etcd or PostgreSQL may just be late, so the step fails only if the lock is lost.
+    default StepCheck awaitPrimary(ClusterView view) {
+        return view.leader() != null && view.leader().name().equals(name())
+                ? StepCheck.waiting(
+                        "Waiting for etcd and PostgreSQL to confirm that %s is the primary."
+                                .formatted(name()))
+                : StepCheck.fail(name() + " is no longer the primary.");
+    }
+
     /// Returns the control file if the HA loop keeps the server stopped; otherwise null.
     @Nullable ControlData stoppedControl();
 

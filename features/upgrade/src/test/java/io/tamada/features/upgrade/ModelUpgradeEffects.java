@@ -39,7 +39,7 @@ record ModelUpgradeEffects(UpgradeModel model, UpgradeNode self) implements Upgr
 
     @Override
     public boolean isPrimaryLeader() {
-        return self.member.equals(model.cluster.primary());
+        return self.member.equals(model.cluster.primary()) && !self.isUnconfirmed;
     }
 
     @Override

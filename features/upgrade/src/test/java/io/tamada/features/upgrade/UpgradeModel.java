@@ -49,6 +49,7 @@ final class UpgradeModel implements OperationModel {
         boolean isDeleting;
         boolean rejectsConfiguration;
         boolean isEarlierRelease;
+        boolean isUnconfirmed;
 
         UpgradeNode(ModelMember member) {
             this.member = member;

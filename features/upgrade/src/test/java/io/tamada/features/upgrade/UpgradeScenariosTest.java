@@ -9,10 +9,13 @@ import io.tamada.features.operations.ModelRun;
 import io.tamada.features.operations.ModelScenario;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationState;
+import io.tamada.features.operations.model.StopAllServers;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs the real steps of an upgrade in place and of its rollback against an [UpgradeModel].
 class UpgradeScenariosTest {
@@ -83,6 +86,23 @@ class UpgradeScenariosTest {
         run.model().cluster.lose(run.model().node(2).member);
         run.finish();
         assertFailed(run, NEW, "It has no standby now");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"assess", StopAllServers.ACTION})
+    void aLateConfirmationOfThePrimaryOnlyDelaysTheUpgrade(String action)
+            throws InterruptedException {
+        ModelRun<UpgradeModel> run = upgrade(2, _ -> {}).start().get();
+        run.runUntil(it -> it.currentStep() != null && it.currentStep().action().equals(action));
+
+        run.model().node(1).isUnconfirmed = true;
+        run.move(3);
+
+        assertThat(run.operation().state()).isEqualTo(OperationState.RUNNING);
+        assertThat(Objects.requireNonNull(run.operation().currentStep()).message())
+                .contains("confirm that db1 is the primary");
+        run.model().node(1).isUnconfirmed = false;
+        assertThat(run.finish().state()).isEqualTo(OperationState.SUCCEEDED);
     }
 
     @Test
