@@ -14,7 +14,9 @@ import java.util.concurrent.ThreadLocalRandom;
 /// any other socket once it is closed. These ports are below the range from which it chooses.
 public final class FreePorts {
 
-    private static final int LOWEST = 15_000;
+    /// Dedicated clusters choose their own ports from 20000, and know nothing of reservations.
+    private static final int LOWEST = 21_000;
+
     private static final int HIGHEST = 32_000;
     private static final int MAX_TRIES = 1_000;
 
