@@ -10,7 +10,14 @@ import java.util.regex.Pattern;
 /// @param with the command-line tool that is used with the Tamada cluster.
 /// @param steps a pattern of the names of steps.
 /// @param difference a pattern of a whole line of [Seen#differences(Seen)].
-record Expected(String row, Against against, With with, Pattern steps, Pattern difference) {
+/// @param required whether the difference must appear whenever such a step is run.
+record Expected(
+        String row,
+        Against against,
+        With with,
+        Pattern steps,
+        Pattern difference,
+        boolean required) {
 
     enum Against {
         ANY("0", "999"),

@@ -50,21 +50,33 @@ final class ExpectedDifferences {
 
     private ExpectedDifferences expect(String steps, String... differences) {
         for (String difference : differences) {
-            all.add(
-                    new Expected(
-                            row,
-                            against,
-                            with,
-                            Pattern.compile(steps),
-                            Pattern.compile(difference)));
+            add(steps, difference, true);
         }
         return this;
     }
 
+    /// Lists a difference that depends on timing, and so does not appear in every run.
+    private ExpectedDifferences permit(String steps, String difference) {
+        add(steps, difference, false);
+        return this;
+    }
+
+    private void add(String steps, String difference, boolean required) {
+        all.add(
+                new Expected(
+                        row,
+                        against,
+                        with,
+                        Pattern.compile(steps),
+                        Pattern.compile(difference),
+                        required));
+    }
+
     private void documents() {
         row("Additional fields and metrics")
+                .expect(READ + ".*", "\\+ \\.tamada\\..*")
                 // The rejoin stage is shown for a while after a standby has joined.
-                .expect(READ + ".*", "\\+ \\.(tamada|members\\[]\\.rejoin)\\..*")
+                .permit(READ + "/cluster.*", "\\+ \\.members\\[]\\.rejoin\\..*")
                 .expect(
                         READ + "/metrics.*",
                         "\\+ TYPE tamada_.*",
