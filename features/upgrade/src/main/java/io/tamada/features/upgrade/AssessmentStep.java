@@ -78,7 +78,7 @@ record AssessmentStep(UpgradeEffects site, boolean mustBePossible) {
         }
         return site.isPrimaryLeader()
                 ? StepCheck.execute("Running pg_upgrade --check.")
-                : site.awaitPrimary(site.cluster().view());
+                : site.unconfirmedPrimary(site.cluster().view());
     }
 
     private StepCheck rehearseStandby(DurableOperation operation)

@@ -82,7 +82,7 @@ record StopServersStep(UpgradeEffects site, boolean needsArchive) {
 
     private StepCheck beforeStop(DurableOperation operation, ClusterView view) {
         if (hasPrimary(operation) && !site.isPrimaryLeader()) {
-            return site.awaitPrimary(view);
+            return site.unconfirmedPrimary(view);
         }
         String obstacle = UpgradeRules.obstacle(view);
         return obstacle != null

@@ -29,7 +29,7 @@ interface UpgradeEffects {
 
     /// Returns the check of a step that needs [#isPrimaryLeader] while that is false. On a busy
     /// machine, etcd or PostgreSQL may just be late, so the step fails only if the lock is lost.
-    default StepCheck awaitPrimary(ClusterView view) {
+    default StepCheck unconfirmedPrimary(ClusterView view) {
         return view.leader() != null && view.leader().name().equals(name())
                 ? StepCheck.waiting(
                         "Waiting for etcd and PostgreSQL to confirm that %s is the primary."
