@@ -1,5 +1,6 @@
 package io.tamada.dcs.secret;
 
+import io.tamada.platform.os.NativePbkdf2;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -36,8 +37,8 @@ public final class SecretCipher {
         return bytes;
     }
 
-    /// A derivation takes seconds of processor time, and several threads of an agent need the same
-    /// one when the secret changes. They therefore wait for each other, and share the result.
+    /// A derivation is deliberately slow, and several threads of an agent need the same one when
+    /// the secret changes. They therefore wait for each other, and share the result.
     static synchronized byte[] deriveKey(String secret, byte[] salt, int iterations) {
         var input = new DerivationInput(secret, ByteBuffer.wrap(salt.clone()), iterations);
         if (!input.equals(lastInput)) {
@@ -48,6 +49,12 @@ public final class SecretCipher {
     }
 
     private static byte[] computeKey(String secret, byte[] salt, int iterations) {
+        byte[] password = secret.getBytes(StandardCharsets.UTF_8);
+        byte[] key = NativePbkdf2.derive(password, salt, iterations, KEY_BYTES);
+        return key != null ? key : computeKeyInJava(secret, salt, iterations);
+    }
+
+    static byte[] computeKeyInJava(String secret, byte[] salt, int iterations) {
         try {
             return SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256")
                     .generateSecret(
