@@ -13,7 +13,7 @@ import java.lang.invoke.MethodHandle;
 import org.jspecify.annotations.Nullable;
 
 /// Computes PBKDF2-HMAC-SHA256 with the system's OpenSSL 3, which PostgreSQL also uses. An agent
-/// runs without Java's optimizing compiler, so the same computation is several times slower in Java.
+/// runs without Java's optimizing compiler, so Java takes several times as long.
 public final class NativePbkdf2 {
 
     private static final String LIBRARY = "libcrypto.so.3";

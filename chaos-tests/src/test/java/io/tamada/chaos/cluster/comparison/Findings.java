@@ -57,7 +57,9 @@ final class Findings {
 
     /// What is listed for a step that was run, and was not seen.
     List<Expected> vanished() {
-        return possible.stream().filter(each -> each.required() && !occurred.contains(each)).toList();
+        return possible.stream()
+                .filter(each -> each.required() && !occurred.contains(each))
+                .toList();
     }
 
     /// Everything that was found, with its row.
