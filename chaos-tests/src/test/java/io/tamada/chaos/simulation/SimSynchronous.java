@@ -89,6 +89,14 @@ final class SimSynchronous {
 
     /// Writes the file and, on a server that runs, reloads.
     void set(StandbyNames names, ClientAdmission wanted) {
+        // A real server can apply a pending change at any moment.
+        boolean mayBeOpen =
+                admission == ClientAdmission.OPEN
+                        || (writtenAdmission == ClientAdmission.OPEN
+                                && world.nowNanos() <= changingUntilNanos);
+        if (wanted == ClientAdmission.SHUT && mayBeOpen && instance.acceptsWrites()) {
+            world.violation(Violation.Kind.CLIENTS_BLOCKED_AGAIN, instance.toString());
+        }
         written = names;
         writtenAdmission = wanted;
         long life = instance.run();

@@ -33,6 +33,8 @@ record Violation(long atNanos, Kind kind, String details) {
         NOT_WHOLE("I7"),
         /// Writes did not resume after failures that the cluster was said to tolerate.
         FAILURE_NOT_TOLERATED("I7"),
+        /// A running primary that may have admitted clients is told to block them again.
+        CLIENTS_BLOCKED_AGAIN("I7"),
         /// More changes of leader than there were reasons.
         TOO_MANY_LEADER_CHANGES("I7"),
         /// An acknowledged transaction is gone, though nothing was broken.

@@ -2,6 +2,7 @@ package io.tamada.core.decision;
 
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.member.MemberName;
+import io.tamada.core.postgres.ClientAdmission;
 import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.postgres.StandbyNames;
@@ -47,7 +48,7 @@ public record SynchronousMemory(
 
     private static final Duration RESEND_INTERVAL = Duration.ofSeconds(2);
 
-    public record SentNames(StandbyNames names, Monotonic at) {}
+    public record SentNames(StandbyNames names, ClientAdmission admission, Monotonic at) {}
 
     /// An observation of the effective standby names.
     ///
@@ -78,10 +79,10 @@ public record SynchronousMemory(
             if (action
                     instanceof
                     Action.Instance(
-                            PostgresCommand.SetSynchronousStandbys(StandbyNames names, _))) {
+                            PostgresCommand.SetSynchronousStandbys(var names, var admission))) {
                 memory =
                         new SynchronousMemory(
-                                new SentNames(names, at),
+                                new SentNames(names, admission, at),
                                 null,
                                 names.waitForNobody() ? null : memory.listening,
                                 missingSince);
@@ -111,8 +112,7 @@ public record SynchronousMemory(
         // may take effect at any moment.
         boolean early =
                 command != null
-                        && (status.synchronous().isChanging()
-                                || status.askedAt().isBefore(command.at().plus(SETTLING))
+                        && (mayPrecede(status, command)
                                 || !names.equals(StandbyNames.parse(command.names().text())));
         if (early) {
             return new SynchronousMemory(command, null, listening, missing);
@@ -147,6 +147,18 @@ public record SynchronousMemory(
                         status.position(),
                         !status.askedAt().isBefore(since.plus(SETTLING)));
         return new SynchronousMemory(null, now, names.waitForNobody() ? null : listening, missing);
+    }
+
+    private static boolean mayPrecede(ServerStatus status, SentNames sent) {
+        return status.synchronous().isChanging()
+                || status.askedAt().isBefore(sent.at().plus(SETTLING));
+    }
+
+    /// Returns whether the server may have admitted clients since it reported this status.
+    boolean mayHaveAdmittedClients(ServerStatus status) {
+        return command != null
+                && command.admission() == ClientAdmission.OPEN
+                && mayPrecede(status, command);
     }
 
     /// Returns the standby names under which commits are acknowledged now, or are about to be.

@@ -94,6 +94,10 @@ final class SynchronousRules {
                 server.add(set(unheard, admission));
             }
         }
+        if (admission == ClientAdmission.SHUT && memory.mayHaveAdmittedClients(status)) {
+            // The command would block the clients again, so it waits for a newer status.
+            server.clear();
+        }
         SyncSites sites = sites(seen, view);
         boolean lacksSite =
                 sites.hasOtherSite()

@@ -453,6 +453,20 @@ class SynchronousRulesTest {
     }
 
     @Test
+    void aStatusFromBeforeTheGateOpenedDoesNotShutItAgain() {
+        Scene scene = leading(gated("\"b\"", streams("b", 5000))).sync(published(0, "b"));
+
+        assertThat(commands(scene.synchronous(justSent(ClientAdmission.OPEN)).decide())).isEmpty();
+        assertThat(commands(scene.synchronous(justSent(ClientAdmission.SHUT)).decide()))
+                .containsExactly(new SetSynchronousStandbys(B_ONLY, ClientAdmission.SHUT));
+    }
+
+    private static SynchronousMemory justSent(ClientAdmission admission) {
+        var command = new SetSynchronousStandbys(new StandbyNames(2, List.of("b", "c")), admission);
+        return SynchronousMemory.FRESH.planned(List.of(new Action.Instance(command)), NOW);
+    }
+
+    @Test
     void theGateOpensWhenTheStandbyThatLacksItHasBeenRemoved() {
         Scene scene = leading(gated("\"b\"")).sync(published(0, "b")).synchronous(missing("b"));
         assertThat(writes(scene.decide())).containsExactly(write(ALONE));
