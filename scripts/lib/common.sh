@@ -28,3 +28,10 @@ module_paths() {
         done
     done
 }
+
+# Replaces this shell with a command that runs only while a processor is idle. Where Linux schedules each session as a group
+# (see "autogroup" in sched(7)), the scheduling policy has no effect on other sessions. The command therefore gets a session
+# of its own, whose priority is lowered as well.
+exec_when_idle() {
+    exec setsid chrt --idle 0 sh -c '{ echo 19 >/proc/self/autogroup; } 2>/dev/null; exec "$@"' sh "$@"
+}

@@ -39,12 +39,17 @@ memory_storage() {
     if ! grep -q '^[^ ]* /dev/shm [^ ]* [^ ]*noexec' /proc/mounts; then echo -Dtests.directory=/dev/shm; fi
 }
 
+maven_test() { maven_through without_advice test -Dunchecked "$@"; }
+
 # Runs `mvn test` with the given arguments, and sets `totals`.
-run_tests() {
+run_tests() { report_on maven_test "$@"; }
+
+# Runs a command that runs tests, reports their result, and sets `totals`.
+report_on() {
     need_maven
     lock
     for reports in $(module_paths target/surefire-reports); do rm -rf "${root:?}/$reports"; done
-    if ! maven_through without_advice test -Dunchecked "$@"; then
+    if ! "$@"; then
         totals=$(count_tests) || true
         note_failed "the tests, see above"
     elif ! totals=$(count_tests); then

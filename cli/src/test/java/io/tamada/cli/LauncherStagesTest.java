@@ -29,6 +29,10 @@ class LauncherStagesTest {
                     + " rm sed setsid sort tee tr xargs";
     private static final String FAKE_TOOLS =
             "gcc ip iptables etcd etcdctl haproxy patronictl pgbouncer prometheus curl pgbackrest";
+    private static final String MODULES = "-Dtest=**/*Test,!io/tamada/chaos/**/*";
+    private static final String SIMULATIONS =
+            "-Dtest=io/tamada/chaos/membership/**/*Test,io/tamada/chaos/regions/**/*Test,"
+                    + "io/tamada/chaos/simulation/**/*Test";
 
     @TempDir Path machine;
 
@@ -136,7 +140,12 @@ class LauncherStagesTest {
         StageRun ci = run(".ci/run");
 
         assertThat(ci.code()).as(ci.output()).isZero();
+        assertThat(mavenCallsWith("-Pcompiled"))
+                .satisfiesExactlyInAnyOrder(
+                        modules -> assertThat(modules).contains(" " + MODULES + " "),
+                        simulations -> assertThat(simulations).contains(" " + SIMULATIONS + " "));
         assertThat(mavenCallsWith("test"))
+                .filteredOn(call -> !call.contains("-Pcompiled"))
                 .satisfiesExactly(
                         quick -> assertThat(quick).contains("-DexcludedGroups=slow"),
                         journeys -> assertThat(journeys).contains("-Dgroups=journey"),
@@ -212,8 +221,22 @@ class LauncherStagesTest {
                         switch (stage) {
                             case "quick" -> 1;
                             case "journeys" -> 2;
-                            default -> 3;
+                            case "components" -> 3;
+                            default -> 5;
                         });
+    }
+
+    /// These run at the same time, in two Maven processes.
+    @ParameterizedTest
+    @ValueSource(strings = {MODULES, SIMULATIONS})
+    void aFailureOfTheModulesOrOfTheSimulationsFailsTheComponentTests(String failing)
+            throws Exception {
+        StageRun components = run("./tamada test --components", failing);
+
+        assertThat(components.code()).as(components.output()).isEqualTo(1);
+        assertThat(components.output()).contains("[ERROR] a finding");
+        assertThat(components.closingLine()).contains("FAILED: the tests");
+        assertThat(mavenCallsWith("-Pcompiled")).hasSize(2);
     }
 
     /// In CI, the analysis runs concurrently with the later stages.

@@ -7,9 +7,11 @@ import io.tamada.command.ShellWord;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Set;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// A dropped table and then the whole cluster are recovered from backups.
+@Order(2)
 class BackupJourneyTest {
 
     @RegisterExtension final LabJourney journey = new LabJourney("backup");

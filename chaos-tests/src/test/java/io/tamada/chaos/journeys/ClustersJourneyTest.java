@@ -9,9 +9,11 @@ import io.tamada.command.ShellWord;
 import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
 import java.nio.file.Files;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// A cluster gets a follower and a fork, and is then replaced by a changeover to PostgreSQL 17.
+@Order(3)
 class ClustersJourneyTest {
 
     @RegisterExtension final LabJourney journey = new LabJourney("dedicated clusters");

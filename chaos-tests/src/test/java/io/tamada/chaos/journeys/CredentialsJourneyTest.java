@@ -7,9 +7,11 @@ import io.tamada.chaos.cluster.MachineLab;
 import io.tamada.command.ShellWord;
 import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Every credential of a cluster is replaced, and the cluster then still fails over.
+@Order(1)
 class CredentialsJourneyTest {
 
     @RegisterExtension final LabJourney journey = new LabJourney("credentials");

@@ -11,9 +11,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Three nodes with quorum commit and poolers go through planned changes and failures.
+@Order(3)
 class FailoverJourneyTest {
 
     @RegisterExtension final LabJourney journey = new LabJourney("failover");

@@ -11,9 +11,11 @@ import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// A single server grows into a highly available cluster, and shrinks again.
+@Order(1)
 class GrowthJourneyTest {
 
     private static final Duration BEYOND_TTL = Duration.ofSeconds(12);

@@ -9,9 +9,11 @@ import io.tamada.command.ShellWord;
 import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
 import java.nio.file.Files;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// An application moves in from another server, while the operator keeps working on the cluster.
+@Order(4)
 class ImportJourneyTest {
 
     private static final String SOURCE =

@@ -15,9 +15,11 @@ import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// An operator watches, tunes and repairs a cluster that has no failure.
+@Order(3)
 class MaintenanceJourneyTest {
 
     private final Path programs = Files.createTempDirectory("tamada-programs");

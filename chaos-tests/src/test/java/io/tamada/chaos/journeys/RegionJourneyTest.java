@@ -6,9 +6,11 @@ import io.tamada.chaos.Journey;
 import io.tamada.chaos.cluster.MachineLab;
 import java.io.IOException;
 import java.util.Set;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Two regions, each with poolers and a virtual IP address, share one backup repository.
+@Order(2)
 class RegionJourneyTest {
 
     private static final int WEST = 3;

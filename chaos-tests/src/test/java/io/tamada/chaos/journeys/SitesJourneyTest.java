@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.chaos.Journey;
 import java.io.IOException;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Two nodes and a witness in three sites, with fast failover, lose one site after another.
+@Order(3)
 class SitesJourneyTest {
 
     @RegisterExtension final LabJourney journey = new LabJourney("sites");

@@ -6,9 +6,11 @@ import io.tamada.chaos.Journey;
 import io.tamada.chaos.cluster.TestBinaries;
 import java.io.IOException;
 import java.util.Set;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Two nodes are upgraded in place from PostgreSQL 15 to 17, after a first attempt is rolled back.
+@Order(2)
 class UpgradeJourneyTest {
 
     @RegisterExtension final LabJourney journey = new LabJourney("upgrade");
