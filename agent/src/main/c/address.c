@@ -12,6 +12,9 @@
  * The requests are not trusted. The address must be in the subnet of an Ethernet interface, and no
  * other machine may answer for it. An address with a longer lifetime than this program gives is
  * never changed.
+ *
+ * PREFIX only selects the interface. The address is added with the prefix length 32, so that the
+ * kernel never makes it the source of this machine's own connections to the subnet.
  */
 #define _GNU_SOURCE
 #include <arpa/inet.h>
@@ -45,7 +48,9 @@ struct place {
     unsigned prefix;
     int interface;
     unsigned char hardware[ETH_ALEN];
-    int is_held;
+    int has_link;
+    /* An earlier release has used the subnet's prefix length, so there can be two entries. */
+    int entries;
 };
 
 static long long now_millis(void)
@@ -82,7 +87,7 @@ static const char *consider(struct nlmsghdr *message, struct place *place)
         }
     }
     if (local.s_addr == place->address.s_addr) {
-        place->is_held = 1;
+        place->entries++;
         return lifetime > MAX_LIFETIME_SECONDS ? "it is a permanent address of this machine" : NULL;
     }
     if (entry->ifa_prefixlen == 0 || entry->ifa_prefixlen > 30 || entry->ifa_scope != RT_SCOPE_UNIVERSE) {
@@ -145,8 +150,9 @@ static const char *find_interface(struct place *place)
     int any = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
     int is_ethernet = if_indextoname((unsigned) place->interface, link.ifr_name) != NULL
                       && ioctl(any, SIOCGIFHWADDR, &link) == 0 && link.ifr_hwaddr.sa_family == ARPHRD_ETHER;
-    close(any);
     memcpy(place->hardware, link.ifr_hwaddr.sa_data, ETH_ALEN);
+    place->has_link = ioctl(any, SIOCGIFFLAGS, &link) == 0 && (link.ifr_flags & IFF_RUNNING) != 0;
+    close(any);
     return is_ethernet ? NULL : "the interface in its subnet does not use ARP";
 }
 
@@ -163,7 +169,7 @@ static const char *change(struct place *place, unsigned lifetime)
     } request = {
         {sizeof request, lifetime == 0 ? RTM_DELADDR : RTM_NEWADDR,
          lifetime == 0 ? NLM_F_REQUEST | NLM_F_ACK : NLM_F_REQUEST | NLM_F_ACK | NLM_F_CREATE | NLM_F_REPLACE, 0, 0},
-        {.ifa_family = AF_INET, .ifa_prefixlen = (unsigned char) place->prefix, .ifa_index = (unsigned) place->interface},
+        {.ifa_family = AF_INET, .ifa_prefixlen = 32, .ifa_index = (unsigned) place->interface},
         {RTA_LENGTH(sizeof(struct in_addr)), IFA_LOCAL},
         place->address,
         {RTA_LENGTH(sizeof(struct ifa_cacheinfo)), IFA_CACHEINFO},
@@ -211,13 +217,13 @@ static const char *hold(int link, struct place *place, unsigned lifetime)
 {
     static long long added_at;
     static long long announced_at;
-    int used = place->is_held ? 0 : is_used(link, place);
+    int used = place->entries > 0 ? 0 : is_used(link, place);
     if (used != 0) {
         return used > 0 ? "another machine answers for it" : strerror(errno);
     }
     const char *problem = change(place, lifetime);
     long long now = now_millis();
-    added_at = place->is_held ? added_at : now;
+    added_at = place->entries > 0 ? added_at : now;
     if (problem == NULL && (now - added_at < EAGER_MILLIS || now - announced_at >= ANNOUNCEMENT_MILLIS)) {
         announced_at = now;
         return broadcast(link, place, place->address) ? NULL : strerror(errno);
@@ -252,9 +258,14 @@ static const char *serve(const char *line, const char **detail)
     } else if (strcmp(verb, "hold") == 0 && lifetime > 0) {
         return hold(link, &place, lifetime);
     } else if (strcmp(verb, "release") == 0) {
-        return place.is_held ? change(&place, 0) : NULL;
+        for (; problem == NULL && place.entries > 0; place.entries--) {
+            problem = change(&place, 0);
+        }
+        return problem;
+    } else if (strcmp(verb, "check") == 0) {
+        return place.has_link ? NULL : "the link of the interface in its subnet is down";
     }
-    return strcmp(verb, "check") == 0 ? NULL : "the request is not valid";
+    return "the request is not valid";
 }
 
 int main(void)

@@ -136,6 +136,13 @@ class VirtualIpTest {
                 .as("the reset on a standby")
                 .isEqualTo("7");
 
+        // A network manager configures the holder's interface again.
+        lab.run(2, "echo 1 >/proc/sys/net/ipv4/conf/all/promote_secondaries");
+        lab.run(2, "printf 'address %s 192.0.2.12/24 dev eth0\\n' del add | ip -batch -");
+        assertThat(lab.run(2, "ip route get 192.0.2.11")).contains("src 192.0.2.12 ");
+        assertThat(lab.holders()).containsExactly(2);
+        awaitCommit();
+
         // Only the link between the holder and the primary fails.
         lab.run(2, "ip neighbour replace 192.0.2.11 lladdr 02:00:00:00:00:99 dev eth0");
         lab.await("a better holder", () -> lab.holders().equals(List.of(3)));
@@ -173,5 +180,34 @@ class VirtualIpTest {
         assertThat(lab.holders()).isEmpty();
         assertThat(lab.run(1, "ip -o address") + lab.run(2, "ip -o address"))
                 .doesNotContain("192.0.2.254");
+
+        assertAddressLeavesALinkThatIsDown();
+    }
+
+    /// The applications have their own network, and the nodes still reach each other.
+    private void assertAddressLeavesALinkThatIsDown() {
+        for (int node : List.of(1, 2)) {
+            lab.run(
+                    node,
+                    """
+                    ip link add front type veth peer name switch
+                    ip address add 198.51.100.1%d/24 dev front
+                    ip link set front up
+                    ip link set switch up
+                    """
+                            .formatted(node));
+        }
+        lab.tamada(
+                1,
+                "edit-config --force -s tamada.virtual_ip=198.51.100.10/24 -s tamada.virtual_ip_node=n2");
+        lab.await("the preferred holder", () -> hasFrontAddress(2) && !hasFrontAddress(1));
+        lab.run(2, "ip link set switch down");
+        lab.await("the address to move", () -> hasFrontAddress(1) && !hasFrontAddress(2));
+        assertThat(lab.get(2, "v1/features/address"))
+                .contains("the link of the interface in its subnet is down");
+    }
+
+    private boolean hasFrontAddress(int node) {
+        return lab.run(node, "ip -o address").contains("198.51.100.10/");
     }
 }

@@ -3,8 +3,10 @@ package io.tamada.node.etcd;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Decides whether etcd has to be restarted because the addresses of the machine have changed. Most
-/// new addresses are no reason, because container bridges are created and removed frequently.
+/// Decides whether etcd has to be restarted because the addresses of the machine have changed. A
+/// restart of the only voter can fence the primary, and container bridges and virtual IP addresses
+/// come and go frequently. A removed address alone is no reason, because its listener works again
+/// when the address returns.
 final class ListenerChange {
 
     private ListenerChange() {}
@@ -16,12 +18,14 @@ final class ListenerChange {
     /// @param possible those on which it would listen now.
     /// @param advertised may have a name instead of an address.
     static @Nullable String of(List<String> present, List<String> possible, String advertised) {
-        if (!possible.containsAll(present)) {
-            return "an address that it listens on was removed from this machine";
+        if (present.contains(advertised) || present.containsAll(possible)) {
+            return null;
         }
-        boolean lacksOwn = possible.contains(advertised) && !present.contains(advertised);
-        return lacksOwn || (present.size() == 1 && possible.size() > 1)
-                ? "it does not listen on the node's address, which this machine has again"
-                : null;
+        if (possible.contains(advertised) || present.size() == 1) {
+            return "it does not listen on the node's address, which this machine has again";
+        }
+        return possible.containsAll(present)
+                ? null
+                : "an address that it listens on was replaced by another one";
     }
 }

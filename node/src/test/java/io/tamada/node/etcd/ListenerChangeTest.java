@@ -13,12 +13,17 @@ class ListenerChangeTest {
         "own loopback, own loopback, own, false",
         "own loopback, own bridge loopback, own, false",
         "own loopback, own bridge loopback, name, false",
-        "own loopback, loopback, own, true",
+        "own loopback, loopback, own, false",
+        "own virtual loopback, own loopback, own, false",
+        "own virtual loopback, own loopback, name, false",
+        "own virtual loopback, own bridge loopback, own, false",
+        "old loopback, own loopback, name, true",
+        "old loopback, own loopback, own, true",
         "loopback, loopback, own, false",
         "loopback, own loopback, name, true",
         "bridge loopback, own bridge loopback, own, true"
     })
-    void etcdFollowsTheNodesAddressButNoOtherNewOne(
+    void etcdFollowsTheNodesAddressButNoOther(
             String present, String possible, String advertised, boolean restarts) {
         assertThat(
                         ListenerChange.of(
