@@ -411,9 +411,18 @@ class LinuxPostgresControlTest {
             // Its pid has gone to another program.
             String lock =
                     "%d\n%s\n".formatted(other.pid(), node.settings.dataDirectory().toString());
-            Files.writeString(
-                    sockets.resolve(".s.PGSQL." + node.settings.listen().port() + ".lock"), lock);
+            Path socketLock =
+                    sockets.resolve(".s.PGSQL." + node.settings.listen().port() + ".lock");
+            Files.writeString(socketLock, lock);
             node.succeed(new PostgresCommand.StartAsPrimary());
+            // The server was killed, or has lost power, before it had written its lock files.
+            for (String unwritten : List.of("", "\0".repeat(64))) {
+                node.succeed(new PostgresCommand.Stop(StopMode.FAST));
+                Files.writeString(socketLock, unwritten);
+                Files.writeString(
+                        node.settings.dataDirectory().resolve("postmaster.pid"), unwritten);
+                node.succeed(new PostgresCommand.StartAsPrimary());
+            }
         } finally {
             other.destroyForcibly();
         }

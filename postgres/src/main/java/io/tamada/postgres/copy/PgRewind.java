@@ -113,7 +113,7 @@ public final class PgRewind {
         RunningLeftovers.end(instance.settings());
         // The single-user server of a pg_rewind that was killed may be there still.
         OrphanedProcesses.end(instance.processes(), operation::isCancelled);
-        StaleLock.forget(instance.settings().dataDirectory());
+        StaleLock.forget(instance.settings().dataDirectory(), instance.processes());
         StateDirectory state = instance.state();
         DataDirectory directory = instance.directory().refresh(Freshness.EXACT);
         boolean continued = state.marked() == Mark.REWIND;

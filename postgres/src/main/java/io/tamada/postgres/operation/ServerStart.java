@@ -113,7 +113,7 @@ public final class ServerStart {
                 return TaskResult.CANCELLED;
             }
             letTheEndBeSeen();
-            StaleLock.forget(instance.settings().dataDirectory());
+            StaleLock.forget(instance.settings().dataDirectory(), instance.processes());
             if (part == ServerRole.STANDBY) {
                 UnarchivedWal.note(instance, operation);
             }

@@ -10,26 +10,22 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Handles the lock files of a dead server that its parent has not reaped yet. The next server
-/// would consider it alive and refuse to start.
+/// Handles the lock files of a dead server that would keep the next one from starting: those that
+/// it has not finished writing, and those whose pid still exists.
 public final class StaleLock {
 
     private static final Logger LOG = LoggerFactory.getLogger(StaleLock.class);
 
-    private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(10);
-
     private StaleLock() {}
 
     /// Nothing of the instance may run any more when this is called.
-    public static void forget(Path data) throws IOException {
-        forgetEmpty(data.resolve("postmaster.pid"));
+    public static void forget(Path data, InstanceProcesses processes) throws IOException {
+        forgetUnwritten(data, processes);
         PostmasterPid left = PostmasterPid.read(data);
         if (left == null || !InstanceProcesses.isUnreaped(left.pid())) {
             return;
@@ -50,7 +46,8 @@ public final class StaleLock {
                 // Everybody may put something into /tmp.
                 if (Files.isRegularFile(lock, LinkOption.NOFOLLOW_LINKS)
                         && Files.getOwner(lock).equals(Files.getOwner(settings.dataDirectory()))
-                        && isLeft(lock, settings.dataDirectory(), processes)) {
+                        && (isUnwritten(lock)
+                                || isLeft(lock, settings.dataDirectory(), processes))) {
                     DurableFiles.remove(lock);
                 }
             } catch (IOException failure) {
@@ -68,16 +65,21 @@ public final class StaleLock {
                 && !processes.belongs(PostmasterPid.pid(lines));
     }
 
-    /// Removes an empty lock file left by a power loss. The server would forever assume that it is
-    /// still being written.
-    private static void forgetEmpty(Path lock) throws IOException {
-        if (Files.exists(lock)
-                && Files.size(lock) == 0
-                && Files.getLastModifiedTime(lock)
-                        .toInstant()
-                        .isBefore(Instant.now().minus(WRITE_TIMEOUT))) {
+    /// A server that is killed, or loses power, just after it has created its lock file leaves one
+    /// without a pid. The next server would forever assume that the file is still being written.
+    ///
+    /// A server changes to the data directory before it creates the file, so a live writer is among
+    /// the processes. The second check covers a writer that has finished and exited meanwhile.
+    private static void forgetUnwritten(Path data, InstanceProcesses processes) throws IOException {
+        Path lock = data.resolve("postmaster.pid");
+        if (isUnwritten(lock) && processes.find().isEmpty() && isUnwritten(lock)) {
             DurableFiles.remove(lock);
         }
+    }
+
+    private static boolean isUnwritten(Path lock) throws IOException {
+        String text = DurableFiles.readOrNull(lock);
+        return text != null && PostmasterPid.pid(text.split("\n", -1)) == 0;
     }
 
     /// The environment of a server, or of a tool that runs one: the pid in a stale lock file may
