@@ -221,8 +221,12 @@ public final class MachineLab implements AutoCloseable {
 
     /// Returns the nodes that have the virtual IP address.
     public List<Integer> holders() {
+        return holders(VIRTUAL_IP);
+    }
+
+    public List<Integer> holders(String address) {
         return nodes.stream()
-                .filter(node -> run(node, "ip -o address").contains(VIRTUAL_IP + "/"))
+                .filter(node -> run(node, "ip -o address").contains(address + "/"))
                 .toList();
     }
 

@@ -200,14 +200,10 @@ class VirtualIpTest {
         lab.tamada(
                 1,
                 "edit-config --force -s tamada.virtual_ip=198.51.100.10/24 -s tamada.virtual_ip_node=n2");
-        lab.await("the preferred holder", () -> hasFrontAddress(2) && !hasFrontAddress(1));
+        lab.await("the preferred holder", () -> lab.holders("198.51.100.10").equals(List.of(2)));
         lab.run(2, "ip link set switch down");
-        lab.await("the address to move", () -> hasFrontAddress(1) && !hasFrontAddress(2));
+        lab.await("the address to move", () -> lab.holders("198.51.100.10").equals(List.of(1)));
         assertThat(lab.get(2, "v1/features/address"))
                 .contains("the link of the interface in its subnet is down");
-    }
-
-    private boolean hasFrontAddress(int node) {
-        return lab.run(node, "ip -o address").contains("198.51.100.10/");
     }
 }

@@ -28,8 +28,16 @@ public record PostmasterPid(long pid, String socketDirectory, PostmasterStatus s
 
     /// Whose lock it is, a postmaster's or a single-user backend's; zero for nobody's.
     public static long holder(Path dataDirectory) throws IOException {
-        String text = DurableFiles.readOrNull(dataDirectory.resolve("postmaster.pid"));
-        return text == null ? 0 : Math.abs(pid(text.split("\n", -1)));
+        String[] lines = lines(dataDirectory.resolve("postmaster.pid"));
+        return lines == null ? 0 : Math.abs(pid(lines));
+    }
+
+    /// Reads this file, or the lock file of a socket, which begins with the same lines.
+    ///
+    /// @return null if there is no such file.
+    public static String @Nullable [] lines(Path lock) throws IOException {
+        String text = DurableFiles.readOrNull(lock);
+        return text == null ? null : text.split("\n", -1);
     }
 
     /// Negated for a single-user backend; zero while the file is being written.
@@ -43,11 +51,10 @@ public record PostmasterPid(long pid, String socketDirectory, PostmasterStatus s
 
     /// What the file says; null when there is none, or when it belongs to a single-user backend.
     public static @Nullable PostmasterPid read(Path dataDirectory) throws IOException {
-        String text = DurableFiles.readOrNull(dataDirectory.resolve("postmaster.pid"));
-        if (text == null) {
+        String[] lines = lines(dataDirectory.resolve("postmaster.pid"));
+        if (lines == null) {
             return null;
         }
-        String[] lines = text.split("\n", -1);
         long pid = pid(lines);
         if (pid <= 1) {
             return null;

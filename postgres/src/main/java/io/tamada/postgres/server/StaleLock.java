@@ -58,9 +58,9 @@ public final class StaleLock {
 
     private static boolean isLeft(Path lock, Path data, InstanceProcesses processes)
             throws IOException {
-        String text = DurableFiles.readOrNull(lock);
-        String[] lines = text == null ? new String[0] : text.split("\n", -1);
-        return lines.length > 1
+        String[] lines = PostmasterPid.lines(lock);
+        return lines != null
+                && lines.length > 1
                 && lines[1].equals(data.toString())
                 && !processes.belongs(PostmasterPid.pid(lines));
     }
@@ -78,8 +78,8 @@ public final class StaleLock {
     }
 
     private static boolean isUnwritten(Path lock) throws IOException {
-        String text = DurableFiles.readOrNull(lock);
-        return text != null && PostmasterPid.pid(text.split("\n", -1)) == 0;
+        String[] lines = PostmasterPid.lines(lock);
+        return lines != null && PostmasterPid.pid(lines) == 0;
     }
 
     /// The environment of a server, or of a tool that runs one: the pid in a stale lock file may
