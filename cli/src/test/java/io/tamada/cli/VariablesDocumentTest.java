@@ -236,7 +236,7 @@ class VariablesDocumentTest {
             | `ETCD_VOTE` | Whether this node may run an etcd member. | `true` |
             | `REMOVE_SILENT_AFTER` | How long a node must be both absent from node discovery and unreachable before the other nodes remove it, such as `90min` or `2d`. | `3h` |
             | `MEMBERSHIP_DRY_RUN` | Makes this node report the changes that it would make to the membership of other nodes, without making them. | `false` |
-            | `LEAVE_ON_STOP` | Makes this node leave the cluster permanently when it is stopped gracefully. | `false` |
+            | `LEAVE_ON_STOP` | Makes this node leave the cluster permanently when it is stopped gracefully. It gets no vote in etcd while three other nodes can vote. | `false` |
 
             ### Paths
 

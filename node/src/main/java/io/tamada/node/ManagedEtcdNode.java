@@ -253,7 +253,8 @@ final class ManagedEtcdNode implements NodeServices, AutoCloseable {
                 synchronous,
                 RecoveredEtcdRules.synchronousPeers(name, LastKnownConfig.record(agent)),
                 site,
-                isWitness);
+                isWitness,
+                settings.leaveOnStop());
     }
 
     private void recovered() {
@@ -452,9 +453,17 @@ final class ManagedEtcdNode implements NodeServices, AutoCloseable {
             waker.wake();
             Thread.sleep(LEAVING_CYCLE_INTERVAL);
         }
-        LOG.warn(
-                "the other nodes did not remove this node in time; its request to"
-                        + " leave is recorded, so they will remove it later");
+        if (membershipStatus.latest().nodes().stream()
+                .anyMatch(node -> node.id().equals(id) && node.leaves())) {
+            LOG.warn(
+                    "the other nodes did not remove this node in time; its request to"
+                            + " leave is recorded, so they will remove it later");
+        } else {
+            LOG.warn(
+                    "etcd has not confirmed this node's request to leave; if the node does not"
+                            + " return, run on another node: tamada node remove {}",
+                    name);
+        }
         return false;
     }
 

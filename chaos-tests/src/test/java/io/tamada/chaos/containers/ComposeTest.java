@@ -49,12 +49,24 @@ class ComposeTest {
             assertThat(volumes()).as("no copies of the data stay behind").isEqualTo(volumes);
 
             Sql.execute(compose.writes(), "CREATE TABLE kept AS SELECT 42 AS n");
+            // Nobody can remove temporary nodes that stop together with the cluster.
+            compose.run("up", "--no-build", "--detach", "--scale", "node=2", "--no-recreate");
+            compose.awaitMembers("node1", 5);
+            assertThat(etcdMembers(compose)).isEqualTo(3);
             compose.run("down", "--timeout", "60");
             compose.run("up", "--no-build", "--detach");
             compose.awaitPrimary();
             assertThat(Sql.peek(compose.writes(), "SELECT n FROM kept")).isEqualTo("42");
             compose.awaitMembers("node1", 3);
+            assertThat(etcdMembers(compose)).isEqualTo(3);
         }
+    }
+
+    private static long etcdMembers(Compose compose) {
+        return compose.inside("node1", "tamada", "node", "list")
+                .lines()
+                .filter(line -> line.matches(".*\\b(voter|learner)\\b.*"))
+                .count();
     }
 
     private static List<String> volumes() {

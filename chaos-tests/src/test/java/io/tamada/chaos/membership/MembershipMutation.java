@@ -43,6 +43,9 @@ enum MembershipMutation {
     /// The first nodes get the votes, wherever they are.
     IGNORES_SITES("would take etcd's majority with it"),
 
+    /// A node that leaves when it is stopped votes like any other.
+    IGNORES_TEMPORARY_NODES("a temporary node has a member"),
+
     /// The only voter of two starts after a delay, although a synchronous standby is on record.
     STARTS_WITHOUT_CONFIRMATION("nobody has overridden"),
 

@@ -42,6 +42,12 @@ final class MembershipSimulation {
 
     private static final long LIMIT = 4 * HOUR;
 
+    enum Layout {
+        PLAIN,
+        SITES,
+        TEMPORARY_NODES
+    }
+
     /// @param violation null when every invariant held.
     record Result(
             long seed,
@@ -64,12 +70,19 @@ final class MembershipSimulation {
     }
 
     static Result run(long seed, double days, MembershipMutation error, boolean echo) {
-        return run(seed, days, error, error == MembershipMutation.IGNORES_SITES, echo);
+        Layout layout =
+                switch (error) {
+                    case IGNORES_SITES -> Layout.SITES;
+                    case IGNORES_TEMPORARY_NODES -> Layout.TEMPORARY_NODES;
+                    default -> Layout.PLAIN;
+                };
+        return run(seed, days, error, layout, echo);
     }
 
     static Result run(
-            long seed, double days, MembershipMutation error, boolean hasSites, boolean echo) {
-        MembershipWorld world = new MembershipWorld(seed, error, hasSites, echo);
+            long seed, double days, MembershipMutation error, Layout layout, boolean echo) {
+        MembershipWorld world = new MembershipWorld(seed, error, layout == Layout.SITES, echo);
+        world.hasTemporaryNodes = layout == Layout.TEMPORARY_NODES;
         MembershipSimulation simulation = new MembershipSimulation(world);
         String violation = null;
         try {
@@ -498,7 +511,13 @@ final class MembershipSimulation {
                 }
             }
         }
-        int wanted = Math.min(all.size(), MembershipSettings.MAX_VOTERS);
+        int permanent = (int) all.stream().filter(it -> !it.temporary).count();
+        int candidates = Math.max(permanent, Math.min(all.size(), MembershipSettings.MIN_VOTERS));
+        if (all.stream().filter(it -> it.temporary && world.etcd.memberOf(it) != null).count()
+                > candidates - permanent) {
+            return "a temporary node has a member that is not needed";
+        }
+        int wanted = Math.min(candidates, MembershipSettings.MAX_VOTERS);
         Map<String, Long> sizes =
                 all.stream()
                         .collect(
@@ -551,7 +570,7 @@ final class MembershipSimulation {
         return world.nodes.get(world.random.nextInt(world.nodes.size()));
     }
 
-    /// `[--seeds N] [--from S] [--days D] [--mistake NAME] [--sites] [-v]`.
+    /// `[--seeds N] [--from S] [--days D] [--mistake NAME] [--sites | --temporary] [-v]`.
     public static void main(String[] arguments) {
         List<String> all = Arrays.asList(arguments);
         long from = number(all, "--from", number(all, "--seed", 1));
@@ -560,11 +579,14 @@ final class MembershipSimulation {
         int at = all.indexOf("--mistake");
         MembershipMutation error =
                 at < 0 ? MembershipMutation.NONE : MembershipMutation.valueOf(all.get(at + 1));
+        Layout layout =
+                all.contains("--sites")
+                        ? Layout.SITES
+                        : all.contains("--temporary") ? Layout.TEMPORARY_NODES : Layout.PLAIN;
         List<Result> results = new ArrayList<>();
         long began = System.nanoTime();
         for (long seed = from; seed < from + seeds; seed++) {
-            results.add(
-                    run(seed, (double) days, error, all.contains("--sites"), all.contains("-v")));
+            results.add(run(seed, (double) days, error, layout, all.contains("-v")));
         }
         System.out.printf(
                 "%s, %.1f s%n", text(results), (double) (System.nanoTime() - began) / 1e9);

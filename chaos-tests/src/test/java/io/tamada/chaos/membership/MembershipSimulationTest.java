@@ -2,6 +2,7 @@ package io.tamada.chaos.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.chaos.membership.MembershipSimulation.Layout;
 import io.tamada.chaos.membership.MembershipSimulation.Result;
 import java.util.List;
 import java.util.Objects;
@@ -57,15 +58,29 @@ class MembershipSimulationTest {
     void noSiteKeepsAMajorityOfTheVotes(long seed) {
         Result result =
                 MembershipSimulation.run(
-                        seed,
-                        DAYS,
-                        MembershipMutation.NONE,
-                        /* hasSites= */ true,
-                        /* echo= */ false);
+                        seed, DAYS, MembershipMutation.NONE, Layout.SITES, /* echo= */ false);
 
         assertThat(result.violation())
                 .as(
                         "replay with: ./tamada sim --membership --sites --seed %d -v%n%s",
+                        seed, String.join("\n", result.lastLines()))
+                .isNull();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4})
+    void aTemporaryNodeVotesOnlyWhileItIsNeeded(long seed) {
+        Result result =
+                MembershipSimulation.run(
+                        seed,
+                        DAYS,
+                        MembershipMutation.NONE,
+                        Layout.TEMPORARY_NODES,
+                        /* echo= */ false);
+
+        assertThat(result.violation())
+                .as(
+                        "replay with: ./tamada sim --membership --temporary --seed %d -v%n%s",
                         seed, String.join("\n", result.lastLines()))
                 .isNull();
     }

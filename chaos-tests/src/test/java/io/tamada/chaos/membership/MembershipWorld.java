@@ -44,9 +44,13 @@ final class MembershipWorld {
     /// The node that runs the primary; null while that is somebody who is in nobody's way.
     @Nullable SimNode primary;
 
-    /// Whether every etcd member takes as long as it may to start and to catch up.
     boolean primaryIsPinned;
+
+    /// Whether every etcd member takes as long as it may to start and to catch up.
     boolean isEtcdSlow;
+
+    /// Whether about half of the nodes that are created from now on are temporary.
+    boolean hasTemporaryNodes;
 
     /// Of a hundred messages so many are lost.
     int lossPercent;

@@ -1,6 +1,7 @@
 package io.tamada.chaos.membership;
 
 import io.tamada.core.membership.EtcdMember;
+import io.tamada.core.membership.MembershipSettings;
 import io.tamada.core.membership.NodeId;
 import io.tamada.core.membership.NodeRecord;
 import io.tamada.core.port.EtcdCluster.EtcdMemberStatus;
@@ -374,12 +375,16 @@ final class SimEtcdCluster {
                                                         && !it.learner
                                                         && Objects.equals(
                                                                 it.node.site, member.node.site));
+        boolean isSpare =
+                member.node.temporary
+                        && (member.learner || voters() > MembershipSettings.MIN_VOTERS);
         if (lives
                 && !isReplaced()
                 && silence < least
                 && !hasMoved
                 && !yieldsVote
                 && !sharesSite
+                && !isSpare
                 && !isBanned(member.node.id())) {
             throw new MembershipViolation(
                     member.node

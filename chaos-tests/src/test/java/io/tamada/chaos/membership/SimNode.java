@@ -105,6 +105,9 @@ final class SimNode {
     final @Nullable String site;
     final boolean witness;
 
+    /// Whether it declares itself as temporary. It stops and fails like any other node.
+    final boolean temporary;
+
     SimNode(MembershipWorld world, int number, int founders) {
         this.world = world;
         this.number = number;
@@ -113,6 +116,7 @@ final class SimNode {
         this.site =
                 world.hasSites ? String.valueOf("aaabbcd".charAt(world.random.nextInt(7))) : null;
         this.witness = "d".equals(site);
+        this.temporary = world.hasTemporaryNodes && world.happens(50);
         this.id = newId();
         moveTo(world.newHost());
     }
@@ -359,7 +363,8 @@ final class SimNode {
                         ? List.of()
                         : List.of(synchronousPeer.toString()),
                 world.error == MembershipMutation.IGNORES_SITES ? null : site,
-                witness);
+                witness,
+                temporary && world.error != MembershipMutation.IGNORES_TEMPORARY_NODES);
     }
 
     /// Time goes by for the process that runs.

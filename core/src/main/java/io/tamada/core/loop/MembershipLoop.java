@@ -23,6 +23,7 @@ import io.tamada.core.membership.MembershipStep;
 import io.tamada.core.membership.NodeAddress;
 import io.tamada.core.membership.NodeId;
 import io.tamada.core.membership.NodeRecord;
+import io.tamada.core.membership.TemporaryVotes;
 import io.tamada.core.membership.ThisNode;
 import io.tamada.core.membership.VoterSpread;
 import io.tamada.core.port.EtcdCluster;
@@ -69,8 +70,6 @@ public final class MembershipLoop {
     /// that want to become voting members. Until there are three voting members, the loss of one
     /// makes etcd unavailable.
     private static final Duration BOOTSTRAP_PERIOD = Duration.ofMinutes(2);
-
-    private static final int FIRST_VOTERS = 3;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -189,6 +188,22 @@ public final class MembershipLoop {
         if (isReplaced) {
             ports.etcd().stop();
         }
+        return manageMembers(withNeededVote(me), disk);
+    }
+
+    /// Withdraws the request of a temporary node for a vote that the cluster does not need.
+    private ThisNode withNeededVote(ThisNode me) {
+        if (!me.temporary() || members == null || (records.isEmpty() && !readRecords())) {
+            return me;
+        }
+        Monotonic now = ports.time().now();
+        var nodes = records.stream().map(record -> watch.absence(record, now)).toList();
+        return TemporaryVotes.isNeeded(me.id(), nodes, members.members(), settings.removalDelay())
+                ? me
+                : me.withoutVote();
+    }
+
+    private Duration manageMembers(ThisNode me, EtcdBootstrapFacts.DiskState disk) {
         EtcdBootstrapFacts facts = facts(me, disk);
         EtcdBootstrapPlan own = afterStartDelay(planners.own().apply(facts), me);
         if (own.step().rule() == MembershipRule.AWAITS_PLACE && isExcluded(me, facts)) {
@@ -239,10 +254,10 @@ public final class MembershipLoop {
     }
 
     private boolean isFounding(Members read) {
-        return read.voters() < FIRST_VOTERS
+        return read.voters() < MembershipSettings.MIN_VOTERS
                 && lacksVotesAtFirst(read)
                 && records.stream().filter(node -> node.wantsVote() && !node.leaves()).count()
-                        >= FIRST_VOTERS
+                        >= MembershipSettings.MIN_VOTERS
                 && records.stream().allMatch(node -> node.unreachable().isEmpty());
     }
 
@@ -757,7 +772,8 @@ public final class MembershipLoop {
                         unreachable,
                         wall,
                         me.site(),
-                        me.witness());
+                        me.witness(),
+                        me.temporary());
         if (written != null
                 && writtenAt != null
                 && writtenAt.until(now).toSeconds() < NodeRecord.FRESH_SECONDS / 2

@@ -1,6 +1,7 @@
 package io.tamada.core.membership;
 
 import static io.tamada.core.membership.MembershipSettings.MAX_VOTERS;
+import static io.tamada.core.membership.MembershipSettings.MIN_VOTERS;
 
 import io.tamada.core.membership.MembershipFacts.ObservedMember;
 import io.tamada.core.membership.MembershipFacts.ObservedNode;
@@ -34,8 +35,6 @@ public final class MembershipPlanner {
     /// A learner may be this many entries behind when it is promoted. etcd also applies its own
     /// limit.
     private static final long CAUGHT_UP = 1000;
-
-    private static final int MIN_VOTERS = 3;
 
     private final MembershipFacts facts;
     private final List<ObservedMember> voters = new ArrayList<>();
@@ -103,6 +102,7 @@ public final class MembershipPlanner {
                         this::leaving,
                         this::dataLost,
                         this::supplanted,
+                        this::yielding,
                         this::twoNodes,
                         this::learnerOn,
                         this::unreachable,
@@ -264,6 +264,33 @@ public final class MembershipPlanner {
             }
         }
         return null;
+    }
+
+    /// Removes the member of a temporary node, once three other members vote.
+    private @Nullable MembershipPlan yielding() {
+        for (ObservedNode node : facts.nodes()) {
+            ObservedMember member = memberOf(node);
+            if (member == null
+                    || !node.record().yieldsVote()
+                    || !(member.member().learner() || answering(member) >= MIN_VOTERS)) {
+                continue;
+            }
+            return change(
+                    MembershipRule.YIELDS_VOTE,
+                    named(node),
+                    List.of(
+                            "it leaves the cluster when it is stopped",
+                            "three other nodes can vote"),
+                    isSelf(node)
+                            ? new MembershipChange.ReleaseLock()
+                            : removeOrMoveLeader(member, Comparator.comparing(this::yieldsVote)));
+        }
+        return null;
+    }
+
+    private boolean yieldsVote(ObservedMember member) {
+        ObservedNode node = nodeOf(member);
+        return node != null && node.record().yieldsVote();
     }
 
     /// Removes a member that responds, after it has transferred the etcd leadership. Removing the
@@ -555,7 +582,8 @@ public final class MembershipPlanner {
         return then <= MAX_VOTERS
                 && (then % 2 == 1
                         || othersWait
-                        || voters.stream().anyMatch(it -> isLeaving(it) || isSurplus(it)));
+                        || voters.stream()
+                                .anyMatch(it -> isLeaving(it) || isSurplus(it) || yieldsVote(it)));
     }
 
     private boolean isLeaving(ObservedMember voter) {

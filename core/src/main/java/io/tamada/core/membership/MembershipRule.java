@@ -74,6 +74,7 @@ public enum MembershipRule {
     VOTE_FOLLOWS_PRIMARY(
             "D730", "moving the only etcd vote of a two-node cluster to the primary's node"),
     SPREADS_VOTES("D740", "removing an etcd member, so that no site has a majority of the votes"),
+    YIELDS_VOTE("D750", "removing the etcd member of a temporary node, whose vote is not needed"),
     ;
 
     private final String code;

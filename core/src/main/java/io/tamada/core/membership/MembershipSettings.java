@@ -29,6 +29,9 @@ public record MembershipSettings(
         ANOTHER_NODE
     }
 
+    /// The number of voting etcd members that is needed to tolerate a failure.
+    public static final int MIN_VOTERS = 3;
+
     /// The maximum number of voting etcd members, however many nodes there are.
     public static final int MAX_VOTERS = 5;
 

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 ///     again at least every {@link #FRESH_SECONDS}.
 /// @param site null if the node has none.
 /// @param witness whether the node runs no PostgreSQL.
+/// @param temporary whether the node leaves the cluster when it is stopped.
 public record NodeRecord(
         NodeId id,
         MemberName name,
@@ -25,7 +26,8 @@ public record NodeRecord(
         List<Unreachable> unreachable,
         long writtenAtEpochMillis,
         @Nullable String site,
-        boolean witness) {
+        boolean witness,
+        boolean temporary) {
 
     /// How often a node that lives writes its record at least.
     public static final int FRESH_SECONDS = 20;
@@ -34,7 +36,7 @@ public record NodeRecord(
         unreachable = List.copyOf(unreachable);
     }
 
-    /// Creates the record of a database node without a site.
+    /// Creates the record of a permanent database node without a site.
     public NodeRecord(
             NodeId id,
             MemberName name,
@@ -43,11 +45,26 @@ public record NodeRecord(
             boolean leaves,
             List<Unreachable> unreachable,
             long writtenAtEpochMillis) {
-        this(id, name, address, wantsVote, leaves, unreachable, writtenAtEpochMillis, null, false);
+        this(
+                id,
+                name,
+                address,
+                wantsVote,
+                leaves,
+                unreachable,
+                writtenAtEpochMillis,
+                null,
+                false,
+                false);
     }
 
     public boolean isVoterIn(List<EtcdMember> members) {
         return members.stream().anyMatch(it -> !it.learner() && it.name().equals(id.value()));
+    }
+
+    /// Whether the node is to have no etcd member, because [TemporaryVotes] does not need its vote.
+    public boolean yieldsVote() {
+        return temporary && !wantsVote;
     }
 
     /// Whether its etcd member's data are lost: the member has to be removed and added again.
@@ -66,7 +83,8 @@ public record NodeRecord(
                 unreachable,
                 writtenAtEpochMillis,
                 site,
-                witness);
+                witness,
+                temporary);
     }
 
     /// Whether another node has the same name and has written its record more recently.
@@ -93,7 +111,8 @@ public record NodeRecord(
                         unreachable,
                         other.writtenAtEpochMillis,
                         site,
-                        witness)
+                        witness,
+                        temporary)
                 .equals(other);
     }
 

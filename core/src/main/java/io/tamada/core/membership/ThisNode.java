@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 ///     disk, including the primary; empty if that key lists no standby.
 /// @param site null if the node has none.
 /// @param witness whether the node runs no PostgreSQL.
+/// @param temporary whether the node leaves the cluster when it is stopped.
 public record ThisNode(
         NodeId id,
         MemberName name,
@@ -34,10 +35,30 @@ public record ThisNode(
         List<MemberName> synchronous,
         List<String> synchronousPeers,
         @Nullable String site,
-        boolean witness) {
+        boolean witness,
+        boolean temporary) {
 
     public ThisNode {
         synchronous = List.copyOf(synchronous);
         synchronousPeers = List.copyOf(synchronousPeers);
+    }
+
+    public ThisNode withoutVote() {
+        return new ThisNode(
+                id,
+                name,
+                address,
+                lasting,
+                hostGiven,
+                /* wantsVote= */ false,
+                leaves,
+                systemIdentifier,
+                primary,
+                primaryIsPinned,
+                synchronous,
+                synchronousPeers,
+                site,
+                witness,
+                temporary);
     }
 }

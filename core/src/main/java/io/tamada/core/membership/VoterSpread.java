@@ -50,13 +50,14 @@ public record VoterSpread(int voters, int perSite) {
                 && nodes.stream().allMatch(it -> votesIn(it.site(), nodes, members) <= perSite);
     }
 
-    /// Counts the votes of the nodes that stay in the cluster.
+    /// Counts the votes of the nodes that stay in the cluster, and that keep them.
     static long votesIn(@Nullable String site, List<NodeRecord> nodes, List<EtcdMember> members) {
         return nodes.stream()
                 .filter(
                         it ->
                                 Objects.equals(site, it.site())
                                         && !it.leaves()
+                                        && !it.yieldsVote()
                                         && it.isVoterIn(members))
                 .count();
     }

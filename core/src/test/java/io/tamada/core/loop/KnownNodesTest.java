@@ -50,6 +50,7 @@ class KnownNodesTest {
                 List.of(),
                 List.of(),
                 null,
+                false,
                 false);
     }
 

@@ -235,6 +235,7 @@ class EtcdBootstrapPlannerTest {
                                 List.of(),
                                 List.of(),
                                 null,
+                                false,
                                 false),
                         false,
                         address,

@@ -35,6 +35,9 @@ public final class NodeRecordCodec {
         if (record.witness()) {
             json.put("witness", true);
         }
+        if (record.temporary()) {
+            json.put("temporary", true);
+        }
         ArrayNode unreachable = json.putArray("unreachable");
         for (Unreachable node : record.unreachable()) {
             ObjectNode one = unreachable.addObject();
@@ -72,7 +75,8 @@ public final class NodeRecordCodec {
                     unreachable(json.path("unreachable")),
                     written,
                     RequestCodec.nonEmpty(DcsJson.scalar(json, "site")),
-                    DcsJson.isTrue(json, "witness"));
+                    DcsJson.isTrue(json, "witness"),
+                    DcsJson.isTrue(json, "temporary"));
         } catch (IllegalArgumentException nonsense) {
             return null;
         }

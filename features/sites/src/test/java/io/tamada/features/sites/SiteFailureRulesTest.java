@@ -56,7 +56,8 @@ class SiteFailureRulesTest {
                             List.of(),
                             0,
                             site,
-                            Character.isUpperCase(letter)));
+                            Character.isUpperCase(letter),
+                            /* temporary= */ false));
             etcd.add(new EtcdMember(i, id.value(), List.of(), List.of(), false));
         }
         List<String> listed = List.of(synchronous.split(""));
