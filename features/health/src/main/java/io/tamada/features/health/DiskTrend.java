@@ -86,6 +86,11 @@ final class DiskTrend {
         if (Double.isInfinite(forecast.secondsUntilFull())) {
             return HealthFinding.ok(check, "no growth has been measured");
         }
+        if (!forecast.isSoon()
+                && forecast.secondsUntilFull() < LONG_WINDOW.toSeconds() * WARNING_FACTOR) {
+            return HealthFinding.ok(
+                    check, "the used space has grown, but too briefly for a forecast");
+        }
         String summary =
                 "full in %s at the present rate"
                         .formatted(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.postgres.Storage;
 import io.tamada.core.time.Monotonic;
+import io.tamada.features.health.HealthReport.HealthFinding;
 import java.time.Duration;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
@@ -31,6 +32,19 @@ class DiskTrendTest {
         assertThat(grow(20, 2_000_000).secondsUntilFull()).isInfinite();
         assertThat(grow(280, 2_000_000)).isEqualTo(new DiskTrend.DiskForecast(49_700, false));
         assertThat(grow(3300, 2_000_000)).isEqualTo(new DiskTrend.DiskForecast(46_400, true));
+    }
+
+    @Test
+    void aCheckThatPassesNeverPredictsAFullDiskWithinADay() {
+        assertThat(DiskTrend.finding("data", grow(300, 10_000_000)))
+                .isEqualTo(
+                        HealthFinding.ok(
+                                "data disk",
+                                "the used space has grown, but too briefly for a forecast"));
+        assertThat(DiskTrend.finding("data", grow(300, 10_000_000)).toString())
+                .contains("WARN", "full in 2");
+        assertThat(DiskTrend.finding("data", grow(3600, 100_000)).toString())
+                .contains("OK", "full in 10");
     }
 
     @Test
