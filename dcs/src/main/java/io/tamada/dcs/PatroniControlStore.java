@@ -211,16 +211,22 @@ public final class PatroniControlStore implements ControlStore {
     /// @param revision modification revision of the key; zero when it is absent.
     public record StoredEvents(String json, long revision) {}
 
-    /// Returns the stored events, or null if etcd does not answer.
-    public synchronized @Nullable StoredEvents events(Duration timeout) {
-        if (!(kv.range(new KeyRange.Key(keys.events), timeout)
-                instanceof KvResult.Answered<RangeResult>(RangeResult answer))) {
-            return null;
-        }
-        return answer.kvs().stream()
-                .map(key -> new StoredEvents(key.value().text(), key.modRevision()))
-                .findFirst()
-                .orElse(new StoredEvents("", 0));
+    /// Returns the stored events, or the reason why etcd has not returned them.
+    public synchronized KvResult<StoredEvents> events(Duration timeout) {
+        return switch (kv.range(new KeyRange.Key(keys.events), timeout)) {
+            case KvResult.Answered<RangeResult>(RangeResult answer) ->
+                    new KvResult.Answered<>(
+                            answer.kvs().stream()
+                                    .map(
+                                            key ->
+                                                    new StoredEvents(
+                                                            key.value().text(), key.modRevision()))
+                                    .findFirst()
+                                    .orElse(new StoredEvents("", 0)));
+            case KvResult.NotApplied<RangeResult>(var cause, String reason) ->
+                    new KvResult.NotApplied<>(cause, reason);
+            case KvResult.Unknown<RangeResult>(String reason) -> new KvResult.Unknown<>(reason);
+        };
     }
 
     /// Writes them if the key still has their revision.

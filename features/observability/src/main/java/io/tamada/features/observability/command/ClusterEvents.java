@@ -6,6 +6,7 @@ import io.tamada.command.WatchOptions;
 import io.tamada.config.DcsSettings;
 import io.tamada.core.text.Quoting;
 import io.tamada.dcs.PatroniControlStore;
+import io.tamada.dcs.kv.KvResult;
 import io.tamada.features.api.RecordedEvents;
 import io.tamada.features.observability.events.ClusterEvent;
 import io.tamada.features.observability.events.EventLog;
@@ -50,7 +51,10 @@ public final class ClusterEvents implements RecordedEvents {
     }
 
     private static Optional<EventLog> read(PatroniControlStore store) {
-        return Optional.ofNullable(store.events(TIMEOUT)).map(stored -> EventLog.of(stored.json()));
+        return store.events(TIMEOUT)
+                        instanceof KvResult.Answered<PatroniControlStore.StoredEvents>(var stored)
+                ? Optional.of(EventLog.of(stored.json()))
+                : Optional.empty();
     }
 
     /// Reports each event that is not in `known`, until the process ends or its output is closed.

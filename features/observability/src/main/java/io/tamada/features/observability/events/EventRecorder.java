@@ -9,6 +9,7 @@ import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.port.ClusterStore.WriteResult;
 import io.tamada.dcs.PatroniControlStore;
+import io.tamada.dcs.kv.KvResult;
 import io.tamada.features.api.Diagnosis;
 import io.tamada.rest.api.ApiJson;
 import java.time.Instant;
@@ -152,14 +153,18 @@ public final class EventRecorder {
 
     private boolean read(PatroniControlStore store) {
         stale = false;
-        PatroniControlStore.StoredEvents stored = store.events(HistoryPublisher.TIMEOUT);
-        if (stored == null) {
+        KvResult<PatroniControlStore.StoredEvents> result = store.events(HistoryPublisher.TIMEOUT);
+        if (!(result instanceof KvResult.Answered<PatroniControlStore.StoredEvents>(var stored))) {
             stale = true;
-            if (!warned) {
+            // The HA loop reports an etcd that does not respond.
+            if (!warned
+                    && result instanceof KvResult.NotApplied<?>(var cause, String reason)
+                    && cause == KvResult.NotAppliedCause.REJECTED) {
                 LOG.info(
-                        "cannot read the cluster's events from etcd; if etcd uses authentication, its user needs access to the key SCOPE.tamada-events");
+                        "etcd refuses to return the cluster's events ({}); if it uses authentication, its user needs access to the key SCOPE.tamada-events",
+                        reason);
+                warned = true;
             }
-            warned = true;
             return false;
         }
         if (log == null || stored.revision() != revision) {
