@@ -2,12 +2,12 @@ package io.tamada.command;
 
 import io.tamada.config.AgentSettings;
 import io.tamada.node.NodeVolume;
+import org.jspecify.annotations.Nullable;
 
 /// Tells the operator of a node with managed etcd what to do when etcd does not answer.
 public final class MajorityAdvice {
 
-    /// The advice as a clause, for the hints of `doctor`.
-    public static final String HINT =
+    private static final String HINT =
             "there is no automatic failover without a majority of the etcd voters; start the missing nodes, or make sure that they are powered off and run tamada node recover-etcd on one remaining node";
 
     private static final String TEXT =
@@ -17,15 +17,31 @@ public final class MajorityAdvice {
             Start the missing nodes, or make sure that they are powered off and run on one remaining node: tamada node recover-etcd
             A node that is only unreachable may still accept writes; recovering etcd then causes a split brain.""";
 
+    private static final String LONE_HINT =
+            "etcd has no member on another node, so it is overloaded, starting or stopped here; try again, and check that the agent is running and that its disk has free space";
+
+    private static final String LONE_TEXT =
+            """
+            etcd has no member on another node, so it is overloaded, starting or stopped here.
+            Try again, and check that the agent is running and that its disk has free space. tamada doctor shows the details.""";
+
     private MajorityAdvice() {}
+
+    /// Returns the advice as a clause, for the hints of `doctor`.
+    public static String hint(@Nullable AgentSettings agent) {
+        return agent != null && NodeVolume.isOnlyEtcdMember(NodeVolume.of(agent))
+                ? LONE_HINT
+                : HINT;
+    }
 
     /// Returns the message of the failure, followed by the advice if it applies.
     public static String appendedTo(DcsOptions.CommandException failure, DcsOptions store) {
-        return failure.getMessage() + (failure.isOfStore && isManaged(store) ? "\n" + TEXT : "");
-    }
-
-    private static boolean isManaged(DcsOptions store) {
-        AgentSettings agent = store.agent();
-        return agent != null && NodeVolume.hasNode(NodeVolume.of(agent));
+        AgentSettings agent = failure.isOfStore ? store.agent() : null;
+        if (agent == null || !NodeVolume.hasNode(NodeVolume.of(agent))) {
+            return String.valueOf(failure.getMessage());
+        }
+        return failure.getMessage()
+                + "\n"
+                + (NodeVolume.isOnlyEtcdMember(NodeVolume.of(agent)) ? LONE_TEXT : TEXT);
     }
 }

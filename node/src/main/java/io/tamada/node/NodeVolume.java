@@ -2,6 +2,8 @@ package io.tamada.node;
 
 import io.tamada.config.AgentSettings;
 import io.tamada.config.NodeDirectory;
+import io.tamada.core.membership.KnownCluster;
+import io.tamada.core.port.NodeFiles.StoredCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -26,5 +28,13 @@ public final class NodeVolume {
     /// Whether a node has ever run with this directory.
     public static boolean hasNode(Path volume) {
         return Files.exists(volume.resolve(VolumeFiles.IDENTITY));
+    }
+
+    /// Whether etcd had no other member, not even a learner, when this node last saw it. The result
+    /// is false if that is not known.
+    public static boolean isOnlyEtcdMember(Path volume) {
+        return new VolumeFiles(volume).read() instanceof StoredCluster.Known(KnownCluster known)
+                && known.members().size() == 1
+                && known.members().getFirst().id() == known.memberId();
     }
 }

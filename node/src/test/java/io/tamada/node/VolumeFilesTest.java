@@ -61,6 +61,22 @@ class VolumeFilesTest {
     }
 
     @Test
+    void aNodeIsTheOnlyMemberOfEtcdOnlyIfItHasRecordedNoOther() {
+        VolumeFiles files = new VolumeFiles(volume);
+        EtcdMember own = new EtcdMember(7, "own", List.of(), List.of(), false);
+        EtcdMember learner = new EtcdMember(8, "", List.of(), List.of(), true);
+        assertThat(NodeVolume.isOnlyEtcdMember(volume)).isFalse();
+        assertThat(files.write(new KnownCluster(1, 7, List.of(own), List.of(), null))).isTrue();
+        assertThat(NodeVolume.isOnlyEtcdMember(volume)).isTrue();
+        assertThat(files.write(new KnownCluster(1, 7, List.of(own, learner), List.of(), null)))
+                .isTrue();
+        assertThat(NodeVolume.isOnlyEtcdMember(volume)).isFalse();
+        // A node that is about to join knows only the member of another node.
+        assertThat(files.write(new KnownCluster(1, 0, List.of(own), List.of(), null))).isTrue();
+        assertThat(NodeVolume.isOnlyEtcdMember(volume)).isFalse();
+    }
+
+    @Test
     void aDamagedMemoryIsATraceOfAnEarlierLife() throws Exception {
         Files.writeString(volume.resolve("known-cluster.json"), "{\"cluster\":");
         assertThat(new VolumeFiles(volume).read())

@@ -99,6 +99,9 @@ class GrowthJourneyTest {
                     Await.pause(BEYOND_TTL);
                     journey.lab().await("/primary", () -> journey.lab().responds(1, "primary"));
                     journey.application().awaitCommit();
+                    assertThat(journey.refusal("config show"))
+                            .contains("etcd has no member on another node")
+                            .doesNotContain("recover-etcd", "missing nodes");
                     etcd.forEach(TestSignal.CONT::to);
                 });
     }

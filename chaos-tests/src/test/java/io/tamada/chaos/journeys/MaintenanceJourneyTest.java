@@ -6,6 +6,7 @@ import io.tamada.chaos.Journey;
 import io.tamada.chaos.cluster.Launched;
 import io.tamada.chaos.cluster.MachineLab;
 import io.tamada.chaos.cluster.TestBinaries;
+import io.tamada.chaos.cluster.TestSignal;
 import io.tamada.platform.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -63,6 +64,7 @@ class MaintenanceJourneyTest {
         journey.plannedStep(
                 "update PostgreSQL, and let the maintenance window restart it",
                 this::restartInWindow);
+        journey.plannedStep("kill a restart of the leader's agent", this::killAgentRestart);
         journey.plannedStep(
                 "pause and resume",
                 () -> {
@@ -71,6 +73,36 @@ class MaintenanceJourneyTest {
                     journey.tamada("cluster resume --wait");
                     assertThat(journey.tamada("list")).doesNotContain("kernel upgrade");
                 });
+    }
+
+    private void killAgentRestart() {
+        int node = journey.primary();
+        String usual = journey.tamada("config show");
+        List<Long> agent = journey.lab().processes(node, LabJourney.AGENT);
+        var _ =
+                journey.lab()
+                        .start(
+                                node,
+                                "tamada -c n%d/main.yml node restart-agent --supervised"
+                                        .formatted(node));
+        journey.lab()
+                .await(
+                        "the agent to exit",
+                        () -> !journey.lab().processes(node, LabJourney.AGENT).containsAll(agent));
+        journey.lab().processes(node, "restart-agent").forEach(TestSignal.KILL::to);
+        journey.lab().startAgent(node);
+        journey.awaitOutput("doctor", "OK    n%d sequences".formatted(node));
+        String report = journey.tamada("doctor || true");
+        assertThat(report)
+                .contains("WARN  lease: tamada node restart-agent has raised ttl to 70 s");
+        String advice =
+                report.split("is still running, run: tamada ", 2)[1]
+                        .lines()
+                        .findFirst()
+                        .orElseThrow();
+        journey.tamada(advice + " --yes");
+        assertThat(journey.tamada("config show")).isEqualTo(usual);
+        assertThat(journey.tamada("doctor || true")).doesNotContain("restart-agent");
     }
 
     private void observe() {

@@ -62,6 +62,8 @@ import picocli.CommandLine.Option;
 public final class DoctorCommand extends DcsCommand {
 
     private static final Duration PROXY_TIMEOUT = Duration.ofSeconds(5);
+    private static final String EXTERNAL_ETCD_HINT =
+            "make sure that a majority of the etcd members are running and can reach each other";
 
     @Option(
             names = {"--haproxy-socket"},
@@ -102,7 +104,12 @@ public final class DoctorCommand extends DcsCommand {
                         : votes.ofNodes();
         node.etcd(settings.etcd3(), managedEtcd);
         node.votes(votes);
-        ClusterView view = view(settings, scope, diagnosis, managedEtcd);
+        ClusterView view =
+                view(
+                        settings,
+                        scope,
+                        diagnosis,
+                        managedEtcd ? MajorityAdvice.hint(agent) : EXTERNAL_ETCD_HINT);
         if (view != null && votes == null && managedEtcd) {
             diagnosis.warn(
                     "votes",
@@ -129,6 +136,7 @@ public final class DoctorCommand extends DcsCommand {
                 node.privileges(agent, server);
             }
             ToleranceCheck.run(diagnosis, view, votes);
+            LongerLeaseCheck.run(diagnosis, settings, scope);
             FastFailoverCheck.run(diagnosis, settings, view);
             ProxyChecks.coverage(diagnosis, settings, view);
             proxy(diagnosis, server);
@@ -174,16 +182,11 @@ public final class DoctorCommand extends DcsCommand {
     }
 
     private static @Nullable ClusterView view(
-            DcsSettings settings, String scope, Diagnosis diagnosis, boolean managedEtcd) {
+            DcsSettings settings, String scope, Diagnosis diagnosis, String hint) {
         try {
             return DcsOptions.read(settings, scope).view();
         } catch (DcsOptions.CommandException failure) {
-            diagnosis.fail(
-                    "etcd",
-                    String.valueOf(failure.getMessage()),
-                    managedEtcd
-                            ? MajorityAdvice.HINT
-                            : "make sure that a majority of the etcd members are running and can reach each other");
+            diagnosis.fail("etcd", String.valueOf(failure.getMessage()), hint);
             return null;
         }
     }

@@ -94,7 +94,7 @@ final class LongerLease implements AutoCloseable {
         edit.accept(config);
         var author =
                 new ConfigChange.Author(
-                        OperatorIdentity.name(), "restart-agent", System.currentTimeMillis());
+                        OperatorIdentity.name(), AgentRestart.COMMAND, System.currentTimeMillis());
         DcsOptions.require(
                 DcsOptions.query(
                         store,

@@ -21,6 +21,9 @@ public final class AgentRestart {
     /// The time that the new agent gets under [#timing], which is enough on an overloaded machine.
     public static final Duration AMPLE = Duration.ofSeconds(30);
 
+    /// The name under which the history of the configuration records the changes for [#timing].
+    public static final String COMMAND = "restart-agent";
+
     private AgentRestart() {}
 
     /// Returns why a hot restart is not possible now.
