@@ -77,6 +77,41 @@ class PlannedStopTest {
                     .contains("Success");
             assertThatThrownBy(() -> execute(pooled, "COMMIT")).isInstanceOf(SQLException.class);
         }
+        cancelWhileThePoolersArePaused(cluster, cluster.awaitOnePrimaryAndStreaming(2, TIMEOUT));
+    }
+
+    /// The pause budget is longer than the test waits, so the pause cannot end by expiring.
+    private static void cancelWhileThePoolersArePaused(TestCluster cluster, TestNode leader)
+            throws Exception {
+        cluster.tamada("config", "edit", "--force", "-s", "tamada.pooling.pause_budget=30s");
+        try (Connection pooled = PooledClients.connect(leader.poolerPort())) {
+            execute(pooled, "BEGIN; SELECT 1");
+            var switched =
+                    CompletableFuture.supplyAsync(
+                            () ->
+                                    Rest.command(
+                                            leader.restPort(),
+                                            "POST",
+                                            "/switchover",
+                                            "{\"leader\": \"%s\", \"wait\": 60}"
+                                                    .formatted(leader.name())));
+            awaitPooler(leader, "paused", TIMEOUT);
+            cluster.tamada("flush", cluster.scope(), "switchover", "--force");
+            awaitPooler(leader, "serving", Duration.ofSeconds(15));
+            execute(pooled, "COMMIT");
+            execute(pooled, "SELECT 1");
+            assertThat(switched.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS).body())
+                    .doesNotContain("Successfully");
+        }
+        assertThat(cluster.awaitOnePrimaryAndStreaming(2, TIMEOUT)).isSameAs(leader);
+    }
+
+    private static void awaitPooler(TestNode node, String state, Duration timeout) {
+        Await.until(
+                "the pooler to be " + state,
+                timeout,
+                () -> node.rest("/pooler").body().contains("\"state\":\"" + state + "\""),
+                () -> node.rest("/pooler").body());
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.tamada.features.pooler;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tamada.core.decision.RuleId;
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.Member;
@@ -9,6 +10,7 @@ import io.tamada.core.member.MemberName;
 import io.tamada.core.order.PoolerPause;
 import io.tamada.core.port.TimeSource;
 import io.tamada.core.time.Monotonic;
+import io.tamada.features.api.FeatureThreads;
 import io.tamada.features.api.PlannedStopHook.PlannedStop;
 import io.tamada.postgres.pooler.LongTransactions;
 import io.tamada.postgres.pooler.PooledServer;
@@ -20,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -45,14 +48,21 @@ final class PlannedPause {
     private final PoolerPeers peers;
     private final LongTransactions transactions;
     private final TimeSource clock;
+    private final FeatureThreads threads;
     private volatile @Nullable PoolerPauseAttempt attempt;
     private volatile @Nullable PoolerPause result;
 
-    PlannedPause(MemberName self, PoolerPeers peers, PooledServer server, TimeSource clock) {
+    PlannedPause(
+            MemberName self,
+            PoolerPeers peers,
+            PooledServer server,
+            TimeSource clock,
+            FeatureThreads threads) {
         this.self = self;
         this.peers = peers;
         this.transactions = new LongTransactions(server.settings(), server.sessions());
         this.clock = clock;
+        this.threads = threads;
     }
 
     /// Answers as soon as the clients are paused, and returns when they have resumed.
@@ -70,14 +80,22 @@ final class PlannedPause {
                 && occasion.isBefore(last.at().plus(RETRY_WINDOW));
     }
 
-    /// Measures the phases of the latest pause.
+    /// Measures the phases of the latest pause, and ends it if its switchover will not take place.
     void observed(Snapshot now) {
         PoolerPauseAttempt last = attempt;
-        if (last != null && now.postgres().isDown()) {
+        if (last == null) {
+            return;
+        }
+        if (now.postgres().isDown()) {
             last.ended("stop");
         }
-        if (last != null && last.leads && now.lease() instanceof LeaderLease.HeldByOther) {
+        if (last.leads && now.lease() instanceof LeaderLease.HeldByOther) {
             last.ended("election");
+        }
+        if (now.decision().rule() == RuleId.SWITCHOVER_STOPS || !now.postgres().isPrimary()) {
+            last.awaitingStop.set(null);
+        } else if (now.view() != null && now.view().failover() == null) {
+            last.resumeEarly();
         }
     }
 
@@ -101,12 +119,17 @@ final class PlannedPause {
         private final List<Member> members;
         private final Duration budget;
         private final boolean leads;
+        private final boolean isSwitchover;
         private final boolean abortTransactions;
         private final Consumer<@Nullable String> answerLoop;
         private final boolean repeatsRefusal;
         private final CompletableFuture<String> summary = new CompletableFuture<>();
         private final Map<String, Long> phases = new LinkedHashMap<>();
         private Monotonic phaseBegan;
+
+        /// The members whose poolers are paused for a switchover, until it stops the server.
+        private final AtomicReference<@Nullable List<Member>> awaitingStop =
+                new AtomicReference<>();
 
         PoolerPauseAttempt(PlannedStop stop, boolean repeatsRefusal) {
             Snapshot now = stop.snapshot();
@@ -117,6 +140,7 @@ final class PlannedPause {
                             .toList();
             this.budget = now.config().pooling().pauseBudget();
             this.leads = now.postgres().isPrimary();
+            this.isSwitchover = now.decision().rule() == RuleId.SWITCHOVER_PREPARES;
             this.abortTransactions = stop.abortTransactions();
             this.answerLoop = stop.answer();
             this.repeatsRefusal = repeatsRefusal;
@@ -128,6 +152,18 @@ final class PlannedPause {
             if (phases.putIfAbsent(phase, phaseBegan.until(now).toMillis()) == null) {
                 phaseBegan = now;
             }
+        }
+
+        void resumeEarly() {
+            List<Member> paused = awaitingStop.getAndSet(null);
+            if (paused != null) {
+                LOG.info("resuming the poolers, because the switchover was refused or canceled");
+                var _ = threads.start("resume-poolers", () -> resume(paused));
+            }
+        }
+
+        private void resume(List<Member> paused) {
+            var _ = peers.send(paused, step("resume"), RESPONSE_TIMEOUT);
         }
 
         void run() {
@@ -160,16 +196,20 @@ final class PlannedPause {
                 return refuse(old);
             }
             ended("preparation");
+            awaitingStop.set(isSwitchover ? there : null);
             Map<Member, JsonNode> paused =
                     peers.send(there, step("pause"), budget.plus(RESPONSE_TIMEOUT));
             boolean drained =
                     paused.values().stream()
                             .allMatch(reported -> reported.path("drained").asBoolean());
             if (mayRefuse && !drained) {
-                var _ = peers.send(there, step("resume"), RESPONSE_TIMEOUT);
+                awaitingStop.set(null);
+                resume(there);
                 return refuse(longTransactions(peers.send(there, step("check"), RESPONSE_TIMEOUT)));
             }
             ended("pause");
+            // An early request to resume may have overtaken the request to pause.
+            awaitingStop.set(isSwitchover ? there : null);
             decide(null);
             Collection<JsonNode> waits =
                     peers.send(

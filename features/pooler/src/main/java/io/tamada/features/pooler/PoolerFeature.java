@@ -37,7 +37,13 @@ final class PoolerFeature implements Feature, PlannedStopHook, ClientPorts.Poole
                         context.clock(),
                         context.threads(),
                         context.healthChecks());
-        this.pause = new PlannedPause(context.settings().name(), peers, server, context.clock());
+        this.pause =
+                new PlannedPause(
+                        context.settings().name(),
+                        peers,
+                        server,
+                        context.clock(),
+                        context.threads());
         this.requests =
                 new PoolerRequests(poolers, poolers.pools(), pause, peers, context::snapshot);
     }

@@ -6,6 +6,7 @@ import io.tamada.core.cluster.ClusterPoolingSettings;
 import io.tamada.core.loop.SnapshotHolder;
 import io.tamada.core.member.MemberName;
 import io.tamada.features.api.FakeMemberApi;
+import io.tamada.features.api.PlainThreads;
 import io.tamada.rest.control.JsonBody;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -31,7 +32,12 @@ class PoolerRequestsTest {
     PoolerRequestsTest(@TempDir Path directory) throws IOException {
         node = new FakeNode(directory, 6432);
         PlannedPause planned =
-                new PlannedPause(new MemberName("b"), node.peers(), node.server(), clock);
+                new PlannedPause(
+                        new MemberName("b"),
+                        node.peers(),
+                        node.server(),
+                        clock,
+                        new PlainThreads());
         requests =
                 new PoolerRequests(node.poolers(), pools, planned, node.peers(), snapshots::latest);
         pooling(Fixtures.SETTINGS.withPauseBudget(Duration.ofSeconds(10)));
