@@ -48,12 +48,14 @@ class ImportJourneyTest {
                 });
         journey.plannedStep(
                 "a restore is refused",
-                () ->
-                        assertThat(
-                                        journey.refusal(
-                                                "restore --in-place --confirm main --at "
-                                                        + firstBackup()))
-                                .contains("import", "cancel"));
+                () -> {
+                    String restore = "restore --in-place --confirm main --at " + firstBackup();
+                    assertThat(journey.tamada(restore + " --dry-run"))
+                            .contains("Plan:", "would be refused", "import-database");
+                    assertThat(journey.refusal(restore))
+                            .contains(
+                                    "import-database", "db import finish shop", "operation cancel");
+                });
         journey.plannedStep(
                 "take a backup, and switch over",
                 () -> {

@@ -252,7 +252,8 @@ public final class OperationsFeature implements Feature {
                     case PlanResult.InvalidParameters(String message) ->
                             throw ProblemException.invalidRequest(message);
                     case PlanResult.NotPossible(String message) ->
-                            throw new ProblemException(409, "operation_not_possible", message);
+                            throw new ProblemException(
+                                    409, "operation_not_possible", store.explain(message));
                     case PlanResult.NothingToDo(String message) ->
                             throw new ProblemException(409, "nothing_to_do", message);
                 };

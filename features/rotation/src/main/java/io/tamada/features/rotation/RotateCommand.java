@@ -92,11 +92,12 @@ final class RotateCommand extends DcsCommand {
         ClusterView view = DcsOptions.readExisting(settings, namedCluster());
         if (account != null) {
             PlanResult plan = RotationOperation.plan(account, view);
-            if (dryRun.shows(this, output, plan)) {
+            DryRunOption.Connector cluster =
+                    () -> new OperationClient(settings, namedCluster(), output.progress(this));
+            if (dryRun.shows(this, output, plan, cluster)) {
                 return;
             }
-            try (var client =
-                    new OperationClient(settings, namedCluster(), output.progress(this))) {
+            try (var client = cluster.connect()) {
                 client.run(
                         RotationOperation.KIND,
                         RotationOperation.parameters(account),

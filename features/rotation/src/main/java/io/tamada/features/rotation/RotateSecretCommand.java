@@ -119,15 +119,16 @@ final class RotateSecretCommand extends DcsSubcommand {
                     finish
                             ? SecretRotationPlan.FINISH
                             : cancel ? SecretRotationPlan.CANCEL : SecretRotationPlan.START;
-            if (dryRun.shows(this, output, plan.planned())) {
+            Consumer<String> progress = output.progress(this);
+            DryRunOption.Connector cluster = () -> new OperationClient(settings, scope, progress);
+            if (dryRun.shows(this, output, plan.planned(), cluster)) {
                 return;
             } else if (finish) {
                 yes.requireOnTerminal(
                         this,
                         "Clients that lack the new CA certificate can no longer connect. Continue?");
             }
-            Consumer<String> progress = output.progress(this);
-            try (var client = new OperationClient(settings, scope, progress)) {
+            try (var client = cluster.connect()) {
                 client.run(SecretRotationPlan.KIND, plan.parameters(), plan.planned(), noWait);
             }
             if (noWait.waits()) {

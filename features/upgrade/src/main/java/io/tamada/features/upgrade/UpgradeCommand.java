@@ -269,7 +269,10 @@ final class UpgradeCommand extends DcsCommand {
             if (dryRun.isGiven()) {
                 var _ =
                         dryRun.shows(
-                                this, output, InPlaceUpgradeOperation.plan(request, view(options)));
+                                this,
+                                output,
+                                InPlaceUpgradeOperation.plan(request, view(options)),
+                                () -> client(options));
                 return;
             }
             try (OperationClient client = client(options)) {
@@ -314,7 +317,7 @@ final class UpgradeCommand extends DcsCommand {
             if (plan instanceof PlanResult.Planned) {
                 checkConfirmation(scope(options));
             }
-            if (dryRun.shows(this, output, plan)) {
+            if (dryRun.shows(this, output, plan, () -> client(options))) {
                 return;
             }
             try (OperationClient client = client(options)) {

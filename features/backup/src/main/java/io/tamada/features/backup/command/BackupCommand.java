@@ -158,7 +158,7 @@ public final class BackupCommand extends DcsCommand {
             Function<ClusterView, PlanResult> planner =
                     view -> BackupOperation.plan(request, backups.repositoryNumber(), view);
             PlanResult plan = planner.apply(backups.view());
-            if (dryRun.shows(this, output, plan)) {
+            if (dryRun.shows(this, output, plan, backups::operations)) {
                 return;
             }
             backups.run(BackupOperation.KIND, request, planner, noWait);
@@ -239,7 +239,7 @@ public final class BackupCommand extends DcsCommand {
             Function<ClusterView, PlanResult> planner =
                     view -> DeleteOperation.plan(request, backups.repositoryNumber(), view);
             PlanResult plan = planner.apply(backups.view());
-            if (dryRun.shows(this, plan)) {
+            if (dryRun.shows(this, plan, backups::operations)) {
                 return;
             } else if (!yes.confirms(this, "Delete these backups permanently?")) {
                 throw new CommandException(1, "No backup was deleted.");

@@ -85,7 +85,7 @@ final class InPlaceRestore {
             if (plan instanceof PlanResult.Planned) {
                 command.print(describe(backups.scope(), request, preview(backups, request)));
             }
-            if (dryRun.shows(command, plan)) {
+            if (dryRun.shows(command, plan, backups::operations)) {
                 return;
             }
             var _ = Objects.requireNonNull(client.present(plan));

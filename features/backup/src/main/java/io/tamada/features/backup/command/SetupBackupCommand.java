@@ -158,7 +158,7 @@ final class SetupBackupCommand extends BackupSubcommand {
         if (plan instanceof PlanResult.Planned(var steps, var claims, _)) {
             plan = new PlanResult.Planned(steps, claims, warnings);
         }
-        if (dryRun.shows(this, plan)) {
+        if (dryRun.shows(this, plan, backups::operations)) {
             return;
         }
         if (move != null) {

@@ -43,7 +43,7 @@ final class VerifyBackupCommand extends BackupSubcommand {
         Function<ClusterView, PlanResult> planner =
                 view -> ProofOperation.plan(backups.repositoryNumber(), view);
         PlanResult plan = planner.apply(backups.view());
-        if (dryRun.shows(this, output, plan)) {
+        if (dryRun.shows(this, output, plan, backups::operations)) {
             return;
         }
         var request =

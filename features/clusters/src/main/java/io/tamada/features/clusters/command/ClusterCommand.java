@@ -116,6 +116,10 @@ public final class ClusterCommand extends DcsCommand {
         }
 
         /// Runs the operation, and shows its progress unless the output is for a program.
+        OperationClient operations(DcsOptions options) throws CommandException {
+            return new OperationClient(options.settings(), null, output.progress(this));
+        }
+
         void operate(
                 DcsOptions options,
                 String kind,
@@ -123,8 +127,7 @@ public final class ClusterCommand extends DcsCommand {
                 PlanResult plan,
                 NoWaitOption noWait)
                 throws CommandException {
-            try (var client =
-                    new OperationClient(options.settings(), null, output.progress(this))) {
+            try (var client = operations(options)) {
                 String id = client.run(kind, request, plan, noWait);
                 if (id != null && !noWait.waits()) {
                     print(output.write(client.document(id), ""));
@@ -196,7 +199,7 @@ public final class ClusterCommand extends DcsCommand {
             ClusterView view = DcsOptions.read(options.settings(), agent.scope()).view();
             PlanResult planned =
                     CreateClusterOperation.plan(kind, request, view, agent.scope().equals(source));
-            if (dryRun.shows(this, output, planned)) {
+            if (dryRun.shows(this, output, planned, () -> operations(options))) {
                 return;
             }
             operate(options, kind.operation, request, planned, noWait);
@@ -337,7 +340,7 @@ public final class ClusterCommand extends DcsCommand {
                 throw CommandException.usage(
                         "confirmation: found other text, expected the name of the cluster, %s. Nothing was changed."
                                 .formatted(name));
-            } else if (dryRun.shows(this, output, plan)) {
+            } else if (dryRun.shows(this, output, plan, () -> operations(options))) {
                 return;
             }
             operate(options, DestroyClusterOperation.KIND, request, plan, noWait);

@@ -149,7 +149,7 @@ final class CopyCommands {
                                 .formatted(ReadableUnits.bytes(lagBytes)));
             }
             PlanResult plan = UnfollowOperation.plan(request, warnings);
-            if (dryRun.shows(this, output, plan)) {
+            if (dryRun.shows(this, output, plan, () -> operations(options))) {
                 return;
             }
             warnings.forEach(this::warn);

@@ -19,18 +19,30 @@ public final class DryRunOption {
     /// The output of a dry run for a program.
     record PlanDocument(List<String> steps, List<String> warnings) {}
 
+    /// Connects to the cluster that would run the operation. It is called only in a dry run.
+    public interface Connector {
+        OperationClient connect() throws CommandException;
+    }
+
     public boolean isGiven() {
         return isGiven;
     }
 
     /// Prints the plan in a dry run, and returns whether this is one.
     ///
-    /// @throws CommandException in a dry run, if the operation would be refused.
-    public boolean shows(OperatorCommand command, DocumentFormatOption output, PlanResult plan)
+    /// @throws CommandException in a dry run, if the operation cannot be planned.
+    public boolean shows(
+            OperatorCommand command,
+            DocumentFormatOption output,
+            PlanResult plan,
+            Connector cluster)
             throws CommandException {
         if (isGiven) {
             StringBuilder text = new StringBuilder();
-            PlanResult.Planned planned = OperationClient.present(plan, text::append);
+            PlanResult.Planned planned;
+            try (OperationClient client = cluster.connect()) {
+                planned = OperationClient.present(client.preview(plan), text::append);
+            }
             PlanDocument document =
                     planned == null
                             ? new PlanDocument(List.of(), List.of())
@@ -45,8 +57,9 @@ public final class DryRunOption {
     }
 
     /// This form is for a command that has no option `--format`.
-    public boolean shows(OperatorCommand command, PlanResult plan) throws CommandException {
-        return shows(command, new DocumentFormatOption(), plan);
+    public boolean shows(OperatorCommand command, PlanResult plan, Connector cluster)
+            throws CommandException {
+        return shows(command, new DocumentFormatOption(), plan, cluster);
     }
 
     /// This form is for an operation whose steps only an agent can plan.

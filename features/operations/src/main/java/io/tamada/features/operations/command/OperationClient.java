@@ -27,6 +27,7 @@ import io.tamada.rest.api.Problem;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -82,7 +83,28 @@ public final class OperationClient implements AutoCloseable {
     ///
     /// @throws CommandException if the request was refused.
     public PlanResult.@Nullable Planned present(PlanResult result) throws CommandException {
-        return present(result, out);
+        return present(explained(result), out);
+    }
+
+    private PlanResult explained(PlanResult result) throws CommandException {
+        return result instanceof PlanResult.NotPossible(String message)
+                ? new PlanResult.NotPossible(request(operations -> operations.explain(message)))
+                : result;
+    }
+
+    /// Returns the plan of a dry run, with a warning if an active operation would refuse it.
+    PlanResult preview(PlanResult result) throws CommandException {
+        if (!(result instanceof PlanResult.Planned(var steps, var claims, var warnings))) {
+            return explained(result);
+        }
+        OperationStore.StartResult.Conflict conflict =
+                request(operations -> operations.conflict(claims));
+        if (conflict == null || conflict.withRoutineWork()) {
+            return result;
+        }
+        List<String> all = new ArrayList<>(warnings);
+        all.add("A real run would be refused now. " + conflict.message());
+        return new PlanResult.Planned(steps, claims, all);
     }
 
     static PlanResult.@Nullable Planned present(PlanResult result, Consumer<String> out)
@@ -147,7 +169,7 @@ public final class OperationClient implements AutoCloseable {
     /// @throws CommandException if the operation is refused, or does not succeed.
     public Map<String, String> runQuietly(String kind, Object parameters, PlanResult plan)
             throws CommandException {
-        PlanResult.Planned planned = Objects.requireNonNull(present(plan, _ -> {}));
+        PlanResult.Planned planned = Objects.requireNonNull(present(explained(plan), _ -> {}));
         String id =
                 begin(
                         kind,

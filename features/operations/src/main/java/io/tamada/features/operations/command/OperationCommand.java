@@ -222,7 +222,7 @@ public final class OperationCommand extends DcsCommand {
                     "Abandoned by %s. Nothing was undone.".formatted(OperatorIdentity.name());
             report(
                     OperationClient.existing(id, client.repeat(store -> store.abandon(id, reason))),
-                    "is no longer active");
+                    "is no longer active. Nothing was undone; run tamada doctor to see what needs repair");
         }
 
         private void report(StoredOperation stored, String predicate) {

@@ -173,10 +173,12 @@ public final class RestartCommand extends MembersCommand {
                                 skipsStartCheck)
                         .toJson();
         PlanResult result = RollingRestartPlanner.plan(parameters, place.view());
-        if (dryRun.shows(this, result)) {
+        DryRunOption.Connector cluster =
+                () -> new OperationClient(place.settings(), place.scope(), this::print);
+        if (dryRun.shows(this, result, cluster)) {
             return;
         }
-        try (var client = new OperationClient(place.settings(), place.scope(), this::print)) {
+        try (var client = cluster.connect()) {
             PlanResult.Planned plan = client.present(result);
             if (plan != null) {
                 confirm("Are you sure you want to start this rolling restart?", "Aborted restart");

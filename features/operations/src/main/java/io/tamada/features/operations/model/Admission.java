@@ -37,14 +37,32 @@ public final class Admission {
         if (resource == null) {
             return null;
         }
-        return "Operation %s (%s, started by %s) is still active and conflicts with this one, because it %s %s. %s"
+        return "Operation %s (%s, started by %s) is still active and %s %s, so the new operation cannot start. %s%s"
                 .formatted(
                         active.id(),
                         active.kind(),
                         active.actor(),
                         held.replaces().contains(resource) ? "is working on" : "needs",
                         resource.description(),
+                        progress(active),
                         remedy(active));
+    }
+
+    /// A step that waits for the operator says here what it needs.
+    private static String progress(DurableOperation active) {
+        OperationStep step = active.currentStep();
+        return active.state() != OperationState.RUNNING || step == null || step.message().isEmpty()
+                ? ""
+                : "Its current step reports: \"%s\" ".formatted(step.message());
+    }
+
+    /// Returns a sentence that names the active operation if it stops or replaces servers, or null.
+    /// A plan that is made meanwhile finds members that look unhealthy, but need no repair.
+    public static @Nullable String disturbance(DurableOperation active, ResourceClaims held) {
+        return held.replaces().contains(ClusterResource.SERVERS)
+                ? "Operation %s (%s) is working on the servers. Run tamada operation wait %1$s, and try again before you repair anything."
+                        .formatted(active.id(), active.kind())
+                : null;
     }
 
     private static String remedy(DurableOperation active) {

@@ -16,8 +16,14 @@ import java.io.IOException;
 /// [StepDefinition] builds an action from functions.
 public interface StepAction {
 
-    /// The undo action of a step that leaves nothing to reverse.
-    StepAction NOTHING_TO_UNDO = (_, step) -> StepCheck.done(step.message());
+    /// The undo action of a step that leaves nothing to reverse. It keeps the result of the step,
+    /// but not what the step was waiting for.
+    StepAction NOTHING_TO_UNDO =
+            (_, step) ->
+                    StepCheck.done(
+                            step.state() == StepState.RUNNING
+                                    ? "The step was interrupted."
+                                    : step.message());
 
     /// Whether this agent may work on the step now, for example because it is the leader. Unlike
     /// [OperationStep#node], the result may change, and another agent then takes over. The method

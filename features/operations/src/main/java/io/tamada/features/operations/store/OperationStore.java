@@ -204,6 +204,17 @@ public final class OperationStore {
         return conflict(claims, active());
     }
 
+    /// Puts an active operation that may have caused the refusal of a plan before its reason.
+    public String explain(String refusal) throws OperationStoreException {
+        for (StoredOperation other : active()) {
+            String cause = Admission.disturbance(other.operation(), other.claims());
+            if (cause != null) {
+                return cause + " At present: " + refusal;
+            }
+        }
+        return refusal;
+    }
+
     /// Waiting does not help if one of the operations is not routine work, so that one is named.
     private static StartResult.@Nullable Conflict conflict(
             ResourceClaims claims, List<StoredOperation> others) {

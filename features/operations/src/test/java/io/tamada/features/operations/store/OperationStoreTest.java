@@ -151,7 +151,7 @@ class OperationStoreTest {
         assertThat(start("2", claims("b").needing(ClusterResource.DATA)))
                 .isInstanceOf(StartResult.Created.class);
         assertThat(start("3", restore).toString())
-                .contains("because it needs the data of the cluster", "tamada operation cancel 1");
+                .contains("active and needs the data of the cluster", "tamada operation cancel 1");
 
         store.cancel("1", "bob");
         store.cancel("2", "bob");
@@ -159,6 +159,20 @@ class OperationStoreTest {
         assertThat(start("3", restore)).isInstanceOf(StartResult.Created.class);
         assertThat(start("4", claims("a").needing(ClusterResource.DATA)).toString())
                 .contains("Operation 3");
+    }
+
+    @Test
+    void aRefusedPlanNamesTheOperationThatIsWorkingOnTheServers() throws Exception {
+        String refusal = "b is not healthy.";
+        assertThat(start("1", "shop")).isInstanceOf(StartResult.Created.class);
+        assertThat(store.explain(refusal)).isEqualTo(refusal);
+
+        assertThat(start("2", ResourceClaims.replacing(ClusterResource.SERVERS)))
+                .isInstanceOf(StartResult.Created.class);
+        assertThat(store.explain(refusal))
+                .startsWith("Operation 2 (sample)")
+                .contains("tamada operation wait 2")
+                .endsWith(refusal);
     }
 
     @Test

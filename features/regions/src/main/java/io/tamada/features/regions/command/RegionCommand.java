@@ -79,10 +79,11 @@ public final class RegionCommand extends DcsCommand {
 
         void run(DcsSettings settings, String kind, PlanResult plan, String question)
                 throws CommandException {
-            if (dryRun.shows(this, plan)) {
+            DryRunOption.Connector cluster = () -> new OperationClient(settings, null, this::print);
+            if (dryRun.shows(this, plan, cluster)) {
                 return;
             }
-            try (var client = new OperationClient(settings, null, this::print)) {
+            try (var client = cluster.connect()) {
                 var _ = client.present(plan);
                 yes.require(this, question);
                 client.run(kind, Map.of(), plan, noWait);

@@ -5,6 +5,7 @@ import io.tamada.core.member.Member;
 import io.tamada.features.api.RunningFeatures;
 import io.tamada.features.operations.command.OperationDocument;
 import io.tamada.features.operations.model.DurableOperation;
+import io.tamada.features.operations.model.PlanResult;
 import io.tamada.features.operations.model.ResourceClaims;
 import io.tamada.features.topology.change.ChangeHistory;
 import io.tamada.features.topology.change.ChangePlanning;
@@ -119,6 +120,11 @@ public record TopologyService(TopologySite site) {
             ChangePlanning planning = ChangePlanning.survey(site);
             return planning.describe(request, planning.verifiedChange(request));
         } catch (PlanRefusal refusal) {
+            if (refusal.result() instanceof PlanResult.NotPossible) {
+                // Members that another operation has stopped need no repair.
+                site.operations()
+                        .requireNoConflict(ResourceClaims.replacing(ClusterResource.SERVERS));
+            }
             throw refusal.problem();
         }
     }
