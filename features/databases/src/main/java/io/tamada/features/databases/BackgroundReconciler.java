@@ -35,6 +35,7 @@ final class BackgroundReconciler {
 
     private volatile Map<String, String> problems = Map.of();
     private volatile List<SharedOwner> sharedOwners = List.of();
+    private volatile List<String> unfinishedImports = List.of();
     private volatile boolean isUsed;
     private volatile boolean isNewTerm;
 
@@ -54,6 +55,7 @@ final class BackgroundReconciler {
         term = null;
         problems = Map.of();
         sharedOwners = List.of();
+        unfinishedImports = List.of();
     }
 
     @Nullable DatabaseReconciliation term() {
@@ -72,6 +74,10 @@ final class BackgroundReconciler {
 
     List<SharedOwner> sharedOwners() {
         return sharedOwners;
+    }
+
+    List<String> unfinishedImports() {
+        return unfinishedImports;
     }
 
     void wake() {
@@ -102,6 +108,8 @@ final class BackgroundReconciler {
                                         new CredentialChanges(session).claimUnmarked();
                                     }
                                     session.cipher().refreshCopies();
+                                    unfinishedImports =
+                                            DatabaseReconciliation.unfinishedImports(session);
                                     return SharedOwner.findAmong(
                                             session.sql(), session.catalog().all());
                                 });

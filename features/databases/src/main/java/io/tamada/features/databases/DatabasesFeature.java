@@ -102,7 +102,9 @@ final class DatabasesFeature implements Feature, ImportTargets.ImportHost {
     }
 
     private <T> T change(ChangeSession.SessionWork<T> work) {
-        return service.change("", work);
+        T result = service.change("", work);
+        reconciler.wake();
+        return result;
     }
 
     /// A rotation of the cluster secret is an operation. Backups that follow it need a copy of the
@@ -188,5 +190,12 @@ final class DatabasesFeature implements Feature, ImportTargets.ImportHost {
                                         "database " + shared.database(),
                                         shared.problem(),
                                         SharedOwner.REMEDY));
+        for (String name : reconciler.unfinishedImports()) {
+            diagnosis.warn(
+                    "database " + name,
+                    "its import was neither finished nor undone, and is no longer active",
+                    "run tamada db import status %1$s to see what may be left in the source, and then tamada db drop %1$s --now"
+                            .formatted(name));
+        }
     }
 }

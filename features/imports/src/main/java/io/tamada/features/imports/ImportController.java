@@ -31,6 +31,7 @@ import io.tamada.features.imports.model.ImportStatus.FinishImportRequest;
 import io.tamada.features.imports.model.ImportStatus.ImportList;
 import io.tamada.features.imports.model.ImportStatus.UploadPiece;
 import io.tamada.features.imports.model.ImportStatus.UploadReceipt;
+import io.tamada.features.imports.run.ImportActivity;
 import io.tamada.features.imports.run.ImportOperation;
 import io.tamada.features.imports.run.ImportResources;
 import io.tamada.features.imports.server.ImportDisk;
@@ -243,7 +244,12 @@ final class ImportController {
                 && !operation.state().isUndoing()
                 && !(forgets && step != null && step.action().equals(ImportOperation.CLEAN))) {
             throw new ProblemException(
-                    409, "operation_not_cancellable", operation.cancellationRefusal());
+                    409,
+                    "operation_not_cancellable",
+                    (operation.cancellationRefusal()
+                                    + " "
+                                    + ImportActivity.leftovers(operation, plan))
+                            .strip());
         }
         try {
             if (forgets) {

@@ -75,6 +75,17 @@ public final class DatabaseReconciliation {
         return new PassResult(problems, work.isUsed() ? Collections.min(waits) : null);
     }
 
+    /// Returns the databases of imports that are no longer active, although they have neither
+    /// finished nor been undone. An operator has abandoned such an import, or has restored the
+    /// cluster to a time at which it was running.
+    public static List<String> unfinishedImports(ChangeSession session) throws SqlFailure {
+        return session.catalog().all().stream()
+                .filter(it -> it.isImporting() && it.drop() == null)
+                .map(ManagedDatabase::name)
+                .filter(name -> !session.site().hasActiveImport(name))
+                .toList();
+    }
+
     /// Runs one change at a time.
     public interface ChangeRunner {
 

@@ -86,7 +86,11 @@ class DatabaseChangesTest {
                 inside.execute(
                         "CREATE SUBSCRIPTION tamada_import_1 CONNECTION '' PUBLICATION p WITH (connect = false)");
             }
+            assertThat(primary.<List<String>>change(DatabaseReconciliation::unfinishedImports))
+                    .isEmpty();
             primary.isImportActive = false;
+            assertThat(primary.<List<String>>change(DatabaseReconciliation::unfinishedImports))
+                    .containsExactly("shop");
             assertThat(drop(primary, "shop", Duration.ZERO)).isNull();
             assertThat(exists(primary, "shop")).isFalse();
 

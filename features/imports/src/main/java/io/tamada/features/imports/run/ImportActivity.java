@@ -192,8 +192,9 @@ public final class ImportActivity {
                         : plan.cleanup());
     }
 
-    /// An operator can abandon an operation, which undoes nothing.
-    private static String leftovers(DurableOperation operation, ImportPlan plan) {
+    /// Returns how to clean up after an operation that an operator has abandoned, which undoes
+    /// nothing. The result is empty for any other operation.
+    public static String leftovers(DurableOperation operation, ImportPlan plan) {
         OperationStep copy = operation.steps().getFirst();
         return operation.state() == OperationState.FAILED
                         && copy.executed()
