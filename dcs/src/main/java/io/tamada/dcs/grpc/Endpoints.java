@@ -34,8 +34,8 @@ final class Endpoints {
     /// election timeout.
     private static final Duration RECREATED_AFTER = Duration.ofSeconds(10);
 
-    /// Those that the configuration names.
-    private final List<Endpoint> named;
+    /// Those that the configuration names, without those that have left etcd.
+    private volatile List<Endpoint> named;
 
     private final EndpointLog endpointLog;
     private volatile Ring ring;
@@ -112,6 +112,11 @@ final class Endpoints {
     @Nullable Endpoint current() {
         Ring now = ring;
         return now.all().isEmpty() ? null : now.all().get(now.current());
+    }
+
+    /// Lets the next call of [#found] remove these endpoints, although they were configured.
+    synchronized void forget(List<HostPort> addresses) {
+        named = named.stream().filter(it -> !addresses.contains(it.address())).toList();
     }
 
     /// Sets the discovered endpoints. They are tried after the configured ones, and replace those

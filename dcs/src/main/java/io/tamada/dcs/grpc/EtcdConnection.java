@@ -162,6 +162,7 @@ public final class EtcdConnection implements AutoCloseable {
     }
 
     /// From now on the endpoints are those that somebody else knows, beside the named ones.
+    /// A named endpoint that disappears from that list has left etcd, and is no longer used.
     ///
     /// @param clientUrls asked before every call, so it must not block; the first ones are asked
     ///     first, and none is used that is not spoken to as the connection was opened.
@@ -171,7 +172,13 @@ public final class EtcdConnection implements AutoCloseable {
         endpoints.refreshBy(
                 () -> {
                     List<String> urls = clientUrls.get();
-                    if (!urls.equals(followed.getAndSet(urls))) {
+                    List<String> before = followed.getAndSet(urls);
+                    if (!urls.equals(before)) {
+                        if (!urls.isEmpty()) {
+                            List<String> left =
+                                    before.stream().filter(it -> !urls.contains(it)).toList();
+                            endpoints.forget(ClientUrl.addresses(left, channels.protocol()));
+                        }
                         endpoints.found(
                                 ClientUrl.addresses(urls, channels.protocol()),
                                 address -> new Endpoint(address, channels));

@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.net.HostPort;
 import io.tamada.dcs.EtcdClientSettings;
+import io.tamada.dcs.kv.Bytes;
+import io.tamada.dcs.kv.KeyRange;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -32,6 +36,35 @@ final class UnreachableEndpointsTest {
                 assertThat(etcd.unreachable()).containsExactly(member.toString());
             }
         }
+    }
+
+    @Test
+    void aNamedEndpointThatHasLeftEtcdIsNoLongerAsked() throws IOException {
+        try (Socket first = new Socket();
+                Socket second = new Socket()) {
+            HostPort member = refusing(first);
+            HostPort removed = refusing(second);
+            var urls = new AtomicReference<>(List.of("http://" + member, "http://" + removed));
+            try (EtcdConnection etcd =
+                    EtcdConnection.open(EtcdClientSettings.plain(List.of(member, removed)))) {
+                etcd.follow(urls::get);
+                assertThat(read(etcd)).contains(member + ":", removed + ":");
+
+                urls.set(List.of());
+                assertThat(read(etcd)).contains(member + ":", removed + ":");
+
+                urls.set(List.of("http://" + member, "http://" + removed));
+                assertThat(read(etcd)).contains(removed + ":");
+                urls.set(List.of("http://" + member));
+                assertThat(read(etcd)).contains(member + ":").doesNotContain(removed + ":");
+            }
+        }
+    }
+
+    private static String read(EtcdConnection etcd) {
+        return etcd.kv()
+                .range(new KeyRange.Key(Bytes.utf8("key")), Duration.ofMillis(500))
+                .toString();
     }
 
     /// A socket that is bound but does not listen refuses connections.
