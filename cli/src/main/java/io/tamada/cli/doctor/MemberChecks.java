@@ -105,9 +105,24 @@ record MemberChecks(Diagnosis diagnosis, @Nullable LeaderChange change) {
     }
 
     private void vacant(ClusterView view) {
+        String operation = view.restore().stoppedBy();
+        if (operation != null) {
+            diagnosis.fail(
+                    "leader",
+                    "the cluster has no leader, because operation %s keeps all servers stopped"
+                            .formatted(operation),
+                    "run tamada operation show " + operation);
+            return;
+        } else if (view.awaitsRestoredPrimary()) {
+            diagnosis.fail(
+                    "leader",
+                    "the cluster has no leader, because the primary of an in-place restore has not started on timeline %s, and no other member can be promoted"
+                            .formatted(view.restore().minimumTimeline()),
+                    "start the member that has restored the backup; if it is lost, abandon the restore if it is still active, and repeat tamada restore --in-place");
+            return;
+        }
         // After a change of the major version, only a member with the present data starts its
-        // server,
-        // so a failover would find no candidate.
+        // server, so a failover would find no candidate.
         boolean lacksCandidate =
                 view.versionChange() != null
                         && view.memberNames(member -> member.state() == MemberState.RUNNING)

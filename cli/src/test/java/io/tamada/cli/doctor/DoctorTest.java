@@ -12,10 +12,12 @@ import io.tamada.core.cluster.ClusterStatus;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.LeaderKey;
 import io.tamada.core.cluster.LeaderTerm;
+import io.tamada.core.cluster.RestoreBarrier;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberRole;
 import io.tamada.core.wal.Lsn;
+import io.tamada.core.wal.Timeline;
 import io.tamada.features.api.Diagnosis;
 import io.tamada.node.etcd.ClusterSecret;
 import io.tamada.node.etcd.NodeCertificates;
@@ -188,6 +190,23 @@ class DoctorTest {
                         "FAIL  leader: the cluster has no leader, and only a is known to have every acknowledged"
                                 + " commit; start that member, or accept the loss of the commits that another member lacks:"
                                 + " tamada failover --candidate NAME");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 4f, tamada operation show 4f", "9, , repeat tamada restore --in-place"})
+    void duringARestoreNoFailoverIsRecommended(
+            int timeline, @Nullable String stoppedBy, String advice) {
+        ClusterConfig config = SettingsAsWritten.of("{\"synchronous_mode\":true}").config();
+        new MemberChecks(diagnosis)
+                .leader(
+                        ClusterViews.vacant(
+                                        Objects.requireNonNull(config),
+                                        SyncState.leaderOnly(new MemberName("a")))
+                                .withRestore(
+                                        new RestoreBarrier(
+                                                null, new Timeline(timeline), stoppedBy, 1)),
+                        Map.of());
+        assertThat(diagnosis.text()).contains("FAIL  leader", advice).doesNotContain("failover");
     }
 
     @Test

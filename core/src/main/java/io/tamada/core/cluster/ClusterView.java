@@ -134,6 +134,12 @@ public record ClusterView(
                 .noneMatch(member -> FoldedName.of(member.name().value()).equals(slot));
     }
 
+    /// Whether an in-place restore has passed its point of no return, but its primary has not
+    /// started yet. Only the member that has restored the backup can become the leader then.
+    public boolean awaitsRestoredPrimary() {
+        return restore.excludes(history.current());
+    }
+
     /// How far the leader is known to be.
     public Lsn leaderPosition() {
         Member leader = leaderMember();

@@ -48,7 +48,7 @@ final class RestoreRules {
         Timeline own = timeline(seen.postgres());
         Member leader = view.leaderMember();
         boolean isPending =
-                barrier.excludes(view.history().current())
+                view.awaitsRestoredPrimary()
                         || (seen.lease() instanceof LeaderLease.HeldByOther
                                 && seen.postgres().isDown()
                                 && leader != null

@@ -3,6 +3,7 @@ package io.tamada.core.loop;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.decision.Decision;
 import io.tamada.core.decision.Observation;
+import io.tamada.core.decision.RuleId;
 import io.tamada.core.failover.FailsafeRaceRule;
 import io.tamada.core.failover.LeaderRace;
 import io.tamada.core.failover.SyncRace;
@@ -34,6 +35,10 @@ final class Ineligibility {
         }
         if (seen.self().witness()) {
             return "it is a witness";
+        }
+        if (decision.rule() == RuleId.RESTORE_WAITS && view.awaitsRestoredPrimary()) {
+            return "it stays stopped until the primary of the in-place restore has started on timeline "
+                    + view.restore().minimumTimeline();
         }
         String barred = whyBarred(seen, decision, view);
         if (barred != null) {

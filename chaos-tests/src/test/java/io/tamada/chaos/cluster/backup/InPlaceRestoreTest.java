@@ -262,7 +262,21 @@ class InPlaceRestoreTest {
                 () -> backups.succeed("operation", "show", operation));
 
         backups.succeed("operation", "cancel", operation, "--abandon", "--force");
-        assertThat(restore(target)).contains("will be lost permanently", "continues on timeline 3");
+        assertThat(backups.run("doctor").output())
+                .contains("repeat tamada restore --in-place")
+                .doesNotContain("tamada failover");
+        assertThat(backups.succeed("why")).contains("the primary of the in-place restore");
+        String repeated = restore(target);
+        assertThat(repeated)
+                .contains(
+                        "will be lost permanently",
+                        "continues on timeline %s."
+                                .formatted(
+                                        backups.primary()
+                                                .rest("/patroni")
+                                                .json()
+                                                .path("timeline")
+                                                .asText()));
         var _ = insert("without-the-leader");
         leader.start();
         assertComplete();

@@ -19,6 +19,7 @@ import io.tamada.features.operations.model.StepCheck;
 import io.tamada.features.operations.model.StepDefinition;
 import io.tamada.features.operations.model.StopAllServers;
 import io.tamada.rest.api.UnavailableException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -44,6 +45,7 @@ record InPlaceSteps(ClusterAccess cluster, RepositoryNumber number, RestoreSite 
 
     static final String FORMER_TIMELINE = "former_timeline";
     static final String FORMER_END = "former_end";
+    private static final String PRIMARY_TIMELINE = "primary_timeline";
     private static final String CHECKPOINT = "checkpoint";
 
     Map<String, StepAction> actions() {
@@ -133,8 +135,10 @@ record InPlaceSteps(ClusterAccess cluster, RepositoryNumber number, RestoreSite 
                                     CHECKPOINT,
                                     copy.checkpoint().toString()));
         } else if (step.failures() > 0) {
-            // Another attempt may take hours, and would find the same damage.
-            return StepCheck.fail(step.error());
+            // Another attempt may take hours, and would find the same damage. A change of leader
+            // makes the recovery fail too, with an error that does not name that cause.
+            String obstacle = obstacle(operation, cluster.view());
+            return StepCheck.fail(obstacle == null ? step.error() : obstacle + " " + step.error());
         }
         return whenPossible(
                 operation,
@@ -266,10 +270,17 @@ record InPlaceSteps(ClusterAccess cluster, RepositoryNumber number, RestoreSite 
         if (site.hasFiles(operation.id())) {
             return StepCheck.execute("Moving the copy into the data directory.");
         } else if (primary != null && !view.restore().excludes(primary.timeline())) {
-            return once(
-                    operation,
-                    EventKind.RESTORE_COMPLETED,
-                    primary.name() + " is running as the primary.");
+            StepCheck started =
+                    once(
+                            operation,
+                            EventKind.RESTORE_COMPLETED,
+                            primary.name() + " is running as the primary.");
+            // A member that had no leader lock is promoted, which begins a further timeline.
+            Map<String, String> notes = new HashMap<>(started.notes());
+            notes.put(
+                    PRIMARY_TIMELINE,
+                    Objects.requireNonNullElse(primary.timeline(), timeline(operation)).toString());
+            return started.noting(notes);
         } else if (view.member(step.target()) == null) {
             return StepCheck.fail(
                     "%s is down, and no other member has the restored data. Start it. If it is lost, run tamada operation cancel %s --abandon, and then repeat the restore."
@@ -337,7 +348,9 @@ record InPlaceSteps(ClusterAccess cluster, RepositoryNumber number, RestoreSite 
         Map<String, String> notes = operation.notes();
         String restored =
                 "The cluster was restored to %s, and continues on timeline %s."
-                        .formatted(request(operation).shown(), notes.get(TIMELINE));
+                        .formatted(
+                                request(operation).shown(),
+                                notes.getOrDefault(PRIMARY_TIMELINE, notes.get(TIMELINE)));
         return hasPrimary(operation)
                 ? restored
                         + " To return to the state before the restore, run: %s --in-place --at %s --timeline %s"
