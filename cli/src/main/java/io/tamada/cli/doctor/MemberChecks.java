@@ -113,7 +113,7 @@ record MemberChecks(Diagnosis diagnosis, @Nullable LeaderChange change) {
                             .formatted(operation),
                     "run tamada operation show " + operation);
             return;
-        } else if (view.awaitsRestoredPrimary()) {
+        } else if (view.awaitsRestoredPrimary() && view.runningServers().isEmpty()) {
             diagnosis.fail(
                     "leader",
                     "the cluster has no leader, because the primary of an in-place restore has not started on timeline %s, and no other member can be promoted"
