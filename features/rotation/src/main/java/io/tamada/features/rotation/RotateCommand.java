@@ -92,7 +92,7 @@ final class RotateCommand extends DcsCommand {
         ClusterView view = DcsOptions.readExisting(settings, namedCluster());
         if (account != null) {
             PlanResult plan = RotationOperation.plan(account, view);
-            DryRunOption.Connector cluster =
+            DryRunOption.ClientOpener cluster =
                     () -> new OperationClient(settings, namedCluster(), output.progress(this));
             if (dryRun.shows(this, output, plan, cluster)) {
                 return;

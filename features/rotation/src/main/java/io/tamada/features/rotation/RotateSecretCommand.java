@@ -120,7 +120,8 @@ final class RotateSecretCommand extends DcsSubcommand {
                             ? SecretRotationPlan.FINISH
                             : cancel ? SecretRotationPlan.CANCEL : SecretRotationPlan.START;
             Consumer<String> progress = output.progress(this);
-            DryRunOption.Connector cluster = () -> new OperationClient(settings, scope, progress);
+            DryRunOption.ClientOpener cluster =
+                    () -> new OperationClient(settings, scope, progress);
             if (dryRun.shows(this, output, plan.planned(), cluster)) {
                 return;
             } else if (finish) {

@@ -20,7 +20,7 @@ public final class DryRunOption {
     record PlanDocument(List<String> steps, List<String> warnings) {}
 
     /// Connects to the cluster that would run the operation. It is called only in a dry run.
-    public interface Connector {
+    public interface ClientOpener {
         OperationClient connect() throws CommandException;
     }
 
@@ -35,7 +35,7 @@ public final class DryRunOption {
             OperatorCommand command,
             DocumentFormatOption output,
             PlanResult plan,
-            Connector cluster)
+            ClientOpener cluster)
             throws CommandException {
         if (isGiven) {
             StringBuilder text = new StringBuilder();
@@ -57,7 +57,7 @@ public final class DryRunOption {
     }
 
     /// This form is for a command that has no option `--format`.
-    public boolean shows(OperatorCommand command, PlanResult plan, Connector cluster)
+    public boolean shows(OperatorCommand command, PlanResult plan, ClientOpener cluster)
             throws CommandException {
         return shows(command, new DocumentFormatOption(), plan, cluster);
     }

@@ -173,7 +173,7 @@ public final class RestartCommand extends MembersCommand {
                                 skipsStartCheck)
                         .toJson();
         PlanResult result = RollingRestartPlanner.plan(parameters, place.view());
-        DryRunOption.Connector cluster =
+        DryRunOption.ClientOpener cluster =
                 () -> new OperationClient(place.settings(), place.scope(), this::print);
         if (dryRun.shows(this, result, cluster)) {
             return;

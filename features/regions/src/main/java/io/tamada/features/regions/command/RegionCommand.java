@@ -79,7 +79,8 @@ public final class RegionCommand extends DcsCommand {
 
         void run(DcsSettings settings, String kind, PlanResult plan, String question)
                 throws CommandException {
-            DryRunOption.Connector cluster = () -> new OperationClient(settings, null, this::print);
+            DryRunOption.ClientOpener cluster =
+                    () -> new OperationClient(settings, null, this::print);
             if (dryRun.shows(this, plan, cluster)) {
                 return;
             }
