@@ -37,7 +37,7 @@ public final class Admission {
         if (resource == null) {
             return null;
         }
-        return "Operation %s (%s, started by %s) is still active and %s %s, so the new operation cannot start. %s%s"
+        return "Operation %s (%s, started by %s) is still active and conflicts with this request. That operation %s %s. %s%s"
                 .formatted(
                         active.id(),
                         active.kind(),

@@ -151,7 +151,9 @@ class OperationStoreTest {
         assertThat(start("2", claims("b").needing(ClusterResource.DATA)))
                 .isInstanceOf(StartResult.Created.class);
         assertThat(start("3", restore).toString())
-                .contains("active and needs the data of the cluster", "tamada operation cancel 1");
+                .contains(
+                        "That operation needs the data of the cluster",
+                        "tamada operation cancel 1");
 
         store.cancel("1", "bob");
         store.cancel("2", "bob");
