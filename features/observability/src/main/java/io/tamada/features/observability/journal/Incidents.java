@@ -39,6 +39,7 @@ public final class Incidents {
     private final Consumer<JournalEntry> journal;
     private final TimeSource clock;
     private final WebRequests members;
+    private final Map<IncidentCause, List<String>> affected = new ConcurrentHashMap<>();
     private final Set<IncidentCause> standing = ConcurrentHashMap.newKeySet();
     private final Map<String, String> leaderUrls = new ConcurrentHashMap<>();
     private volatile @Nullable Snapshot last;
@@ -60,11 +61,12 @@ public final class Incidents {
         journal.accept(cause.event(detail, Instant.now()));
     }
 
-    /// Records a problem once, when it appears. Empty details mean that the problem is absent.
+    /// Records a problem when it appears, and again when it affects another process or member. One
+    /// problem can end and the next one begin between two polls. Empty details mean that the
+    /// problem is absent.
     private void stands(IncidentCause cause, List<String> details) {
-        if (details.isEmpty()) {
-            standing.remove(cause);
-        } else if (standing.add(cause)) {
+        List<String> before = Objects.requireNonNullElse(affected.put(cause, details), List.of());
+        if (!before.containsAll(details)) {
             note(cause, String.join(", ", details));
         }
     }

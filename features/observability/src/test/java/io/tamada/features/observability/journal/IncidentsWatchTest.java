@@ -92,6 +92,9 @@ class IncidentsWatchTest {
         assertThat(poll()).isEmpty();
         stopped = List.of("43");
         assertThat(poll()).singleElement().asString().endsWith(": 43");
+        stopped = List.of("44");
+        assertThat(poll()).singleElement().asString().endsWith(": 44");
+        assertThat(poll()).isEmpty();
     }
 
     @Test
