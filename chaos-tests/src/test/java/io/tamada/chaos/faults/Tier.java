@@ -69,15 +69,7 @@ final class Tier implements AutoCloseable {
         TestCluster here = clusterFor(row);
         int nodes = here.nodes().size();
         TestNode primary =
-                here.plan().hasFastFailover()
-                        ? armFastFailover(here)
-                        : here.awaitOnePrimaryAndStreaming(nodes, TestCluster.BOOTSTRAP);
-        switch (here.plan().dcs().getOrDefault("synchronous_mode", "off")) {
-            case Rows.SYNCHRONOUS -> here.awaitSynchronousStandbys("sync", 1, RECOVERY_TIMEOUT);
-            case Rows.QUORUM ->
-                    here.awaitSynchronousStandbys("quorum", nodes - 1, RECOVERY_TIMEOUT);
-            default -> {}
-        }
+                here.plan().hasFastFailover() ? armFastFailover(here) : awaitSettled(here);
 
         lastFaulted = primary;
         SplittableRandom random = new SplittableRandom(seed);
@@ -122,6 +114,19 @@ final class Tier implements AutoCloseable {
                 row, variant, repeat, seed, judgement, after == primary ? "stayed" : "changed");
     }
 
+    /// Waits until all standbys stream and have their synchronous roles, and returns the leader.
+    private static TestNode awaitSettled(TestCluster here) {
+        int nodes = here.nodes().size();
+        TestNode leader = here.awaitOnePrimaryAndStreaming(nodes, TestCluster.BOOTSTRAP);
+        switch (here.plan().dcs().getOrDefault("synchronous_mode", "off")) {
+            case Rows.SYNCHRONOUS -> here.awaitSynchronousStandbys("sync", 1, RECOVERY_TIMEOUT);
+            case Rows.QUORUM ->
+                    here.awaitSynchronousStandbys("quorum", nodes - 1, RECOVERY_TIMEOUT);
+            default -> {}
+        }
+        return leader;
+    }
+
     /// A takeover or a slow heartbeat in the previous repeat turns fast failover off for minutes.
     /// A switchover ends that wait, because it applies only to the present leader. The member that
     /// was replaced is the best candidate, but synchronous mode may refuse it.
@@ -132,9 +137,8 @@ final class Tier implements AutoCloseable {
                 "fast failover to be armed",
                 RECOVERY_TIMEOUT,
                 () -> {
-                    TestNode leader =
-                            here.awaitOnePrimaryAndStreaming(
-                                    here.nodes().size(), TestCluster.BOOTSTRAP);
+                    // Each change of the synchronous standbys disarms fast failover for a moment.
+                    TestNode leader = awaitSettled(here);
                     JsonNode state = leader.fastFailover();
                     String reason = state.path("reason").asText();
                     if (reason.matches(".*(last takeover|last ten minutes).*")) {
