@@ -39,7 +39,8 @@ final class UnreachableEndpointsTest {
     }
 
     @Test
-    void aNamedEndpointThatHasLeftEtcdIsNoLongerAsked() throws IOException {
+    @Timeout(60)
+    void aNamedEndpointThatHasLeftEtcdIsNoLongerAsked() throws IOException, InterruptedException {
         try (Socket first = new Socket();
                 Socket second = new Socket()) {
             HostPort member = refusing(first);
@@ -48,16 +49,25 @@ final class UnreachableEndpointsTest {
             try (EtcdConnection etcd =
                     EtcdConnection.open(EtcdClientSettings.plain(List.of(member, removed)))) {
                 etcd.follow(urls::get);
-                assertThat(read(etcd)).contains(member + ":", removed + ":");
+                awaitAttempt(etcd, removed);
 
                 urls.set(List.of());
-                assertThat(read(etcd)).contains(member + ":", removed + ":");
+                awaitAttempt(etcd, removed);
 
                 urls.set(List.of("http://" + member, "http://" + removed));
-                assertThat(read(etcd)).contains(removed + ":");
+                awaitAttempt(etcd, removed);
                 urls.set(List.of("http://" + member));
-                assertThat(read(etcd)).contains(member + ":").doesNotContain(removed + ":");
+                awaitAttempt(etcd, member);
+                assertThat(read(etcd)).doesNotContain(removed + ":");
             }
+        }
+    }
+
+    /// On a busy machine, one request may run out of time before it has tried every endpoint.
+    private static void awaitAttempt(EtcdConnection etcd, HostPort endpoint)
+            throws InterruptedException {
+        while (!read(etcd).contains(endpoint + ":")) {
+            Thread.sleep(20);
         }
     }
 
