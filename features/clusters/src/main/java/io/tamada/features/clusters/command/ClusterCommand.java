@@ -115,11 +115,11 @@ public final class ClusterCommand extends DcsCommand {
             return false;
         }
 
-        /// Runs the operation, and shows its progress unless the output is for a program.
         OperationClient operations(DcsOptions options) throws CommandException {
             return new OperationClient(options.settings(), null, output.progress(this));
         }
 
+        /// Runs the operation, and shows its progress unless the output is for a program.
         void operate(
                 DcsOptions options,
                 String kind,

@@ -13,7 +13,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -40,9 +39,9 @@ public final class Incidents {
     private final TimeSource clock;
     private final WebRequests members;
     private final Map<IncidentCause, List<String>> affected = new ConcurrentHashMap<>();
-    private final Set<IncidentCause> standing = ConcurrentHashMap.newKeySet();
     private final Map<String, String> leaderUrls = new ConcurrentHashMap<>();
     private volatile @Nullable Snapshot last;
+    private volatile boolean isOutageExplained;
     private int slowReadings;
     private long term;
     private long polls;
@@ -171,11 +170,11 @@ public final class Incidents {
         if (snapshot.storeFailure() == null
                 || snapshot.view() == null
                 || snapshot.viewAt() == null) {
-            standing.remove(IncidentCause.ETCD_SILENT);
+            isOutageExplained = false;
             return;
         }
         if (clock.now().isBefore(snapshot.viewAt().plus(snapshot.timing().ttl()))
-                || standing.contains(IncidentCause.ETCD_SILENT)) {
+                || isOutageExplained) {
             return;
         }
         List<String> urls =
@@ -194,14 +193,14 @@ public final class Incidents {
                             ? JsonBody.parse(body)
                             : null;
             if (why != null && !why.has("store_failure")) {
-                standing.add(IncidentCause.ETCD_SILENT);
+                isOutageExplained = true;
                 note(IncidentCause.CUT_OFF, why.path("member").asText() + " can reach etcd");
                 return;
             }
             shared |= why != null;
         }
         if (shared) {
-            standing.add(IncidentCause.ETCD_SILENT);
+            isOutageExplained = true;
             note(IncidentCause.ETCD_DOWN, "none of the responding members can reach etcd");
         }
     }

@@ -19,7 +19,7 @@ public final class DryRunOption {
     /// The output of a dry run for a program.
     record PlanDocument(List<String> steps, List<String> warnings) {}
 
-    /// Connects to the cluster that would run the operation. It is called only in a dry run.
+    /// Connects to the cluster that runs the operation.
     public interface ClientOpener {
         OperationClient connect() throws CommandException;
     }

@@ -97,13 +97,12 @@ public final class OperationClient implements AutoCloseable {
         if (!(result instanceof PlanResult.Planned(var steps, var claims, var warnings))) {
             return explained(result);
         }
-        OperationStore.StartResult.Conflict conflict =
-                request(operations -> operations.conflict(claims));
-        if (conflict == null || conflict.withRoutineWork()) {
+        String conflict = lastingConflict(claims);
+        if (conflict == null) {
             return result;
         }
         List<String> all = new ArrayList<>(warnings);
-        all.add("A real run would be refused now. " + conflict.message());
+        all.add("A real run would be refused now. " + conflict);
         return new PlanResult.Planned(steps, claims, all);
     }
 
@@ -205,9 +204,13 @@ public final class OperationClient implements AutoCloseable {
     /// Whether these claims conflict with an active operation that is not routine work. Waiting
     /// for routine work would then only delay the refusal.
     public boolean hasLastingConflict(ResourceClaims claims) throws CommandException {
+        return lastingConflict(claims) != null;
+    }
+
+    private @Nullable String lastingConflict(ResourceClaims claims) throws CommandException {
         OperationStore.StartResult.Conflict conflict =
                 request(operations -> operations.conflict(claims));
-        return conflict != null && !conflict.withRoutineWork();
+        return conflict == null || conflict.withRoutineWork() ? null : conflict.message();
     }
 
     /// Waits for the routine work that conflicts with these claims, whatever its result. One
