@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -69,7 +70,7 @@ final class LabJourney implements AfterEachCallback {
 
     /// Runs a step during which transactions may fail.
     void step(String name, Executable action) {
-        steps.run(
+        run(
                 name,
                 () -> {
                     action.execute();
@@ -79,7 +80,7 @@ final class LabJourney implements AfterEachCallback {
 
     /// Runs a step during which no transaction of the application may fail.
     void plannedStep(String name, Executable action) {
-        steps.run(
+        run(
                 name,
                 () -> {
                     int before = application().failures().size();
@@ -89,6 +90,23 @@ final class LabJourney implements AfterEachCallback {
                             .as("the failed transactions")
                             .isEmpty();
                 });
+    }
+
+    /// The message of a failure describes the nodes, because the kept logs may be out of reach.
+    private void run(String name, Executable step) {
+        try {
+            steps.run(name, step);
+        } catch (AssertionError failure) {
+            String nodes = running.stream().map(this::describe).collect(Collectors.joining("\n"));
+            throw new AssertionError(failure.getMessage() + "\n" + nodes, failure);
+        }
+    }
+
+    private String describe(int node) {
+        return lab().run(
+                        node,
+                        "ip -4 -br address show eth0; tail -vn 6 n%d/agent.log n%1$d/*/pooler/*/pgbouncer.log 2>/dev/null | cut -c1-200"
+                                .formatted(node));
     }
 
     private void verify() {

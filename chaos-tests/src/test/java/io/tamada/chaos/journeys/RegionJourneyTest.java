@@ -57,7 +57,16 @@ class RegionJourneyTest {
                     assertThat(journey.lab().tamada(WEST, "backup status"))
                             .contains("Gaps:        none");
                 });
-        journey.step("move the primary back", () -> switchTo(1));
+        journey.step(
+                "move the primary back",
+                () -> {
+                    String pooler = writersPooler(WEST);
+                    switchTo(1);
+                    journey.lab()
+                            .await(
+                                    "west to disconnect its writers",
+                                    () -> !writersPooler(WEST).equals(pooler));
+                });
         journey.step("lose east, and promote west", this::loseEast);
         journey.step(
                 "let east follow west",
@@ -87,6 +96,12 @@ class RegionJourneyTest {
                         EAST_ADDRESS + ":6432", EAST_ADDRESS + ":6432," + WEST_ADDRESS + ":6432");
         assertThat(both).startsWith("postgresql:").isNotEqualTo(east);
         journey.application().connect(both, both);
+    }
+
+    /// Returns the IDs of the processes that listen on the read-write port.
+    private String writersPooler(int node) {
+        return journey.lab()
+                .run(node, "ss -Hltnp sport :6432 | grep -o 'pid=[0-9]*' | sort -u || true");
     }
 
     private void awaitStreaming(int node) {

@@ -56,6 +56,9 @@ final class PgBouncer implements SupervisedProgram, PoolerProcess {
     /// An earlier agent may have crashed after KILL, and SIGUSR2 does not resume single databases.
     private boolean mayHaveInheritedPauses;
 
+    /// The process that [#closePort] has told to stop. It may be paused, and nothing resumes it.
+    private @Nullable SupervisedProcess stopping;
+
     PgBouncer(Path directory, int port) {
         this.directory = directory;
         this.ini = directory.resolve("pgbouncer.ini");
@@ -101,6 +104,10 @@ final class PgBouncer implements SupervisedProgram, PoolerProcess {
 
     @Override
     public synchronized void configure(PoolerConfig next, PoolRoute route) throws IOException {
+        if (stopping != null && stopping.equals(supervisor.process())) {
+            // The supervisor would forget a stop that it has not begun yet.
+            throw new IOException("PgBouncer is restarting");
+        }
         if (config == null || !config.settings().equals(next.settings())) {
             limits = PoolLimits.configured(next.settings());
         }
@@ -123,6 +130,7 @@ final class PgBouncer implements SupervisedProgram, PoolerProcess {
     public synchronized void closePort() {
         expireBy(null);
         supervisor.stop();
+        stopping = supervisor.process();
     }
 
     private void writeFiles(PoolerConfig next, PoolRoute route) throws IOException {
