@@ -82,7 +82,7 @@ class RequestOptionsTest {
 
         assertThat(post("/failover", TO_B).body()).isEqualTo(NO_CANDIDATES);
         assertThat(post("/failover", TO_B, Caller.OPERATOR_HEADER + ": alice").body())
-                .isEqualTo(NO_CANDIDATES + "\nnode-b is unreachable (?refused?).");
+                .isEqualTo(NO_CANDIDATES + "\nnode-b is unavailable (?refused?).");
     }
 
     @Test

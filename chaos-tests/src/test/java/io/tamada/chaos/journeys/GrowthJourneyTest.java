@@ -139,6 +139,8 @@ class GrowthJourneyTest {
                         MachineLab.TIMEOUT,
                         () -> expansion.output().contains("TAMADA_JOIN_TOKEN"),
                         expansion::output);
+        assertThat(journey.tamada("expand %s --dry-run 2>&1 || true".formatted(arguments)))
+                .contains("is still active and conflicts with this request");
         journey.setUpAsPrinted(node, journey.tamada("expand join-command"), "");
         assertThat(expansion.exitWithin(MachineLab.TIMEOUT)).as(expansion::output).isZero();
     }

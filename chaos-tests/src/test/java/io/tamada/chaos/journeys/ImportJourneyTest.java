@@ -45,6 +45,8 @@ class ImportJourneyTest {
                                                     "tamada -c n1/main.yml db import shop --from source.url"))
                             .contains("has the same rows");
                     assertThat(journey.refusal("db url shop")).contains("import");
+                    assertThat(journey.refusal("db import check shop --from source.url"))
+                            .contains("WARN  operations: ", "import-database");
                 });
         journey.plannedStep(
                 "a restore is refused",

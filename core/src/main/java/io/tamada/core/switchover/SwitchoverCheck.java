@@ -107,7 +107,7 @@ public final class SwitchoverCheck {
     private static @Nullable String whyUnfit(
             ClusterConfig config, @Nullable Leader leader, PeerReport report) {
         return switch (report) {
-            case PeerReport.Unreachable(var _, String reason) -> "is unreachable (" + reason + ")";
+            case PeerReport.Unreachable(var _, String reason) -> "is unavailable (" + reason + ")";
             case PeerReport.WithoutData _ -> "has no data";
             case PeerReport.Answered peer -> {
                 String ineligible = whyIneligible(peer);

@@ -157,7 +157,7 @@ class SwitchoverRulesTest {
         SwitchoverProgress longAgo = new SwitchoverProgress(REVISION, ago(5), lsn(4000), false);
         Decision silent =
                 asked(longAgo).peers(new PeerReport.Unreachable(B, "connection refused")).decide();
-        assertThat(silent.because()).contains("b is unreachable (connection refused)");
+        assertThat(silent.because()).contains("b is unavailable (connection refused)");
         Decision unknown = asked(null).peers(standbyPeer(C, 5000)).decide();
         assertThat(unknown.because()).contains("there is no member b");
     }

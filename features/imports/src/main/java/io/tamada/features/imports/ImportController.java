@@ -114,8 +114,19 @@ final class ImportController {
                                             .outcomeOf(checkOf(request), /* reusesResult= */ false);
                             return outcome == null
                                     ? ImportAssessment.RUNNING
-                                    : outcome.assessment();
+                                    : withConflict(outcome.assessment(), request);
                         });
+    }
+
+    /// Another operation may also be the cause of a failed check.
+    private ImportAssessment withConflict(ImportAssessment assessment, ImportRequest request) {
+        String conflict =
+                feature().operations().dryRunWarning(ImportOperation.claims(request.name()));
+        return conflict == null
+                ? assessment
+                : assessment.withFinding(
+                        new Diagnosis.DoctorFinding(
+                                Diagnosis.Grade.WARN, "operations", conflict, ""));
     }
 
     /// Starts an import, and responds without waiting for it. It runs the check first, unless the

@@ -223,6 +223,16 @@ public final class OperationsFeature implements Feature {
         }
     }
 
+    /// Returns the warning that an active operation conflicts with these claims, or null. It is
+    /// also null while etcd is unreachable, because a real run reports that.
+    public @Nullable String dryRunWarning(ResourceClaims claims) {
+        try {
+            return store().dryRunWarning(claims);
+        } catch (UnavailableException _) {
+            return null;
+        }
+    }
+
     private static <T extends @Nullable Object> T request(EtcdRequest<T> request) {
         try {
             return request.send();

@@ -2,6 +2,7 @@ package io.tamada.features.imports.model;
 
 import io.tamada.features.api.Diagnosis;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The result of the check of an import.
@@ -19,4 +20,13 @@ public record ImportAssessment(
 
     public static final ImportAssessment RUNNING =
             new ImportAssessment(false, false, null, false, List.of());
+
+    public ImportAssessment withFinding(Diagnosis.DoctorFinding finding) {
+        return new ImportAssessment(
+                complete,
+                possible,
+                method,
+                locksSource,
+                Stream.concat(findings.stream(), Stream.of(finding)).toList());
+    }
 }

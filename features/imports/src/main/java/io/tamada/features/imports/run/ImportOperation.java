@@ -71,16 +71,16 @@ public record ImportOperation(ClusterAccess cluster, Function<ImportPlan, Import
                 ImportPlan.class,
                 plan ->
                         plan.wellFormed()
-                                ? new PlanResult.Planned(steps(plan), claims(plan), List.of())
+                                ? new PlanResult.Planned(
+                                        steps(plan), claims(plan.database()), List.of())
                                 : new PlanResult.InvalidParameters(
                                         "parameters: expected the plan that POST /v1/imports makes"));
     }
 
     /// A restore or a rollback would remove rows that the import has already copied and compared.
     /// During a changeover, the new database could be neither opened nor dropped.
-    private static ResourceClaims claims(ImportPlan plan) {
-        return ResourceClaims.replacing(
-                        ClusterResource.database(DatabaseNames.checked(plan.database())))
+    public static ResourceClaims claims(String database) {
+        return ResourceClaims.replacing(ClusterResource.database(DatabaseNames.checked(database)))
                 .needing(ClusterResource.DATA, ClusterResource.DATABASES);
     }
 

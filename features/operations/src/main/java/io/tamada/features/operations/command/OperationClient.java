@@ -97,12 +97,12 @@ public final class OperationClient implements AutoCloseable {
         if (!(result instanceof PlanResult.Planned(var steps, var claims, var warnings))) {
             return explained(result);
         }
-        String conflict = lastingConflict(claims);
+        String conflict = request(operations -> operations.dryRunWarning(claims));
         if (conflict == null) {
             return result;
         }
         List<String> all = new ArrayList<>(warnings);
-        all.add("A real run would be refused now. " + conflict);
+        all.add(conflict);
         return new PlanResult.Planned(steps, claims, all);
     }
 
@@ -204,13 +204,7 @@ public final class OperationClient implements AutoCloseable {
     /// Whether these claims conflict with an active operation that is not routine work. Waiting
     /// for routine work would then only delay the refusal.
     public boolean hasLastingConflict(ResourceClaims claims) throws CommandException {
-        return lastingConflict(claims) != null;
-    }
-
-    private @Nullable String lastingConflict(ResourceClaims claims) throws CommandException {
-        OperationStore.StartResult.Conflict conflict =
-                request(operations -> operations.conflict(claims));
-        return conflict == null || conflict.withRoutineWork() ? null : conflict.message();
+        return request(operations -> operations.dryRunWarning(claims)) != null;
     }
 
     /// Waits for the routine work that conflicts with these claims, whatever its result. One

@@ -204,6 +204,15 @@ public final class OperationStore {
         return conflict(claims, active());
     }
 
+    /// Returns the warning of a dry run with these claims, or null if a real run would start or
+    /// wait for routine work.
+    public @Nullable String dryRunWarning(ResourceClaims claims) throws OperationStoreException {
+        StartResult.Conflict conflict = conflict(claims);
+        return conflict == null || conflict.withRoutineWork()
+                ? null
+                : "A real run would be refused now. " + conflict.message();
+    }
+
     /// Puts an active operation that may have caused the refusal of a plan before its reason.
     public String explain(String refusal) throws OperationStoreException {
         for (StoredOperation other : active()) {

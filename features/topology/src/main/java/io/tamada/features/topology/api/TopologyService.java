@@ -16,6 +16,7 @@ import io.tamada.features.topology.plan.ClusterShape;
 import io.tamada.features.topology.plan.MonthlyCost;
 import io.tamada.features.topology.plan.PlanRefusal;
 import io.tamada.features.topology.plan.TopologyPlan;
+import io.tamada.features.topology.plan.TopologyPlanBuilder;
 import io.tamada.features.topology.plan.TopologyRequest;
 import io.tamada.features.topology.plan.TopologyRequestBuilder;
 import io.tamada.features.topology.runtime.TopologyFeature;
@@ -26,11 +27,15 @@ import io.tamada.rest.api.UnavailableException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Implements the requests of the REST and GraphQL endpoints. Its methods throw a
 /// [ProblemException] if a request is refused.
 public record TopologyService(TopologySite site) {
+
+    /// Every change of the topology claims at least this.
+    private static final ResourceClaims CLAIMS = ResourceClaims.replacing(ClusterResource.SERVERS);
 
     /// An operation that has been started, and its plan.
     public record StartedChange(OperationDocument operation, TopologyPlan plan) {}
@@ -118,19 +123,26 @@ public record TopologyService(TopologySite site) {
     TopologyPlan plan(TopologyRequest request) throws UnavailableException {
         try {
             ChangePlanning planning = ChangePlanning.survey(site);
-            return planning.describe(request, planning.verifiedChange(request));
+            TopologyPlan plan = planning.describe(request, planning.verifiedChange(request));
+            String conflict = site.operations().dryRunWarning(CLAIMS);
+            return conflict == null
+                    ? plan
+                    : TopologyPlanBuilder.builder(plan)
+                            .warnings(
+                                    Stream.concat(plan.warnings().stream(), Stream.of(conflict))
+                                            .toList())
+                            .build();
         } catch (PlanRefusal refusal) {
             if (refusal.result() instanceof PlanResult.NotPossible) {
                 // Members that another operation has stopped need no repair.
-                site.operations()
-                        .requireNoConflict(ResourceClaims.replacing(ClusterResource.SERVERS));
+                site.operations().requireNoConflict(CLAIMS);
             }
             throw refusal.problem();
         }
     }
 
     StartedChange start(TopologyRequest request, String actor) throws UnavailableException {
-        site.operations().requireNoConflict(ResourceClaims.replacing(ClusterResource.SERVERS));
+        site.operations().requireNoConflict(CLAIMS);
         TopologyPlan plan = plan(request);
         String id = site.operations().submit(TopologyOperation.KIND, request, actor);
         DurableOperation operation = Objects.requireNonNull(site.operations().find(id));

@@ -1,5 +1,6 @@
 package io.tamada.features.topology.plan;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.math.BigDecimal;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// @param writeInterruption how long writes stop, as a sentence.
 /// @param estimatedSeconds a rough estimate, without the backup and the creation of machines.
 /// @param cost the monthly cost afterward; absent unless prices are configured.
+@RecordBuilder
 public record TopologyPlan(
         TopologyRequest request,
         String title,
