@@ -1,7 +1,7 @@
 // Lays out the header, the navigation and the selected tab.
 
 import type { FunctionComponent } from "preact";
-import { useEffect, useRef } from "preact/hooks";
+import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
 import { isActive, titleOf } from "../actions/operation";
 import type { Overview } from "../api/types";
 import { BackupsTab } from "../backups/tab";
@@ -58,7 +58,8 @@ export function Layout() {
   // The clusters of both regions have the same name.
   const place = region ? `${cluster.scope} (${region.name})` : cluster.scope;
   const title = `${isHealthy && !regionWarning ? "" : "⚠ "}${place} · ${sentence(tab, "")} · Tamada`;
-  useEffect(() => {
+  // The title changes together with the page. An ordinary effect would run one frame later.
+  useLayoutEffect(() => {
     document.title = title;
   }, [title]);
   useEffect(() => {
