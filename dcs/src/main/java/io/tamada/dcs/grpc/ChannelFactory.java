@@ -3,6 +3,7 @@ package io.tamada.dcs.grpc;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
+import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslContext;
@@ -16,6 +17,7 @@ import io.tamada.platform.tls.TlsFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -122,10 +124,16 @@ final class ChannelFactory {
         return tls == null ? null : tls.current();
     }
 
-    ManagedChannel open(HostPort endpoint) {
+    /// @param sockets receives each socket that the channel creates.
+    ManagedChannel open(HostPort endpoint, Consumer<Channel> sockets) {
         NettyChannelBuilder builder =
                 NettyChannelBuilder.forAddress(endpoint.host(), endpoint.port())
-                        .channelType(NioSocketChannel.class)
+                        .channelFactory(
+                                () -> {
+                                    Channel socket = new NioSocketChannel();
+                                    sockets.accept(socket);
+                                    return socket;
+                                })
                         .eventLoopGroup(loops)
                         .directExecutor()
                         .disableRetry()

@@ -2,6 +2,7 @@ package io.tamada.dcs.grpc;
 
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
+import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslContext;
 import io.tamada.core.net.HostPort;
 import io.tamada.platform.runtime.Deadline;
@@ -16,10 +17,14 @@ import org.jspecify.annotations.Nullable;
 /// before it connects again, and a call on a connection whose peer has vanished waits for TCP.
 final class Endpoint {
 
+    private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(10);
+
     private final HostPort address;
     private final ChannelFactory factory;
     private @Nullable ManagedChannel channel;
     private @Nullable SslContext certificates;
+    private volatile @Nullable Channel socket;
+    private Deadline handshakeEnd = Deadline.PASSED;
     private boolean retired;
     private boolean unreachable;
     private final AtomicLong unansweredNanos = new AtomicLong();
@@ -37,7 +42,7 @@ final class Endpoint {
 
     synchronized ManagedChannel channel() {
         if (retired) {
-            return channel == null ? factory.open(address).shutdown() : channel;
+            return channel == null ? factory.open(address, _ -> {}).shutdown() : channel;
         }
         if (channel != null) {
             ConnectivityState state = channel.getState(false);
@@ -52,7 +57,8 @@ final class Endpoint {
         }
         if (channel == null) {
             certificates = factory.certificates();
-            channel = factory.open(address);
+            channel = factory.open(address, created -> socket = created);
+            handshakeEnd = Deadline.after(HANDSHAKE_TIMEOUT);
         }
         return channel;
     }
@@ -85,6 +91,23 @@ final class Endpoint {
         if (channel != null) {
             channel.shutdownNow();
             channel = null;
+        }
+    }
+
+    /// Discards a channel that has been silent, unless the peer has accepted the connection and the
+    /// handshake is in progress. On a busy machine, a new handshake would be just as late.
+    synchronized void discardSilent() {
+        Channel current = socket;
+        boolean isInHandshake =
+                channel != null
+                        && channel.getState(false) == ConnectivityState.CONNECTING
+                        && current != null
+                        && current.isActive()
+                        && !handshakeEnd.hasPassed();
+        if (isInHandshake) {
+            unansweredNanos.set(0);
+        } else {
+            discard();
         }
     }
 

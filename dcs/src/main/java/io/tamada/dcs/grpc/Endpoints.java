@@ -220,7 +220,7 @@ final class Endpoints {
     void late(Endpoint endpoint, Duration waited, String reason) {
         endpoint.markSlowFor(AVOID_UNREACHABLE);
         if (endpoint.recordTimeout(waited).compareTo(connectionKeptFor) >= 0) {
-            endpoint.discard();
+            endpoint.discardSilent();
         }
         failed(endpoint, AVOID_UNREACHABLE, reason);
     }
@@ -231,7 +231,7 @@ final class Endpoints {
     }
 
     void timedOut(Endpoint endpoint, String reason) {
-        endpoint.discard();
+        endpoint.discardSilent();
         failed(endpoint, AVOID_UNREACHABLE, reason);
     }
 

@@ -87,9 +87,11 @@ final class EtcdErrors {
     }
 
     /// Returns whether the handshake failed because a machine was busy or a server stopped. A peer
-    /// that rejects a certificate sends an alert instead.
+    /// that rejects a certificate sends another alert. `decrypt_error` concerns the keys of one
+    /// session, because a certificate and its key are compared when they are loaded.
     private static boolean isInterrupted(String reason) {
         return reason.contains("handshake timed out")
+                || reason.contains("decrypt_error")
                 || reason.contains("Connection closed while SSL/TLS handshake was in progress");
     }
 

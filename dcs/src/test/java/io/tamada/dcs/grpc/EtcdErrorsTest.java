@@ -51,6 +51,7 @@ class EtcdErrorsTest {
 
     @Test
     void aHandshakeThatABusyMachineHasNotFinishedIsNoFaultOfCertificates() {
+        assertThat(told("Received fatal alert: decrypt_error")).doesNotContain("certificates");
         assertThat(told("handshake timed out after 10000ms"))
                 .contains("handshake timed out")
                 .doesNotContain("certificates");

@@ -1,6 +1,7 @@
 package io.tamada.dcs.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.RangeRequest;
@@ -23,6 +24,8 @@ import io.tamada.dcs.kv.Txn;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -136,6 +139,27 @@ final class SlowEndpointsTest {
         first.respond(TERM + 1);
 
         assertThat(termOf(result)).isEqualTo(TERM + 1);
+    }
+
+    @Test
+    void aSlowHandshakeOutlastsTheCallsThatWaitForIt() throws IOException {
+        try (ServerSocket silent = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
+            connection.close();
+            connection =
+                    EtcdConnection.open(
+                            EtcdClientSettings.plain(
+                                    List.of(new HostPort("127.0.0.1", silent.getLocalPort()))));
+            for (int call = 0; call < 2; call++) {
+                assertThat(read("immediate", Duration.ofMillis(1_500)).join())
+                        .isNotInstanceOf(KvResult.Answered.class);
+            }
+
+            silent.accept().close();
+            silent.setSoTimeout(1);
+            assertThatThrownBy(silent::accept)
+                    .as("a second connection")
+                    .isInstanceOf(SocketTimeoutException.class);
+        }
     }
 
     @Test
