@@ -36,16 +36,14 @@ public record CheckTiming(
         }
     }
 
-    public CheckTiming withAnswer(Duration timeout) {
-        return new CheckTiming(whileUp, whileChanging, whileDown, timeout, successes, failures);
-    }
-
+    /// Two failed checks close a server's sessions, which an agent that is only slow must not
+    /// cause. A machine that has failed is noticed sooner, because it accepts no connection.
     public static CheckTiming forFailoverInASecond() {
         return new CheckTiming(
                 Duration.ofMillis(500),
                 Duration.ofMillis(250),
                 Duration.ofMillis(250),
-                Duration.ofMillis(500),
+                Duration.ofSeconds(2),
                 1,
                 2);
     }
