@@ -92,7 +92,7 @@ spec:
             exec: {command: {{ toJson $alive }}}
             periodSeconds: 10
             timeoutSeconds: 5
-            failureThreshold: 6
+            failureThreshold: 30
           readinessProbe:
             httpGet: {scheme: HTTPS, port: api, path: /v1/pod/readiness}
             periodSeconds: 2
