@@ -4,7 +4,6 @@ import io.tamada.core.member.MemberName;
 import io.tamada.core.postgres.ControlData;
 import io.tamada.core.postgres.ControlState;
 import io.tamada.core.postgres.DataDirectory;
-import io.tamada.core.postgres.RecoveryProgress;
 import io.tamada.core.postgres.Upstream;
 import io.tamada.core.text.Quoting;
 import io.tamada.core.wal.Lsn;
@@ -32,7 +31,6 @@ import io.tamada.postgres.operation.RunningTask;
 import io.tamada.postgres.operation.TaskResult;
 import io.tamada.postgres.server.InstanceParts;
 import io.tamada.postgres.server.OrphanedProcesses;
-import io.tamada.postgres.server.RemoteTimelineQuery;
 import io.tamada.postgres.server.SessionSettings;
 import io.tamada.postgres.server.Sessions;
 import io.tamada.postgres.server.Sessions.SessionKind;
@@ -136,7 +134,7 @@ public final class PgRewind {
         }
         if (!continued
                 && directory instanceof DataDirectory.Ready data
-                && (isStandbyOn(timeline, data) || hasNothingOfItsOwn(operation, data, timeline))) {
+                && (isStandbyOn(timeline, data) || hasNothingOfItsOwn(operation, data, history))) {
             LOG.info(
                     "pg_rewind is not needed: {} has all WAL that was written on this member",
                     source);
@@ -273,16 +271,14 @@ public final class PgRewind {
     /// fork point. pg_rewind would recover it first. That recovery writes a checkpoint that the
     /// source does not have, and pg_rewind overlooks it if it is before the fork point.
     private boolean hasNothingOfItsOwn(
-            RunningTask operation, DataDirectory.Ready data, Timeline timeline)
+            RunningTask operation, DataDirectory.Ready data, TimelineHistory history)
             throws IOException, InterruptedException {
         if (!data.wasPrimaryHere() || data.control().state() == ControlState.SHUT_DOWN) {
             return false;
         }
-        RecoveryProgress.RemotePrimary there = new RemoteTimelineQuery(instance).at(upstream);
-        Lsn left = there.history().switchPointOf(data.control().timeline());
-        return timeline.equals(there.timeline())
-                && left != null
-                && !there.history().isSkipped(data.control().timeline())
+        Lsn left = history.switchPointOf(data.control().timeline());
+        return left != null
+                && !history.isSkipped(data.control().timeline())
                 && new WalPastFork(instance).reach(operation, data.control(), left)
                         == WalPastFork.WalExtent.WITHIN;
     }
