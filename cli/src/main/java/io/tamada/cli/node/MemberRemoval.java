@@ -94,18 +94,7 @@ final class MemberRemoval {
     }
 
     private ClusterView view() throws CommandException {
-        try {
-            return DcsOptions.read(settings, scope).view();
-        } catch (CommandException failure) {
-            throw !failure.isOfStore
-                    ? failure
-                    : new CommandException(
-                            1,
-                            failure.getMessage()
-                                    + "\nA node can be removed only while a majority of the voting etcd"
-                                    + " members is running. If the nodes manage etcd and that majority is"
-                                    + " permanently lost, run tamada node recover-etcd first.");
-        }
+        return DcsOptions.read(settings, scope).view();
     }
 
     private RemovalResult check(String typed, ClusterView view, EtcdConnection etcd)

@@ -31,6 +31,9 @@ record RecoveryCheck(
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
 
+    /// The member of a node whose agent has just responded is more likely to be slow than lost.
+    private static final Duration RUNNING_NODE_TIMEOUT = Duration.ofSeconds(10);
+
     /// Returns the reason to refuse, or null if there is none.
     ///
     /// @param forced whether to proceed even if the reachable voters form a majority, or another
@@ -118,8 +121,12 @@ record RecoveryCheck(
     }
 
     private @Nullable EtcdMemberStatus statusOf(EtcdMember member) {
+        boolean isRunning =
+                met.stream().anyMatch(other -> other.id().value().equals(member.name()));
         return !member.clientUrls().isEmpty()
-                        && cluster.status(member.clientUrls().getFirst(), STATUS_TIMEOUT)
+                        && cluster.status(
+                                        member.clientUrls().getFirst(),
+                                        isRunning ? RUNNING_NODE_TIMEOUT : STATUS_TIMEOUT)
                                 instanceof EtcdResult.Done<EtcdMemberStatus>(var answer)
                 ? answer
                 : null;
