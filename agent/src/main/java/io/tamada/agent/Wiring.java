@@ -180,6 +180,7 @@ public final class Wiring {
                                 secret,
                                 node));
         postgres.cloneFrom(this::cloneRepository);
+        postgres.onlyCopyWhile(this::hasOnlyCopy);
         this.stopHooks =
                 new PlannedStopHooks(features, shared.snapshots, shared.clock, shared.waker::wake);
         this.record =
@@ -545,6 +546,14 @@ public final class Wiring {
         return login != null && AgentApi.access(shared, features).requiresLoginForReads()
                 ? "Basic " + login.encoded()
                 : null;
+    }
+
+    private boolean hasOnlyCopy() {
+        var latest = shared.snapshots.latest();
+        return latest != null
+                && latest.view() != null
+                && !latest.config().standbyCluster()
+                && neighbors() == Neighbors.NONE;
     }
 
     private Neighbors neighbors() {

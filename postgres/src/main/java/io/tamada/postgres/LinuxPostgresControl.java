@@ -39,6 +39,7 @@ import io.tamada.postgres.operation.RoleProvision;
 import io.tamada.postgres.operation.ServerStart;
 import io.tamada.postgres.operation.ServerStop;
 import io.tamada.postgres.operation.ServerTaskRunner;
+import io.tamada.postgres.operation.StartAfterWalReset;
 import io.tamada.postgres.operation.StatusChanges;
 import io.tamada.postgres.operation.UnarchivedWal;
 import io.tamada.postgres.server.InstanceParts;
@@ -89,6 +90,7 @@ public final class LinuxPostgresControl implements PostgresControl, AutoCloseabl
     private final AtomicReference<StopMode> stopMode = new AtomicReference<>(StopMode.FAST);
     private volatile WalRecipients walRecipients = WalRecipients.NONE;
     private volatile Callable<Optional<CloneRepository>> repository = Optional::empty;
+    private volatile BooleanSupplier isOnlyCopy = () -> false;
 
     /// @param probeResults receives every answer of the status query.
     /// @param wake called, by any thread, when something has changed that the loop should see.
@@ -225,6 +227,11 @@ public final class LinuxPostgresControl implements PostgresControl, AutoCloseabl
         repository = finder;
     }
 
+    /// Sets how to find out that no other server has this cluster's data.
+    public void onlyCopyWhile(BooleanSupplier condition) {
+        isOnlyCopy = condition;
+    }
+
     /// The id of this installation, kept beside the data directory.
     public String identity() throws IOException {
         instance.state().create();
@@ -303,7 +310,7 @@ public final class LinuxPostgresControl implements PostgresControl, AutoCloseabl
                     operations.begin(
                             command,
                             TaskKind.START_AS_STANDBY,
-                            new ServerStart(instance, ServerRole.STANDBY, upstream)::run);
+                            new StartAfterWalReset(instance, upstream, isOnlyCopy)::run);
             case PostgresCommand.Stop(StopMode mode) -> stop(command, mode);
             case PostgresCommand.Promote promote ->
                     operations.begin(

@@ -581,6 +581,41 @@ class LinuxPostgresControlTest {
         }
     }
 
+    @Test
+    void aServerWhoseLoginsAreSlowIsStartedAndProvisioned() throws Exception {
+        try (TestInstance node =
+                new TestInstance(
+                        root, "node-a", TestInstance.parameters(Map.of("post_auth_delay", "4")))) {
+            node.succeed(new PostgresCommand.Initdb());
+            node.succeed(new PostgresCommand.StartAsPrimary());
+            node.succeed(new PostgresCommand.Provision());
+            assertThat(node.awaitStatus(_ -> true).inRecovery()).isFalse();
+        }
+    }
+
+    @Test
+    void afterPgResetwalOnlyTheOnlyCopyIsStarted() throws Exception {
+        try (TestInstance node = new TestInstance(root, "node-a")) {
+            node.bootstrap();
+            node.query("CREATE TABLE kept AS SELECT 42 AS n");
+            node.succeed(new PostgresCommand.Stop(StopMode.FAST));
+            Process reset =
+                    new ProcessBuilder(
+                                    node.settings.binary("pg_resetwal").toString(),
+                                    node.settings.dataDirectory().toString())
+                            .start();
+            assertThat(reset.waitFor()).isZero();
+
+            assertThat(node.fail(new PostgresCommand.StartAsStandby(null)))
+                    .contains(
+                            "reset by pg_resetwal", "reinit --member node-a", "postgres --single");
+
+            node.control.onlyCopyWhile(() -> true);
+            node.succeed(new PostgresCommand.StartAsStandby(null));
+            assertThat(node.query("SELECT n FROM kept WHERE pg_is_in_recovery()")).isEqualTo("42");
+        }
+    }
+
     static long postmaster(TestInstance node) throws Exception {
         return Objects.requireNonNull(PostmasterPid.read(node.settings.dataDirectory())).pid();
     }

@@ -273,9 +273,15 @@ record MemberChecks(Diagnosis diagnosis, @Nullable LeaderChange change) {
         if (change != null && change.inTransition().contains(name)) {
             diagnosis.ok(name, "is waiting for the " + change.kind().label() + " to finish");
         } else if (!state.equals("running") && !state.equals("streaming")) {
+            String decided =
+                    reported.why() == null ? "" : reported.why().at("/decision/because").asText();
             diagnosis.fail(
                     name,
-                    "the state of PostgreSQL is " + state + cause,
+                    "the state of PostgreSQL is "
+                            + state
+                            + (cause.isEmpty() && !decided.isEmpty()
+                                    ? " (" + decided + ")"
+                                    : cause),
                     "run tamada events " + name + " to see why");
         } else if (status.path("tamada").has("login_failure")) {
             diagnosis.fail(

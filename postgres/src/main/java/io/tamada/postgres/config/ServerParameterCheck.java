@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// `postgres -C` reads its command line as a start would, prints one setting and exits.
 public final class ServerParameterCheck {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    /// A timeout counts as acceptance, so a machine that is only slow must not reach it.
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private static final int MAX_KNOWN = 300;
 

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// checks the checksum.
 public final class ControlFile {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    /// A timeout counts as an unreadable file, so a machine that is only slow must not reach it.
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     /// Before version 17 a reader may meet a half-written file.
     private static final int ATTEMPTS = 3;

@@ -41,7 +41,7 @@ public final class DirectoryWatch {
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
-    private static final Duration VERSION_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration VERSION_TIMEOUT = Duration.ofMinutes(5);
 
     public enum Freshness {
         /// The control file is read again whenever it has changed.

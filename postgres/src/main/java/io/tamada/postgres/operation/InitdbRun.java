@@ -26,7 +26,8 @@ import java.util.Objects;
 /// a directory that was empty. {@link InitdbLeftovers} clears away one whose agent has died.
 public final class InitdbRun {
 
-    private static final Duration LIMIT = Duration.ofMinutes(10);
+    /// initdb flushes about a thousand files, and a busy disk can take seconds for each.
+    private static final Duration LIMIT = Duration.ofHours(2);
 
     /// Restoring a large backup takes days. Progress is shown, and a stop cancels it.
     private static final Duration RESTORE_LIMIT = Duration.ofDays(7);

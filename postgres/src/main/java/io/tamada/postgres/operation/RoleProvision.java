@@ -36,7 +36,7 @@ import org.postgresql.core.Utils;
 /// no password is changed.
 public final class RoleProvision {
 
-    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration HOOK_LIMIT = Duration.ofHours(1);
 
     /// Keeps statements with passwords out of the server's log, and the bootstrap from waiting
@@ -64,9 +64,8 @@ public final class RoleProvision {
 
     public TaskResult run(RunningTask operation) throws IOException, InterruptedException {
         ServerStatus status = instance.monitor().status();
-        if (status == null || status.inRecovery()) {
-            return new TaskResult.Failed(
-                    "cannot create roles: the server is not a primary, or is not responding");
+        if (status != null && status.inRecovery()) {
+            return new TaskResult.Failed("cannot create roles: the server is not a primary");
         }
         InstanceSettings settings = instance.settings();
         DatabaseRole superuser = settings.roles().superuser();

@@ -30,6 +30,8 @@ final class LocalProbe {
 
     static final Duration RESPONSE_TIMEOUT = Duration.ofMillis(1500);
 
+    private static final Duration LONGEST_FIRST_TIMEOUT = Duration.ofSeconds(12);
+
     private static final String TOO_MANY_CONNECTIONS = "53300";
 
     /// The class of SQLSTATEs for intervention by an operator.
@@ -46,6 +48,13 @@ final class LocalProbe {
     private LoginRefusal refusal = LoginRefusal.NONE;
     private boolean timedOut;
     private boolean terminated;
+
+    /// The timeout doubles until a server has answered once. Each timeout discards the session, so
+    /// a slow server would otherwise never complete its start. After that, [ClientAccessWatch]
+    /// covers a slow status query.
+    private Duration timeout = RESPONSE_TIMEOUT;
+
+    private boolean hasAnswered;
 
     LocalProbe(
             InstanceSettings settings,
@@ -94,6 +103,8 @@ final class LocalProbe {
             // A connection to an earlier run of the server is broken, even if it looks open.
             disconnect();
             connectedTo = running;
+            timeout = RESPONSE_TIMEOUT;
+            hasAnswered = false;
         }
         refusal = LoginRefusal.NONE;
         timedOut = false;
@@ -102,17 +113,18 @@ final class LocalProbe {
         try {
             Connection open = connection;
             if (open == null) {
-                open =
-                        sessions.local(
-                                settings.roles().superuser(),
-                                SessionKind.ORDINARY,
-                                RESPONSE_TIMEOUT);
+                open = sessions.local(settings.roles().superuser(), SessionKind.ORDINARY, timeout);
                 connection = open;
             }
-            ServerStatus answer = query.query(open, askedAt, wanted);
+            ServerStatus answer = query.query(open, timeout, askedAt, wanted);
             if (query.isTimelineGuessed(answer) && !answer.streaming()) {
                 learnTimeline(answer);
-                answer = query.query(open, askedAt, wanted);
+                answer = query.query(open, timeout, askedAt, wanted);
+            }
+            hasAnswered = true;
+            if (!timeout.equals(RESPONSE_TIMEOUT)) {
+                timeout = RESPONSE_TIMEOUT;
+                open.setNetworkTimeout(Runnable::run, (int) timeout.toMillis());
             }
             if (!lastError.isEmpty()) {
                 lastError = "";
@@ -126,6 +138,9 @@ final class LocalProbe {
                 return query(running, askedAt, wanted, stopping);
             }
             timedOut = Sessions.isCausedBy(failure, List.of(SocketTimeoutException.class));
+            if (timedOut && !hasAnswered && timeout.compareTo(LONGEST_FIRST_TIMEOUT) < 0) {
+                timeout = timeout.multipliedBy(2);
+            }
             terminated = Sessions.state(failure).equals(TERMINATED_BY_ADMINISTRATOR);
             LoginRefusal told = refusal(failure);
             // Sessions that wait for a stuck lock also fill the connection slots.

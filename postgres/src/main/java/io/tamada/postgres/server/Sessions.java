@@ -37,6 +37,9 @@ public final class Sessions {
     static final String APPLICATION_NAME = "tamada";
     private static final int CONNECT_TIMEOUT_SECONDS = 2;
 
+    /// A caller that expects a long statement must not wait as long for a server that hangs.
+    private static final int MAX_LOGIN_TIMEOUT_SECONDS = 10;
+
     /// The driver has no Unix sockets of its own. It makes this class by name, so that the
     /// library is loaded only where `use_unix_socket` is set.
     public static final String UNIX_SOCKET_FACTORY =
@@ -421,7 +424,7 @@ public final class Sessions {
                 Long.toString(
                         kind == SessionKind.LOGIN_CHECK
                                 ? seconds
-                                : Math.min(seconds, CONNECT_TIMEOUT_SECONDS)));
+                                : Math.min(seconds, MAX_LOGIN_TIMEOUT_SECONDS)));
         properties.setProperty("preferQueryMode", "simple");
         properties.setProperty("gssEncMode", "disable");
         if (kind == SessionKind.REPLICATION) {

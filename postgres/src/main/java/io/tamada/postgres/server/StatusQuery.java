@@ -162,15 +162,14 @@ final class StatusQuery {
     }
 
     /// @param wanted the parameters as they should be.
-    ServerStatus query(Connection connection, Monotonic askedAt, WantedParameters wanted)
+    ServerStatus query(
+            Connection connection, Duration timeout, Monotonic askedAt, WantedParameters wanted)
             throws SQLException {
         try (Statement statement = connection.createStatement()) {
             if (!connection.equals(preparedOn)) {
                 // The agent abandons a session whose query is late. Without a timeout, such
                 // sessions would pile up behind a lock until they fill every connection slot.
-                statement.execute(
-                        "SET statement_timeout = "
-                                + LocalProbe.RESPONSE_TIMEOUT.multipliedBy(2).toMillis());
+                statement.execute("SET statement_timeout = " + timeout.multipliedBy(2).toMillis());
                 // Planning them takes the server longer than running them.
                 statement.execute(
                         "PREPARE replay AS %s PREPARE server AS %s PREPARE slots AS %s PREPARE standbys AS %s"

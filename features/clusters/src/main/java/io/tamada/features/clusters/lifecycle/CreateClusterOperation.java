@@ -86,7 +86,7 @@ public record CreateClusterOperation(CreationKind kind, HostMachine host, LocalC
                                 : "Start the nodes",
                         kind.origin.copiesData()
                                 ? HostMachine.COMMAND_TIMEOUT
-                                : Duration.ofMinutes(5)));
+                                : Duration.ofMinutes(30)));
         return new PlanResult.Planned(steps, claims(kind, request, cluster, copiesHost), List.of());
     }
 
