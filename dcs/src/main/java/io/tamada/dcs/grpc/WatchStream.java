@@ -50,7 +50,7 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
         call = opened;
         opened.start(this, headers);
         opened.request(1);
-        opened.sendMessage(
+        send(opened,
                 WatchRequest.newBuilder()
                         .setCreateRequest(
                                 WatchCreateRequest.newBuilder()
@@ -63,10 +63,19 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
     /// A stopped etcd keeps its connections but answers nothing; this is how it is found out.
     void requestProgress() {
         if (call != null) {
-            call.sendMessage(
+            send(call,
                     WatchRequest.newBuilder()
                             .setProgressRequest(WatchProgressRequest.getDefaultInstance())
                             .build());
+        }
+    }
+
+    /// gRPC throws an exception if another thread has replaced a channel that was still connecting.
+    private void send(ClientCall<WatchRequest, WatchResponse> target, WatchRequest request) {
+        try {
+            target.sendMessage(request);
+        } catch (IllegalStateException _) {
+            end(CallAttempt.CallFailure.UNAVAILABLE, "the connection was closed");
         }
     }
 
