@@ -616,6 +616,22 @@ class LinuxPostgresControlTest {
         }
     }
 
+    @Test
+    void aNewInstanceThatWasPromotedByHandNeverCountsAsUnusedAgain() throws Exception {
+        try (TestInstance node = new TestInstance(root, "node-a")) {
+            node.succeed(new PostgresCommand.Initdb());
+            node.succeed(new PostgresCommand.StartAsStandby(null));
+            assertThat(node.query("SELECT pg_promote()")).isEqualTo("t");
+            node.succeed(new PostgresCommand.Stop(StopMode.FAST));
+            node.succeed(new PostgresCommand.StartAsStandby(null));
+            node.succeed(new PostgresCommand.Stop(StopMode.FAST));
+
+            assertThat(node.control.observe().directory())
+                    .isInstanceOfSatisfying(
+                            DataDirectory.Ready.class, ready -> assertThat(ready.unused()).isFalse());
+        }
+    }
+
     static long postmaster(TestInstance node) throws Exception {
         return Objects.requireNonNull(PostmasterPid.read(node.settings.dataDirectory())).pid();
     }

@@ -53,6 +53,10 @@ class ReplicationTest {
             // It had begun to create the cluster as well, and its claim ran out meanwhile.
             b.succeed(new PostgresCommand.Initdb());
             assertThat(ready(b).unused()).isTrue();
+            // While there was no leader, it has also run as a standby.
+            b.succeed(new PostgresCommand.StartAsStandby(null));
+            b.succeed(new PostgresCommand.Stop(StopMode.IMMEDIATE));
+            assertThat(ready(b).unused()).isTrue();
             b.join(a);
 
             assertThat(ready(b).unused()).isFalse();

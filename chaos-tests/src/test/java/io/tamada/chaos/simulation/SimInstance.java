@@ -579,7 +579,7 @@ final class SimInstance {
     }
 
     void launch() {
-        unused = false;
+        unused &= standbySignal;
         if (!standbySignal) {
             primaryBegunAtNanos = world.nowNanos();
         }
@@ -597,6 +597,7 @@ final class SimInstance {
     /// A start without `standby.signal` has ended: the server goes on where it was.
     void openAsPrimary() {
         standbySignal = false;
+        unused = false;
         if (controlState != ControlState.SHUT_DOWN) {
             branch.truncate(flushedLsn);
         }
@@ -651,6 +652,7 @@ final class SimInstance {
         // A timeline begins with the record that ends recovery, so none is empty.
         writtenLsn = flushedLsn + CHECKPOINT_RECORD_BYTES;
         standbySignal = false;
+        unused = false;
         becomePrimary();
         flushedLsn = branch.forkLsn + CHECKPOINT_RECORD_BYTES;
         // Until a checkpoint on it ends, this alone tells of the new timeline in the control file.

@@ -69,8 +69,7 @@ final class BootstrapRules {
                 RuleId.FOREIGN_SYSTEM,
                 "its system identifier is %s, the cluster's is %s; nothing was changed. Move the"
                                 .formatted(own, cluster)
-                        + " directory away, or use another scope; after pg_upgrade, or if"
-                        + " pg_resetwal has replaced the control file, first"
+                        + " directory away, or use another scope; after pg_upgrade, first"
                         + " remove the former cluster from etcd (tamada cluster remove)");
     }
 

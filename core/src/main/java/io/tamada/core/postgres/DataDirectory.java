@@ -39,7 +39,7 @@ public sealed interface DataDirectory {
     ///     only then may a standby be promoted while etcd has no record of the cluster.
     /// @param backup whether it is a backup that has yet to recover, whatever else is known of
     ///     this place.
-    /// @param unused whether initdb has made it here and no server has run on it since: nothing is
+    /// @param unused whether initdb has made it here and it has never been a primary: nothing is
     ///     lost with it.
     record Ready(
             ControlData control,

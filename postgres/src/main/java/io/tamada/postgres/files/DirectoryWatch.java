@@ -302,7 +302,10 @@ public final class DirectoryWatch {
         return switch (control) {
             case ControlFile.Unreadable(String reason) -> {
                 control = null;
-                throw new UnclearException("has a control file that cannot be read: " + reason);
+                throw new UnclearException(
+                        "has a control file that cannot be read: "
+                                + reason
+                                + " (if it is damaged, restore the data directory from a backup, or move it away to re-clone this member)");
             }
             case ControlFile.Parsed(var data, var minimums, var segment) -> {
                 standbyMinimums = minimums;

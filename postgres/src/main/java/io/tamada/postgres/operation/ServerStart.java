@@ -243,6 +243,7 @@ public final class ServerStart {
 
     private void setSignals() throws IOException {
         Path data = instance.settings().dataDirectory();
+        instance.state().beforeStart(data, part == ServerRole.STANDBY);
         // A promotion that was asked for in the former run must not happen in this one.
         DurableFiles.remove(data.resolve("promote"));
         SkippedTimelines.forgetUnused(data);
