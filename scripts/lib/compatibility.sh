@@ -37,18 +37,28 @@ provide_earlier_package() {
     fi
 }
 
+install_own_patroni() {
+    [ ! -x "$own_patroni/bin/patroni" ] || return 0
+    say "installing Patroni $patroni_version with pip in ${own_patroni#"$root"/}"
+    mkdir -p "$root/.build"
+    {
+        /usr/bin/python3 -m venv --system-site-packages --without-pip "$own_patroni" &&
+            pip --python "$own_patroni/bin/python" install --ignore-installed --no-deps "patroni==$patroni_version"
+    } >"$own_patroni.log" 2>&1 || true
+}
+
+# Names the directory of Patroni's Python package, which a benchmark copies into its containers. PATRONI_SOURCES
+# overrides it.
+provide_patroni_sources() {
+    [ -n "${PATRONI_SOURCES:-}" ] || install_own_patroni
+    options="$options -Dtamada.patroni.sources=${PATRONI_SOURCES:-$(find "$own_patroni" -path '*/site-packages/patroni')}"
+}
+
 # Quorum commit requires Patroni 4. If the distribution has an older version, the newer one uses the libraries of that package.
 provide_patroni_4() {
     case $options in *-Dtamada.patroni=*) return 0 ;; esac
     case $(patroni --version 2>/dev/null) in "patroni "[4-9].*) return 0 ;; esac
-    if [ ! -x "$own_patroni/bin/patroni" ]; then
-        say "installing Patroni $patroni_version with pip in ${own_patroni#"$root"/}"
-        mkdir -p "$root/.build"
-        {
-            /usr/bin/python3 -m venv --system-site-packages --without-pip "$own_patroni" &&
-                pip --python "$own_patroni/bin/python" install --no-deps "patroni==$patroni_version"
-        } >"$own_patroni.log" 2>&1 || true
-    fi
+    install_own_patroni
     if [ -x "$own_patroni/bin/patroni" ]; then
         options="$options -Dtamada.patroni=$own_patroni/bin/patroni -Dtamada.patronictl=$own_patroni/bin/patronictl"
     else

@@ -3,6 +3,7 @@ package io.tamada.chaos.bench;
 import io.tamada.chaos.cluster.AgentProgram;
 import io.tamada.chaos.cluster.ClusterPlan;
 import io.tamada.chaos.cluster.Launched;
+import io.tamada.chaos.stress.StressBenchmark;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,6 +38,7 @@ public final class Bench {
                     + "       bench --clusters [ROUNDS]\n"
                     + "       bench --topology GIGABYTES\n"
                     + "       bench --upgrade GIGABYTES TABLES\n"
+                    + "       bench --stress SECONDS [CONTENDER...] [STRESS...]\n"
                     + "       bench --whole-nodes TTL MINUTES ROUNDS";
 
     private record Options(
@@ -103,6 +105,10 @@ public final class Bench {
 
     /// @throws IllegalArgumentException when the arguments are wrong.
     static void run(String... arguments) {
+        if (arguments.length >= 2 && arguments[0].equals("--stress")) {
+            StressBenchmark.run(List.of(arguments).subList(1, arguments.length));
+            return;
+        }
         if (arguments.length == 4 && arguments[0].equals("--whole-nodes")) {
             ShortTimes.run(
                     Integer.parseInt(arguments[1]),

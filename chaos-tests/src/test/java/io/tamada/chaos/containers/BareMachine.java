@@ -8,6 +8,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A container that runs until it is closed: a minimal Debian without Java, PostgreSQL and etcd,
 /// unless it is made of another image.
-final class BareMachine implements AutoCloseable {
+public final class BareMachine implements AutoCloseable {
 
     static final Duration TIMEOUT = Duration.ofMinutes(3);
 
@@ -43,8 +44,13 @@ final class BareMachine implements AutoCloseable {
     ///
     /// @param packages of Debian; an image keeps them for the next time.
     /// @param sharesWith the machine whose directory `/mnt/backup` this one shares; null for none.
-    static BareMachine boot(
-            String host, String suite, String packages, @Nullable BareMachine sharesWith) {
+    /// @param options of `docker run`, such as `--memory`.
+    public static BareMachine boot(
+            String host,
+            String suite,
+            String packages,
+            @Nullable BareMachine sharesWith,
+            String... options) {
         String image = "tamadatest-machine:%s-%x".formatted(suite, packages.hashCode());
         String recipe =
                 """
@@ -56,22 +62,30 @@ final class BareMachine implements AutoCloseable {
         buildImage(image, recipe);
         BareMachine machine = new BareMachine("tamadatest-" + host);
         machine.close();
-        docker(
-                "run",
-                "--detach",
-                "--name",
-                machine.name,
-                "--hostname",
-                host,
-                "--cap-add=SYS_ADMIN",
-                "--cgroupns=private",
-                "--tmpfs=/run",
-                sharesWith == null ? "--volume=/mnt/backup" : "--volumes-from=" + sharesWith.name,
-                "--env=container=docker",
-                image,
-                "sh",
-                "-c",
-                "mount -o remount,rw /sys/fs/cgroup; exec /lib/systemd/systemd");
+        List<String> run =
+                new ArrayList<>(
+                        List.of(
+                                "run",
+                                "--detach",
+                                "--name",
+                                machine.name,
+                                "--hostname",
+                                host,
+                                "--cap-add=SYS_ADMIN",
+                                "--cgroupns=private",
+                                "--tmpfs=/run",
+                                sharesWith == null
+                                        ? "--volume=/mnt/backup"
+                                        : "--volumes-from=" + sharesWith.name,
+                                "--env=container=docker"));
+        run.addAll(List.of(options));
+        run.addAll(
+                List.of(
+                        image,
+                        "sh",
+                        "-c",
+                        "mount -o remount,rw /sys/fs/cgroup; exec /lib/systemd/systemd"));
+        docker(run.toArray(String[]::new));
         machine.await("systemctl is-system-running", "running|degraded");
         return machine;
     }
@@ -90,7 +104,7 @@ final class BareMachine implements AutoCloseable {
     }
 
     /// Installs a Debian package, or upgrades to it.
-    String install(Path deb) {
+    public String install(Path deb) {
         copy(deb, "/tamada.deb");
         return run(
                 "DEBIAN_FRONTEND=noninteractive apt-get -qq install --reinstall --no-install-recommends /tamada.deb");
@@ -104,12 +118,33 @@ final class BareMachine implements AutoCloseable {
         docker("start", name);
     }
 
-    String address() {
+    /// Powers the machine off without letting it close its connections.
+    public void unplug() {
+        docker("network", "disconnect", "bridge", name);
+        powerOff();
+    }
+
+    public void plugIn() {
+        docker("network", "connect", "bridge", name);
+        powerOn();
+    }
+
+    /// Suspends all processes of the machine, whose clocks keep running.
+    public void stall(Duration length) {
+        docker("pause", name);
+        try {
+            Await.pause(length);
+        } finally {
+            docker("unpause", name);
+        }
+    }
+
+    public String address() {
         return run("hostname -i").strip();
     }
 
     /// Runs a command until it prints something that matches.
-    void await(String command, String pattern) {
+    public void await(String command, String pattern) {
         Pattern wanted = Pattern.compile(pattern, Pattern.DOTALL);
         String _ =
                 Await.value(
@@ -130,12 +165,12 @@ final class BareMachine implements AutoCloseable {
     }
 
     /// As the superuser, over the socket.
-    String sql(String command) {
+    public String sql(String command) {
         return docker("exec", "--user", "postgres", name, "psql", "-Atc", command).strip();
     }
 
     /// @return what was made by `./tamada package`.
-    static Path shipped(String pattern) {
+    public static Path shipped(String pattern) {
         Path packages =
                 Objects.requireNonNull(AgentProgram.launcher().getParent())
                         .resolve("target/packages");
@@ -146,18 +181,22 @@ final class BareMachine implements AutoCloseable {
         }
     }
 
-    void copy(Path file, String target) {
+    public void write(String file, String text) {
+        docker("exec", name, "sh", "-c", "printf %s \"$1\" >\"$0\"", file, text);
+    }
+
+    public void copy(Path file, String target) {
         docker("cp", file.toString(), name + ":" + target);
     }
 
     /// @return what a shell's command line prints.
     /// @throws AssertionError when it fails.
-    String run(String command) {
+    public String run(String command) {
         return docker("exec", name, "sh", "-c", command);
     }
 
     /// Of a command that may not succeed yet.
-    String peek(String command) {
+    public String peek(String command) {
         return run(command + "; true");
     }
 
