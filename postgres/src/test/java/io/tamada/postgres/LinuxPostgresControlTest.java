@@ -628,7 +628,8 @@ class LinuxPostgresControlTest {
 
             assertThat(node.control.observe().directory())
                     .isInstanceOfSatisfying(
-                            DataDirectory.Ready.class, ready -> assertThat(ready.unused()).isFalse());
+                            DataDirectory.Ready.class,
+                            ready -> assertThat(ready.unused()).isFalse());
         }
     }
 

@@ -50,7 +50,8 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
         call = opened;
         opened.start(this, headers);
         opened.request(1);
-        send(opened,
+        send(
+                opened,
                 WatchRequest.newBuilder()
                         .setCreateRequest(
                                 WatchCreateRequest.newBuilder()
@@ -63,7 +64,8 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
     /// A stopped etcd keeps its connections but answers nothing; this is how it is found out.
     void requestProgress() {
         if (call != null) {
-            send(call,
+            send(
+                    call,
                     WatchRequest.newBuilder()
                             .setProgressRequest(WatchProgressRequest.getDefaultInstance())
                             .build());

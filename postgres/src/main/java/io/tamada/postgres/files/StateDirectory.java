@@ -164,19 +164,22 @@ public final class StateDirectory {
     }
 
     /// Whether initdb has made the instance in this directory, and no server other than a standby
-    /// has run on it since: a postmaster leaves its options. What `bootstrap.method` has restored is none of this kind.
+    /// has run on it since: a postmaster leaves its options. What `bootstrap.method` has restored
+    /// is none of this kind.
     boolean isBootstrapUnused(Path data) {
         return isBootstrapPending()
                 && !Files.exists(directory.resolve("restored"))
                 && (!Files.exists(data.resolve("postmaster.opts"))
-                        || (Files.exists(onlyStandbyFile()) && Files.exists(data.resolve("standby.signal"))));
+                        || (Files.exists(onlyStandbyFile())
+                                && Files.exists(data.resolve("standby.signal"))));
     }
 
     /// Must be called before each start, and before `standby.signal` is changed for it. A new
     /// instance has no user data until it has been a primary.
     public void beforeStart(Path data, boolean asStandby) throws IOException {
         if (asStandby && isBootstrapUnused(data)) {
-            DurableFiles.replace(onlyStandbyFile(), "The new instance has run only as a standby.\n");
+            DurableFiles.replace(
+                    onlyStandbyFile(), "The new instance has run only as a standby.\n");
         } else {
             DurableFiles.remove(onlyStandbyFile());
         }
