@@ -18,7 +18,7 @@ class CommitLogTest {
 
         log.add(new Server("db1", "10:01"), Duration.ofMillis(2900).toNanos());
         log.add(new Server("db2", "09:00"), Duration.ofMillis(7900).toNanos());
-        log.add(new Server("db2", "09:00"), Duration.ofMillis(8000).toNanos());
+        log.add(new Server("db2", "09:00"), Duration.ofSeconds(8).toNanos());
         assertThat(log.outages())
                 .isEqualTo(new Outages(1, 1, Duration.ofSeconds(7), Duration.ofSeconds(5)));
     }

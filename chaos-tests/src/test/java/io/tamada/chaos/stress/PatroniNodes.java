@@ -51,7 +51,7 @@ record PatroniNodes(Path sources) implements Contender {
 
     private static String configuration(BareMachine machine, String endpoints) {
         String parameters =
-                PlainServer.PARAMETERS.entrySet().stream()
+                DebianServer.PARAMETERS.entrySet().stream()
                         .map(entry -> "%s: '%s'".formatted(entry.getKey(), entry.getValue()))
                         .collect(joining(", "));
         return """
@@ -85,7 +85,7 @@ record PatroniNodes(Path sources) implements Contender {
 
     @Override
     public Load prepareBackups(BareMachine primary) {
-        return PlainServer.preparePgBackRest(primary);
+        return DebianServer.preparePgBackRest(primary);
     }
 
     @Override

@@ -113,7 +113,7 @@ public final class StressBenchmark {
 
     private static Contender contender(String name) {
         return switch (name) {
-            case "plain" -> new PlainServer();
+            case "plain" -> new DebianServer();
             case "patroni-1", "patroni-3" -> new PatroniNodes(path("tamada.patroni.sources"));
             case "earlier-3" -> new TamadaNodes(path("tamada.earlier"));
             default -> new TamadaNodes(BareMachine.shipped("*.deb"));

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 
 /// Debian's PostgreSQL without any agent.
-final class PlainServer implements Contender {
+final class DebianServer implements Contender {
 
     /// `tamada setup` chooses the same `shared_buffers` for the first machine.
     static final Map<String, String> PARAMETERS =
