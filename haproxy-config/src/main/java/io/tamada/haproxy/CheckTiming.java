@@ -36,14 +36,16 @@ public record CheckTiming(
         }
     }
 
-    /// Two failed checks close a server's sessions, which an agent that is only slow must not
-    /// cause. A machine that has failed is noticed sooner, because it accepts no connection.
+    public CheckTiming withAnswer(Duration timeout) {
+        return new CheckTiming(whileUp, whileChanging, whileDown, timeout, successes, failures);
+    }
+
     public static CheckTiming forFailoverInASecond() {
         return new CheckTiming(
                 Duration.ofMillis(500),
                 Duration.ofMillis(250),
                 Duration.ofMillis(250),
-                Duration.ofSeconds(2),
+                Duration.ofMillis(500),
                 1,
                 2);
     }

@@ -6,6 +6,7 @@ import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.net.HostPort;
 import io.tamada.haproxy.BackendLoad;
+import io.tamada.haproxy.CheckTiming;
 import io.tamada.haproxy.HaproxyConfig;
 import io.tamada.haproxy.HaproxyRuntime;
 import io.tamada.haproxy.ProxyBackend;
@@ -46,6 +47,10 @@ public final class SupervisedHaproxy implements SupervisedProgram, AutoCloseable
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
     private static final int SLOTS = 16;
 
+    /// Two failed checks close a server's sessions, which an agent that is only slow must not
+    /// cause. A machine that has failed is noticed sooner, because it accepts no connection.
+    private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(2);
+
     /// The path is relative to the directory in which HAProxy runs, whose name can contain spaces.
     private static final Path SOCKET = Path.of("haproxy.sock");
 
@@ -82,6 +87,7 @@ public final class SupervisedHaproxy implements SupervisedProgram, AutoCloseable
                         .withRuntimeSocket(SOCKET)
                         .withCheck(check)
                         .withSite(site)
+                        .withTiming(CheckTiming.forFailoverInASecond().withAnswer(CHECK_TIMEOUT))
                         .withListen(listen),
                 volume,
                 snapshots);
