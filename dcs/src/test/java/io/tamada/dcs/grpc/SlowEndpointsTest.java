@@ -154,11 +154,13 @@ final class SlowEndpointsTest {
                         .isNotInstanceOf(KvResult.Answered.class);
             }
 
-            silent.accept().close();
-            silent.setSoTimeout(1);
-            assertThatThrownBy(silent::accept)
-                    .as("a second connection")
-                    .isInstanceOf(SocketTimeoutException.class);
+            // The first connection stays open, because gRPC would replace a closed one at once.
+            try (var _ = silent.accept()) {
+                silent.setSoTimeout(200);
+                assertThatThrownBy(silent::accept)
+                        .as("a second connection")
+                        .isInstanceOf(SocketTimeoutException.class);
+            }
         }
     }
 
