@@ -59,8 +59,10 @@ record Load(String script, String evidence) {
 
     /// @param commands take a full backup and test it.
     static Load backups(String commands) {
+        // The shell would ignore `set -e` if the subshell itself were followed by `||`.
         return new Load(
-                "(set -e; %s; echo >>/tmp/backups) || sleep 1".formatted(commands.strip()),
+                "(set -e; %s; echo >>/tmp/backups)\n[ $? = 0 ] || sleep 1"
+                        .formatted(commands.strip()),
                 "echo \"$(cat /tmp/backups 2>/dev/null | wc -l) backups were taken and tested\" | grep -v '^0 '");
     }
 
