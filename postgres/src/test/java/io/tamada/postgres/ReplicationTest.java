@@ -309,6 +309,10 @@ class ReplicationTest {
             b.succeed(new PostgresCommand.StartAsStandby(null));
             assertThat(a.fail(new PostgresCommand.Rewind(b.name, b.upstream())))
                     .contains("is a standby, not the leader");
+            assertThat(a.control.observe().task())
+                    .as("a source that is not ready uses up no attempt")
+                    .isInstanceOfSatisfying(
+                            ServerTask.Failed.class, it -> assertThat(it.attempt()).isOne());
             a.control.configure(
                     Objects.requireNonNull(
                             ClusterConfigCodec.decode(

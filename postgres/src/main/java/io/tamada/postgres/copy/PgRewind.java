@@ -127,9 +127,7 @@ public final class PgRewind {
                 history = fit.history();
             }
             case RewindSource.Unfit unfit -> {
-                return operation.isCancelled()
-                        ? TaskResult.CANCELLED
-                        : new TaskResult.Failed(unfit.reason());
+                return operation.isCancelled() ? TaskResult.CANCELLED : unfit.result();
             }
         }
         if (!continued
@@ -376,7 +374,15 @@ public final class PgRewind {
     private sealed interface RewindSource {
         record Fit(Timeline timeline, TimelineHistory history) implements RewindSource {}
 
-        record Unfit(String reason) implements RewindSource {}
+        record Unfit(TaskResult result) implements RewindSource {}
+
+        static Unfit notReady(String reason) {
+            return new Unfit(new TaskResult.Postponed(reason));
+        }
+
+        static Unfit refuses(String reason) {
+            return new Unfit(new TaskResult.Failed(reason));
+        }
     }
 
     /// pg_rewind reads the source's control file, which names the new timeline only after the
@@ -391,14 +397,14 @@ public final class PgRewind {
             database = connection.getCatalog();
             String lacking = RewindPrivileges.lacking(connection, role, key);
             if (lacking != null) {
-                return new RewindSource.Unfit(lacking);
+                return RewindSource.refuses(lacking);
             }
             Deadline deadline = Deadline.after(CHECKPOINT_TIMEOUT);
             boolean asked = false;
             while (!deadline.hasPassed() && !operation.isCancelled()) {
                 Timelines timelines = readTimelines(connection);
                 if (timelines.current() == 0) {
-                    return new RewindSource.Unfit(
+                    return RewindSource.notReady(
                             source + " (" + upstream + ") is a standby, not the leader");
                 }
                 if (timelines.current() == timelines.checkpoint()) {
@@ -411,7 +417,7 @@ public final class PgRewind {
                 }
                 TimeUnit.MILLISECONDS.sleep(CHECKPOINT_ROUND_MILLIS);
             }
-            return new RewindSource.Unfit(
+            return RewindSource.notReady(
                     source
                             + " ("
                             + upstream
@@ -420,7 +426,10 @@ public final class PgRewind {
                             + CHECKPOINT_TIMEOUT.toSeconds()
                             + " s");
         } catch (SQLException failure) {
-            return new RewindSource.Unfit(Sessions.explain(failure, role, key, upstream));
+            String reason = Sessions.explain(failure, role, key, upstream);
+            return Sessions.isTemporary(failure)
+                    ? RewindSource.notReady(reason)
+                    : RewindSource.refuses(reason);
         }
     }
 

@@ -159,6 +159,10 @@ public final class ServerTaskRunner {
                 yield new ServerTask.Succeeded(kind, time.now());
             }
             case TaskResult.Failed(String reason) -> failed(kind, reason);
+            case TaskResult.Postponed(String reason) -> {
+                LOG.warn("{} is postponed: {}", label(kind), reason);
+                yield new ServerTask.Failed(kind, time.now(), reason, 1);
+            }
             case TaskResult.Vetoed(String reason) -> failed(TaskKind.PRE_PROMOTE, reason);
             case TaskResult.Cancelled() -> {
                 LOG.info("{} was cancelled", label(kind));

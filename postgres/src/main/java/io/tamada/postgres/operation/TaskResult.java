@@ -10,6 +10,10 @@ public sealed interface TaskResult {
 
     record Failed(String reason) implements TaskResult {}
 
+    /// Another server was not ready, so the operation has not begun. It does not count as an
+    /// attempt, because enough failed attempts lead to a re-clone.
+    record Postponed(String reason) implements TaskResult {}
+
     /// The user's script has forbidden it.
     record Vetoed(String reason) implements TaskResult {}
 

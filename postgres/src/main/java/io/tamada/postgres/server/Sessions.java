@@ -283,6 +283,12 @@ public final class Sessions {
                 .anyMatch(cause -> kinds.stream().anyMatch(kind -> kind.isInstance(cause)));
     }
 
+    /// Whether the server is unreachable, slow, out of resources, or starting or stopping.
+    public static boolean isTemporary(SQLException failure) {
+        return !isVerdict(failure)
+                && Stream.of("08", "53", "57").anyMatch(state(failure)::startsWith);
+    }
+
     /// Whether a server has checked a login and refused it.
     static boolean isVerdict(SQLException failure) {
         String state = state(failure);
