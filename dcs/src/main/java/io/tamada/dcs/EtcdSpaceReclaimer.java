@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,9 +26,13 @@ public final class EtcdSpaceReclaimer {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final Duration DEFRAGMENTATION_TIMEOUT = Duration.ofMinutes(1);
 
+    /// A defragmentation leaves this much space for PostgreSQL, which may share the disk.
+    private static final long RESERVE_BYTES = 64L << 20;
+
     private final EtcdCluster cluster;
     private final EtcdMaintenance maintenance;
     private final long worthBytes;
+    private final Function<String, @Nullable Long> freeBytes;
 
     /// The members that were defragmented since etcd is full.
     private final Set<Long> relieved = new HashSet<>();
@@ -36,7 +41,13 @@ public final class EtcdSpaceReclaimer {
     ///
     /// @param worthBytes a member is defragmented when this many bytes, and more than half of its
     ///     database, are unused.
-    public EtcdSpaceReclaimer(EtcdCluster cluster, EtcdMaintenance maintenance, long worthBytes) {
+    /// @param freeBytes returns the free disk space of the member with a name; null if unknown.
+    public EtcdSpaceReclaimer(
+            EtcdCluster cluster,
+            EtcdMaintenance maintenance,
+            long worthBytes,
+            Function<String, @Nullable Long> freeBytes) {
+        this.freeBytes = freeBytes;
         this.cluster = cluster;
         this.maintenance = maintenance;
         this.worthBytes = worthBytes;
@@ -74,6 +85,7 @@ public final class EtcdSpaceReclaimer {
             return relieve(
                     voters.stream()
                             .filter(d -> d.waste() > worthBytes && d.waste() * 2 > d.bytes())
+                            .filter(d -> hasRoom(d, d.status().usedBytes()))
                             .toList(),
                     voters);
         }
@@ -91,7 +103,25 @@ public final class EtcdSpaceReclaimer {
         // defragmented.
         List<Database> left =
                 voters.stream().filter(d -> !relieved.contains(d.member().id())).toList();
-        return left.isEmpty() ? disarm(alarms) : relieve(left, voters);
+        // For the same reason, the reported size of the data would be too large here.
+        return left.isEmpty()
+                ? disarm(alarms)
+                : relieve(left.stream().filter(d -> hasRoom(d, 0)).toList(), voters);
+    }
+
+    /// A defragmentation copies the data, and some versions of etcd crash if the disk fills up.
+    private boolean hasRoom(Database database, long copyBytes) {
+        Long free = freeBytes.apply(database.member().name());
+        if (free == null || free >= copyBytes + RESERVE_BYTES) {
+            return true;
+        }
+        LOG.warn(
+                "etcd's database at {} is not defragmented, because that needs {} MB of disk space"
+                        + " and {} MB are free",
+                database.url(),
+                (copyBytes + RESERVE_BYTES) >> 20,
+                free >> 20);
+        return false;
     }
 
     /// Discards the history, and waits for each member. The members compact independently, and one

@@ -142,11 +142,22 @@ final class ManagedEtcdNode implements NodeServices, AutoCloseable {
                 new PatroniControlStore(
                         connection.kv(), parts.agent().namespace(), settings.application());
         voteHandover = new VoteHandover(connection.cluster(), store, id, name);
+        var freeSpace =
+                new EtcdFreeSpace(
+                        new HttpHandshakePeers(
+                                key,
+                                desk,
+                                parts.agent().rest().tls() != null,
+                                SettingsMapping.peers(parts.agent())),
+                        settings.places().volume().resolve("etcd"));
         maintenance =
                 new EtcdMaintenanceLoop(
                         connection.cluster(),
                         new EtcdSpaceReclaimer(
-                                connection.cluster(), connection.maintenance(), MIN_RECLAIM_BYTES),
+                                connection.cluster(),
+                                connection.maintenance(),
+                                MIN_RECLAIM_BYTES,
+                                freeSpace::of),
                         id);
         NodeSettings.DiscoverySettings sources = settings.sources();
         loop =
@@ -157,11 +168,7 @@ final class ManagedEtcdNode implements NodeServices, AutoCloseable {
                                         sources.apis(),
                                         sources.names(),
                                         sources.hosts()),
-                                new HttpHandshakePeers(
-                                        key,
-                                        desk,
-                                        parts.agent().rest().tls() != null,
-                                        SettingsMapping.peers(parts.agent())),
+                                freeSpace,
                                 etcd,
                                 new LocalEtcdRecovery(etcd, agent, this::recovered),
                                 connection.cluster(),

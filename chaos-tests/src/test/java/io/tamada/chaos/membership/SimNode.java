@@ -474,7 +474,8 @@ final class SimNode {
                     own.sees(),
                     own.founder(),
                     own.wantsVote(),
-                    generations);
+                    generations,
+                    null);
         }
 
         @Override

@@ -843,7 +843,8 @@ public final class MembershipLoop {
                                 knownNodes.sees(me),
                                 known == null ? null : known.founder(),
                                 me.wantsVote(),
-                                generations()));
+                                generations(),
+                                null));
     }
 
     private void publish(ThisNode me, MembershipStep told) {

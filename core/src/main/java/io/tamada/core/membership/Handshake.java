@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 ///     choice back only when the chosen one has itself chosen another.
 /// @param wantsVote whether it may have a member of etcd, and so found one.
 /// @param generations what it knows about recoveries of etcd; null from an earlier release.
+/// @param etcdFreeBytes the free space on the disk of its etcd; null if it is unknown.
 public record Handshake(
         NodeId id,
         MemberName name,
@@ -24,7 +25,8 @@ public record Handshake(
         List<NodeId> sees,
         @Nullable NodeId founder,
         boolean wantsVote,
-        @Nullable EtcdGenerations generations) {
+        @Nullable EtcdGenerations generations,
+        @Nullable Long etcdFreeBytes) {
 
     public Handshake {
         sees = List.copyOf(sees);
@@ -40,7 +42,17 @@ public record Handshake(
             List<NodeId> sees,
             @Nullable NodeId founder,
             boolean wantsVote) {
-        this(id, name, address, etcdClusterId, systemIdentifier, sees, founder, wantsVote, null);
+        this(
+                id,
+                name,
+                address,
+                etcdClusterId,
+                systemIdentifier,
+                sees,
+                founder,
+                wantsVote,
+                null,
+                null);
     }
 
     /// Whether the node has no trace of any earlier life.
@@ -50,15 +62,24 @@ public record Handshake(
 
     /// The same greeting, from the host where the node was reached.
     public Handshake at(String host) {
+        return copy(address.at(host), etcdFreeBytes);
+    }
+
+    public Handshake withEtcdFreeBytes(@Nullable Long bytes) {
+        return copy(address, bytes);
+    }
+
+    private Handshake copy(NodeAddress place, @Nullable Long freeBytes) {
         return new Handshake(
                 id,
                 name,
-                address.at(host),
+                place,
                 etcdClusterId,
                 systemIdentifier,
                 sees,
                 founder,
                 wantsVote,
-                generations);
+                generations,
+                freeBytes);
     }
 }

@@ -59,7 +59,8 @@ class RecoveryWatchTest implements EtcdCluster {
                                 List.of(),
                                 null,
                                 true,
-                                generations));
+                                generations,
+                                null));
     }
 
     private StartDelay delayAt(int second) {

@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -37,8 +38,10 @@ final class EtcdUpkeepTest {
                 EtcdConnection.open(
                         EtcdClientSettings.plain(
                                 servers.stream().map(EtcdServer::address).toList()))) {
+            var free = new AtomicLong(1L << 20);
             EtcdSpaceReclaimer upkeep =
-                    new EtcdSpaceReclaimer(etcd.cluster(), etcd.maintenance(), WORTH);
+                    new EtcdSpaceReclaimer(
+                            etcd.cluster(), etcd.maintenance(), WORTH, _ -> free.get());
             assertThat(upkeep.step()).as("nothing to do").isNull();
             while (write(etcd, LARGE) instanceof KvResult.Answered) {
                 // Until it is full.
@@ -49,6 +52,8 @@ final class EtcdUpkeepTest {
                             refused -> assertThat(refused.reason()).contains("space"));
             // As after two clients were refused at once, by different members.
             servers.forEach(EtcdUpkeepTest::raiseAlarm);
+            assertThat(upkeep.step()).as("no disk has room for a copy").isNull();
+            free.set(1L << 30);
 
             List<String> done = new ArrayList<>();
             for (int i = 0;
@@ -80,7 +85,7 @@ final class EtcdUpkeepTest {
                 // Until it is full.
             }
             EtcdSpaceReclaimer upkeep =
-                    new EtcdSpaceReclaimer(etcd.cluster(), etcd.maintenance(), WORTH);
+                    new EtcdSpaceReclaimer(etcd.cluster(), etcd.maintenance(), WORTH, _ -> null);
             List<String> done = new ArrayList<>();
             for (int i = 0;
                     i < 20 && !(write(etcd, "a little") instanceof KvResult.Answered);

@@ -48,6 +48,7 @@ final class HandshakeCodec {
                     .put("newest", generations.newest())
                     .put("pending", generations.pending());
         }
+        text.put("etcd_free_bytes", handshake.etcdFreeBytes());
         return text.toString();
     }
 
@@ -78,6 +79,9 @@ final class HandshakeCodec {
                                     generations.path("own").asLong(),
                                     generations.path("newest").asLong(),
                                     generations.path("pending").asLong())
+                            : null,
+                    root.hasNonNull("etcd_free_bytes")
+                            ? root.path("etcd_free_bytes").asLong()
                             : null);
         } catch (JsonProcessingException | IllegalArgumentException other) {
             throw new IOException("the handshake response is invalid", other);

@@ -32,7 +32,8 @@ class HandshakeTest {
                     List.of(new NodeId("0123456789abcdef0123456789abcdef")),
                     new NodeId("0123456789abcdef0123456789abcdef"),
                     /* wantsVote= */ false,
-                    new EtcdGenerations(1, 179_000_000_002L, 3));
+                    new EtcdGenerations(1, 179_000_000_002L, 3),
+                    5L << 30);
 
     private long nanos = 1_000_000_000L;
     private final HandshakeApi desk = new HandshakeApi(KEY, () -> new Monotonic(nanos));
