@@ -313,6 +313,8 @@ class RegionTest {
         awaitStreaming(4);
         application.setRunning(false);
         for (int node : WEST) {
+            // Each segment takes longer than the server's restore_command waits for it.
+            editRestoreScript(node, "2i case $1 in *.*) ;; *) sleep 11 ;; esac # slow");
             lab.run(node, "for n in 1 2 3; do iptables -I INPUT -s 192.0.2.1$n -j DROP; done");
         }
         int primary = lab.primary();
@@ -327,13 +329,21 @@ class RegionTest {
         lab.await(
                 "west to notice", () -> lab.tamada(4, "cluster region").contains("not responding"));
         assertThat(lab.tamada(4, "cluster region promote --yes"))
-                .contains("The last commit that has reached this region", "has succeeded");
+                .contains("The last commit that has reached this region", "has all archived WAL", "has succeeded");
+        WEST.forEach(node -> editRestoreScript(node, "/# slow$/d"));
         assertPrimaryIn(4);
         assertThat(query(lab.primary(), TABLES)).isEqualTo("archived sale");
         assertThat(rowsOn(lab.primary())).containsAll(rows);
         application.setRunning(true);
         application.awaitCommitAfter(System.nanoTime());
         assertThat(lab.tamada(4, "backup verify")).contains("has succeeded");
+    }
+
+    private void editRestoreScript(int node, String edit) {
+        lab.run(
+                node,
+                "sed -i '%s' n%d/main.tamada/backup/pgbackrest-restore"
+                        .formatted(edit, node));
     }
 
     private static final String TABLES =

@@ -17,6 +17,7 @@ import io.tamada.features.api.link.RegionLink;
 import io.tamada.features.api.link.RegionRole;
 import io.tamada.features.regions.change.PromoteOperation;
 import io.tamada.features.regions.change.SwitchOperation;
+import io.tamada.features.regions.link.ArchiveFetch;
 import io.tamada.features.regions.link.LeaderServer;
 import io.tamada.features.regions.link.LocalRegion;
 import io.tamada.features.regions.link.RegionConfig;
@@ -199,6 +200,11 @@ final class RegionFeatures implements ClusterAccess, RegionHost {
 
     @Override
     public void checkpoint() {}
+
+    @Override
+    public ArchiveFetch fetchArchivedWal() {
+        return new ArchiveFetch.Failed("the simulator has no repository");
+    }
 
     @Override
     public List<String> activeOperations() {

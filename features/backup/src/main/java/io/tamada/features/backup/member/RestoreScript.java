@@ -40,7 +40,7 @@ final class RestoreScript {
                         fi
                         case $status in
                         0) exit 0 ;;
-                        1) echo "the backup repository does not have $1" ;;
+                        1) echo "%s $1" ;;
                         137) echo "the backup repository has not sent $1 in time" ;;
                         foreign) echo "the backup repository belongs to another cluster" ;;
                         *) echo "pgbackrest archive-get $1 has failed with exit code $status" ;;
@@ -59,7 +59,8 @@ final class RestoreScript {
                                         ShellWord.of(
                                                 pgBackRest
                                                         .workDirectory()
-                                                        .resolve(TokenStore.FILE))));
+                                                        .resolve(TokenStore.FILE)),
+                                        ManagedArchiveCommand.NOT_ARCHIVED));
         Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
     }
 }

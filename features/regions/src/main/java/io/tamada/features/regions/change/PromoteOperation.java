@@ -20,6 +20,7 @@ import io.tamada.features.operations.model.ResourceClaims;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
 import io.tamada.features.operations.model.StepMove;
+import io.tamada.features.regions.link.ArchiveFetch;
 import io.tamada.features.regions.link.LeaderServer;
 import io.tamada.features.regions.link.LocalRegion;
 import io.tamada.features.regions.link.RegionConfig;
@@ -60,7 +61,7 @@ public record PromoteOperation(LocalRegion region, InstantSource clock) implemen
     /// The note that exists if the operation has begun in the standby region.
     private static final String AS_STANDBY = "as_standby";
 
-    /// A request to a repository that hangs ends before this many checks.
+    /// The server's request to a repository that hangs ends before this many checks.
     private static final int MAX_STALLED_CHECKS = 15;
 
     /// The server gets this many checks to apply the configuration and to try the repository.
@@ -223,7 +224,8 @@ public record PromoteOperation(LocalRegion region, InstantSource clock) implemen
                         .noting(notes));
     }
 
-    private StepMove replay(DurableOperation operation) throws UnavailableException {
+    private StepMove replay(DurableOperation operation)
+            throws UnavailableException, InterruptedException {
         RegionConfig config = region.config();
         int term = config.requireLink().term();
         if (!isStillConfirmed(config.requireLink(), operation)) {
@@ -262,18 +264,33 @@ public record PromoteOperation(LocalRegion region, InstantSource clock) implemen
                 position.equals(operation.notes().get(POSITION))
                         ? Integer.parseInt(operation.notes().getOrDefault(SEEN, "0")) + 1
                         : 1;
-        if (server.atEnd() && seen >= MIN_CHECKS) {
-            return StepMove.done(
-                    "The repository has no WAL after %s, or cannot be read from here."
-                            .formatted(position));
-        }
-        return StepMove.of(
-                seen >= MAX_STALLED_CHECKS
-                        ? StepCheck.skip(
-                                "The repository is not responding, so the WAL ends at %s."
-                                        .formatted(position))
-                        : StepCheck.waiting("Replaying the archived WAL.")
-                                .noting(Map.of(POSITION, position, SEEN, Integer.toString(seen))));
+        boolean hasStopped = seen >= (server.atEnd() ? MIN_CHECKS : MAX_STALLED_CHECKS);
+        StepCheck goesOn =
+                StepCheck.waiting("Replaying the archived WAL.")
+                        .noting(
+                                Map.of(
+                                        POSITION,
+                                        position,
+                                        SEEN,
+                                        Integer.toString(Math.min(seen, MAX_STALLED_CHECKS))));
+        return StepMove.of(hasStopped ? askRepository(goesOn, position) : goesOn);
+    }
+
+    /// The server cannot tell a slow repository from the end of the WAL, so the agent asks too. A
+    /// promotion first replays the segments that have been copied.
+    private StepCheck askRepository(StepCheck goesOn, String position)
+            throws UnavailableException, InterruptedException {
+        return switch (region.fetchArchivedWal()) {
+            case ArchiveFetch.More() -> goesOn;
+            case ArchiveFetch.End(String segment) ->
+                    StepCheck.done(
+                            "This region has all archived WAL, which ends before the segment %s."
+                                    .formatted(segment));
+            case ArchiveFetch.Failed(String reason) ->
+                    StepCheck.skip(
+                            "Archived commits after %s may be lost, because %s."
+                                    .formatted(position, reason));
+        };
     }
 
     private StepMove promote(DurableOperation operation) throws UnavailableException {

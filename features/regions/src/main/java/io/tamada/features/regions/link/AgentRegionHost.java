@@ -19,7 +19,10 @@ import io.tamada.features.api.link.RegionRole;
 import io.tamada.features.operations.OperationsFeature;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.ResourceClaims;
+import io.tamada.postgres.config.ManagedArchiveCommand;
 import io.tamada.postgres.files.ControlFile;
+import io.tamada.postgres.files.WalSegments;
+import io.tamada.postgres.server.RepositoryWal;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlRow;
 import io.tamada.postgres.sql.SqlSession;
@@ -64,6 +67,9 @@ public final class AgentRegionHost implements RegionHost {
                    extract(epoch FROM pg_catalog.pg_last_xact_replay_timestamp())::numeric
             FROM pg_catalog.pg_is_in_recovery() standby
             """;
+
+    private static final String SEGMENT_SIZE =
+            "SELECT bytes_per_wal_segment FROM pg_catalog.pg_control_init()";
 
     private final FeatureContext context;
 
@@ -171,6 +177,39 @@ public final class AgentRegionHost implements RegionHost {
             disconnect();
             return null;
         }
+    }
+
+    @Override
+    public ArchiveFetch fetchArchivedWal() throws UnavailableException, InterruptedException {
+        Snapshot snapshot = context.snapshot();
+        ServerStatus status = snapshot == null ? null : snapshot.postgres().status();
+        if (status == null || status.replayed() == null) {
+            throw new UnavailableException("The leader's server is not a running standby.");
+        }
+        long size;
+        try (SqlSession query = connect(CHECKPOINT_TIMEOUT)) {
+            size = query.row(SEGMENT_SIZE).number(1);
+        } catch (SqlFailure failure) {
+            throw new UnavailableException("The server cannot be queried: " + failure.getMessage());
+        }
+        var segments = new WalSegments(status.timeline(), status.history(), size);
+        var repository = new RepositoryWal(context.server().settings(), "fetch-region-wal");
+        Lsn first = segments.startOf(status.replayed());
+        for (long ahead = 0;
+                ahead <= Math.max(size, RepositoryWal.READ_AHEAD_BYTES);
+                ahead += size) {
+            String name = segments.nameOf(new Lsn(first.value() + ahead));
+            if (!repository.isPresent(name)) {
+                String failure = repository.fetch(name, () -> true);
+                if (failure == null) {
+                    break;
+                }
+                return failure.contains(ManagedArchiveCommand.NOT_ARCHIVED)
+                        ? new ArchiveFetch.End(name)
+                        : new ArchiveFetch.Failed(failure);
+            }
+        }
+        return new ArchiveFetch.More();
     }
 
     private void disconnect() {

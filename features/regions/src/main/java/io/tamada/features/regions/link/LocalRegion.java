@@ -253,6 +253,11 @@ public final class LocalRegion {
         }
     }
 
+    /// See [RegionHost#fetchArchivedWal].
+    public ArchiveFetch fetchArchivedWal() throws UnavailableException, InterruptedException {
+        return host.fetchArchivedWal();
+    }
+
     /// Answers [#request] of the other region.
     public RegionState answer(HandoverRequest request) throws UnavailableException {
         if (request.action() != HandoverRequest.HandoverAction.CANCEL) {

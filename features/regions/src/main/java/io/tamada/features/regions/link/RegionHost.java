@@ -22,6 +22,10 @@ public interface RegionHost {
     /// Writes a checkpoint, so that a shutdown takes little time.
     void checkpoint() throws UnavailableException;
 
+    /// Copies the next segment that the standby lacks from the backup repository into `pg_wal`.
+    /// It waits longer for the repository than the server's `restore_command` does.
+    ArchiveFetch fetchArchivedWal() throws UnavailableException, InterruptedException;
+
     /// Returns the IDs and kinds of the active operations, apart from routine work.
     List<String> activeOperations();
 

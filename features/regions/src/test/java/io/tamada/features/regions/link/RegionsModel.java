@@ -225,6 +225,11 @@ public final class RegionsModel implements OperationModel {
         }
 
         @Override
+        public ArchiveFetch fetchArchivedWal() {
+            return new ArchiveFetch.End("000000010000000000000002");
+        }
+
+        @Override
         public List<String> activeOperations() {
             return cluster.operations.active(claims -> !claims.isRoutine()).stream()
                     .map(it -> "%s (%s)".formatted(it.operation().id(), it.operation().kind()))
