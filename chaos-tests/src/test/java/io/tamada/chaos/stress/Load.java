@@ -73,7 +73,7 @@ record Load(String script, String evidence) {
     }
 
     String describe(BareMachine machine) {
-        return machine.run("{ " + evidence + "\n} || echo 'THE LOAD WAS NOT CONFIRMED'").strip();
+        return machine.run(evidence).strip();
     }
 
     void stop(BareMachine machine) {

@@ -77,21 +77,29 @@ public final class StressBenchmark {
     private static void measure(
             String name,
             Contender contender,
-            List<String> stresses,
+            List<String> selected,
             Duration length,
             List<String> rows)
             throws IOException {
         int machines = name.endsWith("-3") ? 3 : 1;
+        // A single machine has no successor, and the last release is only the baseline of a
+        // failover.
+        List<String> stresses =
+                selected.stream()
+                        .filter(
+                                it ->
+                                        it.equals("power-off")
+                                                ? machines > 1
+                                                : !name.equals("earlier-3"))
+                        .toList();
+        if (stresses.isEmpty()) {
+            return;
+        }
         Path log = Files.createDirectories(Path.of("target/stress")).resolve(name + ".log");
         try (StressedCluster cluster = new StressedCluster(contender)) {
             try {
                 cluster.setUp(machines);
                 for (String stress : stresses) {
-                    // A single machine has no successor, and the last release is only the baseline
-                    // of a failover.
-                    if (stress.equals("power-off") ? machines == 1 : name.equals("earlier-3")) {
-                        continue;
-                    }
                     System.out.printf("%tT %s: %s%n", LocalTime.now(ZoneOffset.UTC), name, stress);
                     Outages outages = apply(stress, cluster, length);
                     rows.add(
