@@ -29,6 +29,9 @@ public final class RejoinTracker {
     /// agent. Nothing shows how far it has progressed.
     static final String STOP = "stop";
 
+    /// The work of the checkpointer while this process stops a primary.
+    static final String CHECKPOINTER = "checkpointer";
+
     private RejoinTracker() {}
 
     /// Returns the rejoin state updated with the current observation.
@@ -95,7 +98,11 @@ public final class RejoinTracker {
                                 ? null
                                 : new ProgressWatch.ProgressSample(
                                         kind + " " + since, progressCounter);
-                case INITDB, PROVISION, STOP, PROMOTE, PRE_PROMOTE -> null;
+                case STOP ->
+                        progressCounter < 0 || !postgres.mayBePrimary()
+                                ? null
+                                : new ProgressWatch.ProgressSample(CHECKPOINTER, progressCounter);
+                case INITDB, PROVISION, PROMOTE, PRE_PROMOTE -> null;
             };
         }
         return switch (postgres.process()) {

@@ -3,6 +3,7 @@ package io.tamada.core.decision;
 import io.tamada.core.postgres.ControlData;
 import io.tamada.core.postgres.ControlState;
 import io.tamada.core.postgres.ServerTask;
+import io.tamada.core.rejoin.ProgressWatch;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// A fast shutdown has two phases. In the first phase, the sessions end. That takes only moments,
 /// unless a backend is frozen or hangs in the kernel. The WAL senders must also react, which they
 /// do not do while their standby or subscriber reads nothing. The shutdown checkpoint does not
-/// begin until this phase is over.
+/// begin until this phase is over. An earlier checkpoint must also finish, which can take long on a
+/// busy disk, so the timeout counts from the last work of the checkpointer.
 ///
 /// In the second phase, the checkpoint is written and the standbys receive the remaining WAL. That
 /// takes as long as the disk and the network need. An interruption would lengthen the next start
@@ -46,7 +48,8 @@ final class SlowStop {
         ControlData control = seen.postgres().control();
         if (control != null
                 && control.state() == ControlState.IN_PRODUCTION
-                && Plans.passed(seen, since, SESSIONS_END)) {
+                && Plans.passed(seen, since, SESSIONS_END)
+                && !isCheckpointerWorking(seen)) {
             return "the shutdown checkpoint has not started within %d s"
                     .formatted(SESSIONS_END.toSeconds());
         }
@@ -56,5 +59,12 @@ final class SlowStop {
                         && Plans.passed(seen, since, limit)
                 ? "primary_stop_timeout has expired"
                 : null;
+    }
+
+    private static boolean isCheckpointerWorking(Observation seen) {
+        ProgressWatch progress = seen.memory().rejoinState().progress();
+        return progress != null
+                && progress.isOf(RejoinTracker.CHECKPOINTER)
+                && !progress.isStalled(seen.now(), SESSIONS_END);
     }
 }

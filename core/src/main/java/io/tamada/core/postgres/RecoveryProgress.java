@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /// How an instance on its way (back) into the cluster gets on.
 ///
-/// @param progressCounter grows while a start, a clone or a rewind gets on, whatever it counts;
-///     negative when nobody looked.
+/// @param progressCounter grows while a start, a stop, a clone or a rewind makes progress; negative
+///     if it is unknown.
 /// @param hasLed whether this directory was a primary's since it was copied, was rewound or last
 ///     streamed: then it may hold WAL that nobody else has.
 /// @param restores whether it can restore WAL from an archive, with `restore_command` or

@@ -50,6 +50,16 @@ class ServerTaskRulesTest {
     }
 
     @Test
+    void anEarlierCheckpointMayFinishOnABusyDisk() {
+        Scene working =
+                stopping(300).rejoinState(RejoinRulesTest.watching(RejoinTracker.CHECKPOINTER, 14));
+        assertThat(working.decide().rule()).isEqualTo(RuleId.OPERATION_RUNNING_AS_LEADER);
+        Scene idle =
+                stopping(300).rejoinState(RejoinRulesTest.watching(RejoinTracker.CHECKPOINTER, 15));
+        assertThat(idle.decide().rule()).isEqualTo(RuleId.OPERATION_STOP_HANGS);
+    }
+
+    @Test
     void theLeaseIsKeptUntilTheServerIsKnownToBeDown() {
         assertThat(stopping(60).runMode(RunMode.SHUT_DOWN).decide().plan())
                 .contains(new Action.RenewLease())

@@ -106,7 +106,9 @@ final class ShutdownWatch {
         if (checkpointNanos == null && isCheckpointWritten()) {
             checkpointNanos = System.nanoTime();
         }
-        Map<Long, ShutdownProcess> running = children();
+        List<Long> pids = instance.processes().find();
+        instance.progressCounter().ofCheckpointer(pids);
+        Map<Long, ShutdownProcess> running = children(pids);
         List<Sender> senders =
                 running.values().stream()
                         .filter(process -> !process.isArchiver())
@@ -138,9 +140,9 @@ final class ShutdownWatch {
     }
 
     /// Only children of this postmaster: the next run of the server may have started already.
-    private Map<Long, ShutdownProcess> children() {
+    private Map<Long, ShutdownProcess> children(List<Long> pids) {
         Map<Long, ShutdownProcess> children = new HashMap<>();
-        for (long pid : instance.processes().find()) {
+        for (long pid : pids) {
             ShutdownProcess process = ShutdownProcess.read(pid);
             if (process != null && postmaster.isParentOf(pid)) {
                 children.put(pid, process);

@@ -55,17 +55,22 @@ final class LoginProbe {
         /// way.
         record Full() implements LoginProbeResult {}
 
+        /// The login has timed out while it was waiting for an overloaded machine.
+        record Slow() implements LoginProbeResult {}
+
         /// The attempt failed for a reason that other clients need not share, such as a password.
         record Inconclusive() implements LoginProbeResult {}
     }
 
     private final InstanceSettings settings;
     private final Sessions sessions;
+    private final InstanceProcesses processes;
 
     /// The database of the last successful login, which need not be the configured one.
     private @Nullable String database;
 
-    LoginProbe(InstanceSettings settings, Sessions sessions) {
+    LoginProbe(InstanceSettings settings, Sessions sessions, InstanceProcesses processes) {
+        this.processes = processes;
         this.settings = settings;
         this.sessions = sessions;
     }
@@ -79,7 +84,9 @@ final class LoginProbe {
             return first;
         }
         LoginProbeResult second = attempt(SECOND_DATABASE);
-        return second instanceof LoginProbeResult.Works ? second : withoutUsersCode(fails);
+        return second instanceof LoginProbeResult.Works || second instanceof LoginProbeResult.Slow
+                ? second
+                : withoutUsersCode(fails);
     }
 
     /// Whether a full server still gets as far as checking a login. Logins that hang behind a lock
@@ -100,7 +107,10 @@ final class LoginProbe {
             return new LoginProbeResult.Works(
                     row.getBoolean(1), replayed == null ? null : Lsn.parse(replayed));
         } catch (SQLException failure) {
-            return classify(failure);
+            boolean isOnlySlow =
+                    Sessions.isCausedBy(failure, List.of(SocketTimeoutException.class))
+                            && LoginActivity.isDelayedByLoad(processes.find());
+            return isOnlySlow ? new LoginProbeResult.Slow() : classify(failure);
         }
     }
 

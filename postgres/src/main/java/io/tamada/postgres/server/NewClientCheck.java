@@ -3,6 +3,7 @@ package io.tamada.postgres.server;
 import io.tamada.core.port.TimeSource;
 import io.tamada.core.postgres.Upstream;
 import io.tamada.core.time.Monotonic;
+import io.tamada.postgres.server.LoginActivity.PostmasterSample;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -20,7 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Checks whether the server accepts new connections. If the postmaster hangs, existing sessions
-/// continue, including the agent's, so only a new connection shows the problem.
+/// continue, including the agent's, so only a new connection shows the problem. A postmaster
+/// that is working through a long queue does not hang.
 ///
 /// No connection is attempted while the kernel's accept queue is empty, because each attempt is a
 /// line in the log of a server with `log_connections`.
@@ -48,9 +50,12 @@ final class NewClientCheck {
 
     private final TimeSource time;
     private final Supplier<Upstream> address;
+    private final Supplier<PostmasterSample> postmaster;
     private volatile @Nullable Monotonic refusingSince;
 
-    NewClientCheck(TimeSource time, Supplier<Upstream> address) {
+    NewClientCheck(
+            TimeSource time, Supplier<Upstream> address, Supplier<PostmasterSample> postmaster) {
+        this.postmaster = postmaster;
         this.time = time;
         this.address = address;
     }
@@ -85,7 +90,7 @@ final class NewClientCheck {
     void check() {
         int port = address.get().port();
         Monotonic asked = time.now();
-        if (!isAnybodyWaiting(port) || answers()) {
+        if (!isAnybodyWaiting(port) || answersOrWorks()) {
             if (refusingSince != null) {
                 LOG.info("PostgreSQL accepts new connections again");
             }
@@ -94,6 +99,11 @@ final class NewClientCheck {
             refusingSince = asked;
             LOG.warn("PostgreSQL is not accepting new connections; existing sessions continue");
         }
+    }
+
+    private boolean answersOrWorks() {
+        PostmasterSample before = postmaster.get();
+        return answers() || postmaster.get().isWorkingSince(before);
     }
 
     private boolean answers() {

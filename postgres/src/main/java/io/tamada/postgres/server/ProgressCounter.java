@@ -27,7 +27,11 @@ public final class ProgressCounter {
 
     private static final Pattern STARTUP = Pattern.compile("postgres:.*\\bstartup\\b");
 
+    private static final Pattern CHECKPOINTER =
+            Pattern.compile("postgres: (?:.*?: )??checkpointer\\b");
+
     private long count;
+    private String diskWaits = "";
     private String before = "";
     private long segment = -1;
     private Deadline nextCheck = Deadline.PASSED;
@@ -72,6 +76,23 @@ public final class ProgressCounter {
             activity.append(cpu(pid)).append(' ').append(switches(pid)).append(' ');
         }
         note(activity.toString());
+    }
+
+    /// Counts the writes of a server's checkpointer, and its waits for the disk that have ended. A
+    /// checkpointer that waits for another process or for a hung disk makes no progress.
+    public synchronized void ofCheckpointer(List<Long> pids) {
+        if (!isDue()) {
+            return;
+        }
+        for (long pid : pids) {
+            String stat = read(pid, "stat");
+            if (!stat.isEmpty() && CHECKPOINTER.matcher(read(pid, "cmdline")).lookingAt()) {
+                if (InstanceProcesses.field(stat, 3).equals("D")) {
+                    diskWaits = switches(pid);
+                }
+                note(line(read(pid, "io"), "wchar:") + " " + diskWaits);
+            }
+        }
     }
 
     /// A tool and its children, which share its session.
@@ -119,7 +140,7 @@ public final class ProgressCounter {
                 : InstanceProcesses.field(stat, 14) + "+" + InstanceProcesses.field(stat, 15);
     }
 
-    private static String switches(long pid) {
+    static String switches(long pid) {
         return line(read(pid, "status"), "voluntary_ctxt_switches:");
     }
 

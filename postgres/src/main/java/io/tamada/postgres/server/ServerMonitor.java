@@ -120,9 +120,9 @@ public final class ServerMonitor {
         this.processes = processes;
         this.progressCounter = progressCounter;
         this.probe = new LocalProbe(settings, sessions, timelines, applyDelay);
-        this.newClients = new NewClientCheck(time, sessions::localAddress);
+        this.newClients = new NewClientCheck(time, sessions::localAddress, this::samplePostmaster);
         this.clients = new ClientAccessWatch(time, probeResults, wake);
-        this.logins = new LoginProbe(settings, sessions);
+        this.logins = new LoginProbe(settings, sessions, processes);
         this.memberState = memberState;
         this.notAnsweringSince = time.now();
         probeResults.onDemand(this::poke);
@@ -228,6 +228,11 @@ public final class ServerMonitor {
         } catch (InterruptedException _) {
             closed = true;
         }
+    }
+
+    private LoginActivity.PostmasterSample samplePostmaster() {
+        Postmaster running = postmaster;
+        return LoginActivity.PostmasterSample.of(running == null ? -1 : running.pid());
     }
 
     private static boolean dependsOnStandby(@Nullable ServerStatus status) {

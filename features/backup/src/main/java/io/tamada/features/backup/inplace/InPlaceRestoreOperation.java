@@ -99,7 +99,7 @@ public final class InPlaceRestoreOperation implements OperationKind {
                             InPlaceSteps.ARCHIVE,
                             name,
                             "Verify that the present state is archived",
-                            SHORT_TIMEOUT));
+                            OUTAGE_TIMEOUT));
         }
         steps.add(
                 OperationStep.of(
