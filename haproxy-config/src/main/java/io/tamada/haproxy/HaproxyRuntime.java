@@ -71,6 +71,18 @@ public final class HaproxyRuntime {
                         });
     }
 
+    /// Suspends the health checks of the servers that take writers, or resumes all checks.
+    ///
+    /// @throws IOException if HAProxy is unreachable.
+    public void setChecksSuspended(boolean suspended) throws IOException {
+        for (ServerState server : servers()) {
+            String command = server.checkCommand(suspended);
+            if (command != null && send(command) instanceof RuntimeResponse.Failed(var reason)) {
+                throw new IOException(reason);
+            }
+        }
+    }
+
     /// Sends one command and returns HAProxy's response.
     public RuntimeResponse send(String command) {
         try {

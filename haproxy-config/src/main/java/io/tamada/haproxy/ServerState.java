@@ -16,7 +16,11 @@ public record ServerState(
         @Nullable String address,
         int port,
         int checkPort,
-        AdminState admission) {
+        AdminState admission,
+        ServerHealth health) {
+
+    /// @param isChecked whether the health checks are enabled.
+    public record ServerHealth(boolean isUp, boolean isChecked) {}
 
     /// The administrative state of a server, which is independent of its health.
     public enum AdminState {
@@ -31,10 +35,18 @@ public record ServerState(
 
     private static final int DRAIN_BITS = 0x08 | 0x10;
 
+    /// The value of `srv_op_state` for a server that is up, and the bit of `srv_check_state` for
+    /// enabled checks.
+    private static final int RUNNING = 2;
+
+    private static final int CHECK_ENABLED = 0x04;
+
     private static final int BACKEND = 1;
     private static final int NAME = 3;
     private static final int ADDRESS = 4;
+    private static final int OPERATIONAL_STATE = 5;
     private static final int ADMIN_STATE = 6;
+    private static final int CHECK_STATE = 13;
     private static final int HOST_NAME = 17;
     private static final int PORT = 18;
     private static final int CHECK_PORT = 21;
@@ -71,7 +83,10 @@ public record ServerState(
                                 orNull(field[ADDRESS]),
                                 number(field[PORT], line),
                                 number(field[CHECK_PORT], line),
-                                admission(number(field[ADMIN_STATE], line))));
+                                admission(number(field[ADMIN_STATE], line)),
+                                new ServerHealth(
+                                        number(field[OPERATIONAL_STATE], line) == RUNNING,
+                                        (number(field[CHECK_STATE], line) & CHECK_ENABLED) != 0)));
             }
         }
         return states;
@@ -95,6 +110,16 @@ public record ServerState(
         } catch (IllegalArgumentException noAddress) {
             return false;
         }
+    }
+
+    /// Returns the command that suspends or resumes the checks, or null if none is needed. A server
+    /// that is down is always checked, because it would otherwise stay down.
+    @Nullable String checkCommand(boolean suspended) {
+        boolean takesWriters = backend == ProxyBackend.PRIMARY || backend == ProxyBackend.POOLERS;
+        boolean mustCheck = !(suspended && takesWriters && health.isUp());
+        return admission != AdminState.READY || mustCheck == health.isChecked()
+                ? null
+                : (mustCheck ? "enable health " : "disable health ") + server();
     }
 
     String server() {

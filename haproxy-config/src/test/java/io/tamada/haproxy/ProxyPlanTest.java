@@ -10,6 +10,8 @@ import org.junit.jupiter.api.Test;
 
 final class ProxyPlanTest {
 
+    private static final ServerState.ServerHealth DOWN = new ServerState.ServerHealth(false, true);
+
     private static final ProxyMember ONE = new ProxyMember("one", "10.0.0.1", 5432, 8008);
     private static final ProxyMember TWO = new ProxyMember("two", "10.0.0.2", 5432, 8008);
     private static final ProxyMember THREE = new ProxyMember("three", "10.0.0.3", 5432, 8008);
@@ -22,11 +24,45 @@ final class ProxyPlanTest {
     }
 
     @Test
+    void checksAreSuspendedOnlyForAServerThatTakesWritersNow() {
+        String states =
+                """
+                1
+                3 primary 1 member1 127.0.0.1 2 0 1 1 3 8 2 0 6 0 0 0 - 9001 - 0 9008 - - 9008
+                3 primary 2 member2 127.0.0.2 0 0 1 1 3 8 2 0 2 0 0 0 - 9001 - 0 9008 - - 9008
+                3 primary 3 member3 127.0.0.3 2 0 1 1 3 8 2 0 2 0 0 0 - 9001 - 0 9008 - - 9008
+                4 replicas 1 member1 127.0.0.1 2 0 1 1 3 8 2 0 6 0 0 0 - 9001 - 0 9008 - - 9008
+                """;
+
+        assertThat(ServerState.parse(states))
+                .extracting(it -> it.checkCommand(true))
+                .containsExactly(
+                        "disable health primary/member1",
+                        "enable health primary/member2",
+                        null,
+                        null);
+        assertThat(ServerState.parse(states))
+                .extracting(it -> it.checkCommand(false))
+                .containsExactly(
+                        null,
+                        "enable health primary/member2",
+                        "enable health primary/member3",
+                        null);
+    }
+
+    @Test
     void anAddressMayBeWrittenInMoreThanOneWay() {
         var member = new ProxyMember("six", "fd00:0:0:0:0:0:0:11", 5432, 8008);
         var shortest =
                 new ServerState(
-                        ProxyBackend.PRIMARY, 1, null, "fd00::11", 5432, 8008, AdminState.READY);
+                        ProxyBackend.PRIMARY,
+                        1,
+                        null,
+                        "fd00::11",
+                        5432,
+                        8008,
+                        AdminState.READY,
+                        DOWN);
         assertThat(shortest.routesTo(member)).isTrue();
         assertThat(shortest.routesTo(new ProxyMember("six", "fd00::12", 5432, 8008))).isFalse();
     }
@@ -177,7 +213,8 @@ final class ProxyPlanTest {
                                 "127.0.0.1",
                                 9001,
                                 9008,
-                                AdminState.READY),
+                                AdminState.READY,
+                                DOWN),
                         new ServerState(
                                 ProxyBackend.PRIMARY,
                                 2,
@@ -185,7 +222,8 @@ final class ProxyPlanTest {
                                 null,
                                 9001,
                                 9008,
-                                AdminState.READY),
+                                AdminState.READY,
+                                DOWN),
                         new ServerState(
                                 ProxyBackend.PRIMARY,
                                 3,
@@ -193,7 +231,8 @@ final class ProxyPlanTest {
                                 "127.0.0.1",
                                 1,
                                 1,
-                                AdminState.MAINTENANCE));
+                                AdminState.MAINTENANCE,
+                                DOWN));
         assertThatThrownBy(() -> ServerState.parse("2\nsomething else"))
                 .hasMessage(
                         "the response to show servers state has an unknown format version: '2'");
@@ -225,7 +264,8 @@ final class ProxyPlanTest {
                                         "127.0.0.1",
                                         1,
                                         1,
-                                        AdminState.MAINTENANCE)
+                                        AdminState.MAINTENANCE,
+                                        DOWN)
                                 : state(backend, slot, member, AdminState.READY));
             }
         }
@@ -241,6 +281,7 @@ final class ProxyPlanTest {
                 member.host(),
                 member.port(backend),
                 member.restPort(),
-                admission);
+                admission,
+                DOWN);
     }
 }

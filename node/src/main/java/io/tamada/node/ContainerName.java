@@ -37,6 +37,13 @@ final class ContainerName {
             String told = pointer(address);
             String name = usable(told);
             if (name == null) {
+                // The default host name is a prefix of the container ID, which changes when the
+                // container is recreated.
+                String host = Files.readString(Path.of("/etc/hostname")).strip();
+                if (!SHORT_ID.matcher(host).matches()) {
+                    return null;
+                }
+                name = host;
                 LOG.warn(
                         "the container has {}, so other nodes address it by the container"
                                 + " ID, which changes when the container is recreated; give it a name"
@@ -44,10 +51,6 @@ final class ContainerName {
                         told == null
                                 ? "no name"
                                 : "the name " + told + ", which is not valid in a URL");
-                // The default host name is a prefix of the container ID, which changes when the
-                // container is recreated.
-                String host = Files.readString(Path.of("/etc/hostname")).strip();
-                name = SHORT_ID.matcher(host).matches() ? host : null;
             }
             return name == null ? null : new StableHostName(address, name);
         } catch (IOException unreadable) {

@@ -22,18 +22,27 @@ record MajorityRecovery(MembershipLoop loop, ControlStore store, @Nullable Membe
     private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
+    private static final String AFTER_EMPTY_ETCD =
+            "The agent restores the dynamic configuration, and the server accepts writes within about a minute."
+                    + " The secret store, the tokens and the events are lost; if the cluster has backups, run tamada backup setup again with the same repository and passphrase.";
+
     /// Makes the checks of a recovery, and changes nothing.
     OperatorResponse check(boolean forced) {
         String refusal = loop.whyNoRecovery(forced);
-        return refusal == null
-                ? new OperatorResponse(
-                        true, "etcd would restart with this node as its only member.")
-                : new OperatorResponse(false, refusal);
+        if (refusal != null) {
+            return new OperatorResponse(false, refusal);
+        }
+        return new OperatorResponse(
+                true,
+                loop.mayCreateEtcdAgain()
+                        ? "An empty etcd would be created. " + AFTER_EMPTY_ETCD
+                        : "etcd would restart with this node as its only member.");
     }
 
     /// @param forced whether to proceed even if the reachable voters form a majority or one of them
     ///     has a longer log.
     OperatorResponse standAlone(boolean forced) throws InterruptedException {
+        boolean isEmpty = loop.mayCreateEtcdAgain();
         String refusal = loop.beginRecovery(forced);
         if (refusal != null) {
             return new OperatorResponse(false, refusal);
@@ -48,6 +57,10 @@ record MajorityRecovery(MembershipLoop loop, ControlStore store, @Nullable Membe
                         "the recovery was abandoned, because etcd continues on other nodes; this node rejoins them");
             } else if (store.read(REQUEST_TIMEOUT)
                     instanceof ControlStore.ClusterReadResult.Seen seen) {
+                if (isEmpty) {
+                    return new OperatorResponse(
+                            true, "An empty etcd was created. " + AFTER_EMPTY_ETCD);
+                }
                 List<MemberName> remaining = new ArrayList<>(loop.reachableDataNodes());
                 if (self != null) {
                     remaining.addFirst(self);

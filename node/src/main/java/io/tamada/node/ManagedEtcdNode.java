@@ -268,7 +268,8 @@ final class ManagedEtcdNode implements NodeServices, AutoCloseable {
         forcedPromotion.set(
                 new ForcedPromotion(
                         "etcd was recovered with %s as its only member. %s"
-                                .formatted(name, RecoveryWarning.of(agent)),
+                                .formatted(name, RecoveryWarning.of(agent))
+                                .strip(),
                         OperatorRequest.recoverEtcd(directory()).requester()));
     }
 

@@ -235,6 +235,12 @@ public final class SupervisedHaproxy implements SupervisedProgram, AutoCloseable
         if (members.isEmpty()) {
             return null;
         }
+        // The checks ask the agent, whose failure must not disconnect the clients of the only node.
+        Snapshot snapshot = snapshots.get();
+        runtime.setChecksSuspended(
+                snapshot != null
+                        && snapshot.holdsPinnedLock()
+                        && snapshot.postgres().mayBePrimary());
         ReadBalance active = balanceInFile();
         if (balance != null && balance != active) {
             return "the load balancing algorithm has changed";
@@ -328,5 +334,11 @@ public final class SupervisedHaproxy implements SupervisedProgram, AutoCloseable
     @Override
     public void close() {
         supervisor.close();
+        try {
+            // The next agent may be of a release that would never resume the checks.
+            runtime.setChecksSuspended(false);
+        } catch (IOException notRunning) {
+            LOG.debug("The health checks of {} were not resumed", name(), notRunning);
+        }
     }
 }

@@ -329,7 +329,10 @@ class RegionTest {
         lab.await(
                 "west to notice", () -> lab.tamada(4, "cluster region").contains("not responding"));
         assertThat(lab.tamada(4, "cluster region promote --yes"))
-                .contains("The last commit that has reached this region", "has all archived WAL", "has succeeded");
+                .contains(
+                        "The last commit that has reached this region",
+                        "has all archived WAL",
+                        "has succeeded");
         WEST.forEach(node -> editRestoreScript(node, "/# slow$/d"));
         assertPrimaryIn(4);
         assertThat(query(lab.primary(), TABLES)).isEqualTo("archived sale");
@@ -342,8 +345,7 @@ class RegionTest {
     private void editRestoreScript(int node, String edit) {
         lab.run(
                 node,
-                "sed -i '%s' n%d/main.tamada/backup/pgbackrest-restore"
-                        .formatted(edit, node));
+                "sed -i '%s' n%d/main.tamada/backup/pgbackrest-restore".formatted(edit, node));
     }
 
     private static final String TABLES =

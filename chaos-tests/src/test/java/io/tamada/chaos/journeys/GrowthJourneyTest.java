@@ -75,6 +75,29 @@ class GrowthJourneyTest {
                     journey.connectApplication();
                 });
         journey.plannedStep("stall the remaining machine", this::stallMachine);
+        journey.step("replace the damaged etcd of the only node", this::replaceDamagedEtcd);
+    }
+
+    private void replaceDamagedEtcd() {
+        String data = "n1/main.tamada/node/etcd/data";
+        journey.powerOff(1);
+        journey.lab()
+                .run(
+                        1,
+                        "for f in %s/member/wal/*.wal; do printf damaged! | dd of=$f bs=1 seek=3000 conv=notrunc; done"
+                                .formatted(data));
+        journey.boot(1);
+        journey.lab()
+                .await(
+                        "doctor to name the way out",
+                        () ->
+                                journey.lab()
+                                        .run(1, "tamada -c n1/main.yml doctor || true")
+                                        .contains("[D685]"));
+        journey.lab().run(1, "mv %s %1$s.damaged".formatted(data));
+        assertThat(journey.lab().tamada(1, "node recover-etcd --yes"))
+                .contains("An empty etcd was created");
+        journey.application().awaitCommit();
     }
 
     private void stallMachine() {

@@ -102,7 +102,10 @@ public final class DoctorCommand extends DcsCommand {
                 votes == null
                         ? agent != null && NodeVolume.hasNode(NodeVolume.of(agent))
                         : votes.ofNodes();
-        node.etcd(settings.etcd3(), managedEtcd);
+        node.etcd(
+                settings.etcd3(),
+                managedEtcd,
+                agent != null && NodeVolume.isOnlyEtcdMember(NodeVolume.of(agent)));
         node.votes(votes);
         ClusterView view =
                 view(

@@ -6,7 +6,7 @@ import io.tamada.features.api.Diagnosis;
 import org.jspecify.annotations.Nullable;
 
 /// Reports a node that does not start its etcd member, because etcd may have been recovered on
-/// another node.
+/// another node, or the only node's etcd that cannot start.
 record EtcdStartCheck(Diagnosis diagnosis) {
 
     /// @param cluster the member's response to `GET /cluster`; null if it has none.
@@ -26,6 +26,12 @@ record EtcdStartCheck(Diagnosis diagnosis) {
                     "%s [%s]".formatted(because, code),
                     "start the other node; to continue without it and discard any commits that only it has, "
                             + override);
+        } else if (code.equals(MembershipRule.ONLY_ETCD_FAILS.code())) {
+            diagnosis.fail(
+                    member + ", etcd",
+                    "%s: %s [%s]"
+                            .formatted(MembershipRule.ONLY_ETCD_FAILS.message(), because, code),
+                    "correct that cause; if the data of etcd is damaged or missing, move DATA_DIR.tamada/node/etcd/data away and run tamada node recover-etcd, which keeps the databases and the configuration but loses the secret store");
         } else if (code.equals(MembershipRule.SUPERSEDED.code())) {
             diagnosis.fail(
                     member + ", etcd",

@@ -7,7 +7,9 @@ import io.tamada.config.PostgresqlSettings;
 import io.tamada.config.SettingsResult;
 import io.tamada.config.mapping.SettingsMapping;
 import io.tamada.core.net.HostPort;
+import io.tamada.core.port.EtcdCluster.EtcdResult;
 import io.tamada.core.text.Quoting;
+import io.tamada.dcs.EtcdMaintenance.Alarm;
 import io.tamada.dcs.grpc.EtcdConnection;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.dcs.kv.EtcdKv.RangeResult;
@@ -55,13 +57,16 @@ final class NodeChecks {
     /// Whether the nodes run etcd themselves, so that the user does not maintain `etcd3.hosts`.
     private boolean managedEtcd;
 
+    private boolean isOnlyEtcdMember;
+
     NodeChecks(Diagnosis diagnosis) {
         this.diagnosis = diagnosis;
     }
 
     /// Checks each endpoint separately, with linearizable reads.
-    void etcd(Etcd3Settings settings, boolean managed) {
+    void etcd(Etcd3Settings settings, boolean managed, boolean isOnlyMember) {
         managedEtcd = managed;
+        isOnlyEtcdMember = isOnlyMember;
         for (HostPort endpoint : settings.hosts()) {
             Etcd3Settings alone =
                     settings.withHosts(List.of(endpoint))
@@ -135,6 +140,9 @@ final class NodeChecks {
                     }
                 }
             }
+            if (hasReportedAlarm(about, etcd)) {
+                return;
+            }
             Duration best = Duration.ofNanos(bestNanos);
             String text = "a linearizable read took %d ms".formatted(best.toMillis());
             if (best.compareTo(SLOW) > 0) {
@@ -153,9 +161,37 @@ final class NodeChecks {
         }
     }
 
+    /// Under an alarm, etcd answers reads and refuses writes.
+    private boolean hasReportedAlarm(String about, EtcdConnection etcd) {
+        if (!(etcd.maintenance().alarms(TIMEOUT)
+                        instanceof EtcdResult.Done<List<Alarm>>(var alarms))
+                || alarms.isEmpty()) {
+            return false;
+        }
+        String kind = alarms.getFirst().kind();
+        if (kind.equals("NOSPACE")) {
+            diagnosis.fail(
+                    about,
+                    "is out of space (alarm NOSPACE) and refuses writes, so running agents can appear to be stopped",
+                    managedEtcd
+                            ? "the agents reclaim the space within minutes if all etcd members are running and have free disk space; delete any keys that another program has stored there"
+                            : "compact and defragment etcd, and then run etcdctl alarm disarm");
+        } else {
+            diagnosis.fail(
+                    about,
+                    "has raised the alarm " + kind + " and refuses writes",
+                    "see the log of etcd, and replace the member that it names");
+        }
+        return true;
+    }
+
     private void unreachable(String about, String reason) {
         if (reason.contains("not supported for learner")) {
             diagnosis.ok(about, "is a learner, which is not a voting member yet");
+            return;
+        }
+        if (isOnlyEtcdMember) {
+            diagnosis.fail(about, "does not answer: " + reason, "see the checks below");
             return;
         }
         diagnosis.fail(

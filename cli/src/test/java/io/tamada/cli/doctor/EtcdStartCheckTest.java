@@ -24,6 +24,8 @@ class EtcdStartCheckTest {
                 .contains(
                         "until n2 confirms", "powered off", "run on n1: tamada node recover-etcd");
         assertThat(report("D677", "")).contains("discard the commits since the recovery");
+        assertThat(report("D685", "crc mismatch"))
+                .contains("crc mismatch", "recover-etcd", "loses the secret store");
     }
 
     @Test

@@ -439,7 +439,13 @@ final class SynchronousRules {
         plan.add(new Action.RenewLease());
         boolean ownHba = canBlockConnections(seen);
         if (published != null && published.isLeader(self) && ownHba) {
-            plan.add(set(covering(published, settings), ClientAdmission.SHUT));
+            // Without a listed standby, no other member can be elected, so no commit can vanish.
+            // The clients then do not depend on the agent's own login, which lifts the block.
+            boolean isUnreplicated = published.standbys().isEmpty() && !settings.strict();
+            plan.add(
+                    set(
+                            covering(published, settings),
+                            isUnreplicated ? ClientAdmission.OPEN : ClientAdmission.SHUT));
         } else {
             // Either connections cannot be blocked, or the `sync` key does not name this leader
             // yet. No other member may be elected until standbys have caught up.

@@ -73,6 +73,9 @@ public final class MembershipLoop {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
+    private static final String NOT_RECORDED =
+            "the recovery cannot be recorded on this node's disk; see the node's log";
+
     /// The interfaces through which the membership loop reaches external systems.
     public record MembershipPorts(
             NodeDiscovery discovery,
@@ -116,6 +119,9 @@ public final class MembershipLoop {
 
     /// Whether the last attempt of the pending recovery has failed.
     private boolean recoveryFailed;
+
+    /// Whether the only node has started an empty etcd, and has not stored its member list yet.
+    private boolean isCreatingAgain;
 
     private EtcdBootstrapFacts.ClusterTrace trace = EtcdBootstrapFacts.ClusterTrace.NONE;
     private @Nullable KnownCluster known;
@@ -217,7 +223,7 @@ public final class MembershipLoop {
         }
         follow(own, me);
 
-        MembershipStep told = own.step();
+        MembershipStep told = withEtcdFailure(own.step(), me);
         boolean hurried = isJoining(own);
         boolean hasActed = false;
         if (members != null
@@ -251,6 +257,23 @@ public final class MembershipLoop {
             return FOUNDING_INTERVAL;
         }
         return hurried ? SHORT_INTERVAL : INTERVAL;
+    }
+
+    /// Tells why the etcd of the only node is down, because no other member can replace it.
+    private MembershipStep withEtcdFailure(MembershipStep step, ThisNode me) {
+        if (members != null || known == null || !known.hasOnly(me.id()) || isCreatingAgain) {
+            return step;
+        }
+        String reason =
+                switch (step.rule()) {
+                    case GOES_ON -> ports.etcd().observe().lastError();
+                    case EARLIER_LIFE -> mayCreateEtcdAgain() ? "its data is missing" : null;
+                    case DISK_UNUSABLE -> "its data directory is incomplete or not writable";
+                    default -> null;
+                };
+        return reason == null
+                ? step
+                : new MembershipStep(MembershipRule.ONLY_ETCD_FAILS, reason, List.of());
     }
 
     private boolean isFounding(Members read) {
@@ -366,8 +389,31 @@ public final class MembershipLoop {
                         thisNode.get().id(),
                         membershipStatus.latest(),
                         knownNodes.met(),
-                        disk() == EtcdBootstrapFacts.DiskState.DATA)
+                        disk() == EtcdBootstrapFacts.DiskState.DATA,
+                        mayCreateEtcdAgain())
                 .whyNot(known, forced);
+    }
+
+    /// Returns whether this node has PostgreSQL data but no etcd data, and knows no other node.
+    public boolean mayCreateEtcdAgain() {
+        ThisNode me = thisNode.get();
+        return known != null
+                && known.hasOnly(me.id())
+                && knownNodes.met().isEmpty()
+                && me.systemIdentifier() != null
+                && disk() == EtcdBootstrapFacts.DiskState.EMPTY;
+    }
+
+    private @Nullable String createEtcdAgain(ThisNode me) {
+        ports.etcd().stop();
+        if (!keep(new KnownCluster(0, 0, List.of(), nodesMet(me), me.id()))) {
+            return NOT_RECORDED;
+        }
+        // The new etcd has none of the keys that this node has written.
+        writtenAt = null;
+        isCreatingAgain = true;
+        ports.etcd().createCluster(knownNodes.address(me));
+        return null;
     }
 
     /// Begins to make this node's member the only member of etcd. The next cycles complete the
@@ -380,11 +426,14 @@ public final class MembershipLoop {
         if (refusal != null) {
             return refusal;
         }
+        if (mayCreateEtcdAgain()) {
+            return createEtcdAgain(thisNode.get());
+        }
         KnownCluster before = Objects.requireNonNull(known);
         if (!keep(
                 before.withGenerations(
                         before.generations().recovering(wallMillis(), before.memberId())))) {
-            return "the recovery cannot be recorded on this node's disk; see the node's log";
+            return NOT_RECORDED;
         }
         recoveryFailed = false;
         Duration _ = endCycleWithoutEtcd(thisNode.get(), MembershipRule.RECOVERS);
@@ -392,7 +441,7 @@ public final class MembershipLoop {
     }
 
     public boolean isRecovering() {
-        return generations().isRecovering();
+        return generations().isRecovering() || isCreatingAgain;
     }
 
     /// Returns whether this node's member is the only one in the last stored member list.
@@ -548,7 +597,7 @@ public final class MembershipLoop {
                 lastGeneration = read.generation();
             }
             coordinator.saw(read.members(), ports.time().now());
-            if (!isRecovering()) {
+            if (!generations().isRecovering()) {
                 setGenerations(
                         disk != EtcdBootstrapFacts.DiskState.DATA || isAmong(read, me)
                                 ? EtcdGenerations.memberOf(read.generation())
@@ -749,6 +798,7 @@ public final class MembershipLoop {
         known = now;
         if (now.clusterId() != 0) {
             trace = EtcdBootstrapFacts.ClusterTrace.CLUSTER;
+            isCreatingAgain = false;
         }
         return true;
     }

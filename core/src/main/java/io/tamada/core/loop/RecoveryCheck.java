@@ -21,12 +21,14 @@ import org.jspecify.annotations.Nullable;
 /// @param status the result of the last cycle of the membership loop.
 /// @param met the nodes that responded to the last handshake.
 /// @param hasData whether this node has the data of an etcd member.
+/// @param mayCreateAgain whether this is the only node, and its etcd data is gone.
 record RecoveryCheck(
         EtcdCluster cluster,
         NodeId self,
         MembershipStatus status,
         List<Handshake> met,
-        boolean hasData) {
+        boolean hasData,
+        boolean mayCreateAgain) {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
@@ -42,6 +44,9 @@ record RecoveryCheck(
         if (cluster.members(TIMEOUT) instanceof EtcdResult.Done<Members>) {
             return "etcd is responding, so a majority of its voting members is running"
                     + " and no recovery is needed";
+        }
+        if (mayCreateAgain) {
+            return null;
         }
         if (known == null || known.clusterId() == 0) {
             return "this node has no record of an etcd cluster; run the command on another node";
@@ -108,7 +113,7 @@ record RecoveryCheck(
         }
         return alive.isEmpty()
                 ? "this node has the only vote in etcd, so etcd recovers as soon as its member"
-                        + " has started; see the node's log"
+                        + " has started; tamada doctor shows why it does not start"
                 : names(alive)
                         + " and this node form a majority, so etcd recovers automatically as"
                         + " soon as they can reach each other";

@@ -56,8 +56,10 @@ public record Snapshot(
     /// Returns whether this member is the only node, and has pinned the leader lock for that
     /// reason.
     public boolean holdsPinnedLock() {
-        return (lease instanceof LeaderLease.Held || lease instanceof LeaderLease.Unconfirmed)
-                && view != null
-                && view.hasPinnedLock();
+        // An agent that has never reached etcd has no view.
+        return decision.rule() == RuleId.STORE_SILENT_ONLY_NODE
+                || ((lease instanceof LeaderLease.Held || lease instanceof LeaderLease.Unconfirmed)
+                        && view != null
+                        && view.hasPinnedLock());
     }
 }

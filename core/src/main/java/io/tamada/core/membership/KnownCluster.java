@@ -39,6 +39,13 @@ public record KnownCluster(
         return new KnownCluster(clusterId, memberId, members, nodes, founder, next);
     }
 
+    /// Whether this node is the only one on record, and has the only etcd member.
+    public boolean hasOnly(NodeId node) {
+        return nodes.size() == 1
+                && nodes.getFirst().id().equals(node)
+                && members.stream().allMatch(member -> member.name().equals(node.value()));
+    }
+
     /// Returns null if the node has no etcd member that has been started.
     public @Nullable EtcdMember memberOf(NodeId node) {
         return members.stream()

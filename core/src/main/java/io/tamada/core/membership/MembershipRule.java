@@ -65,6 +65,7 @@ public enum MembershipRule {
             "D677",
             "etcd was recovered on another node without this one; stopping the local etcd member"),
     DISK_UNUSABLE("D680", "the etcd data directory cannot be used"),
+    ONLY_ETCD_FAILS("D685", "the etcd of the only node does not start"),
     HAS_LEFT("D690", "this node has left the cluster"),
     AWAITS_CLUSTER("D695", "this node is set up to join; waiting for a node that is in a cluster"),
 
@@ -117,7 +118,8 @@ public enum MembershipRule {
                     SETS_ASIDE,
                     OTHER_CLUSTER,
                     SUPERSEDED,
-                    DISK_UNUSABLE ->
+                    DISK_UNUSABLE,
+                    ONLY_ETCD_FAILS ->
                     true;
             default -> false;
         };

@@ -423,6 +423,16 @@ class SynchronousRulesTest {
     }
 
     @Test
+    void aPrimaryWithoutSynchronousStandbysAdmitsClientsAtOnce() {
+        Decision decision =
+                leading(SyncFacts.primary("")).process(down()).sync(published(0)).decide();
+        assertThat(commands(decision))
+                .containsExactly(
+                        new SetSynchronousStandbys(StandbyNames.NONE, ClientAdmission.OPEN),
+                        new PostgresCommand.StartAsPrimary());
+    }
+
+    @Test
     void withoutAPromiseThereIsNothingToShutOutButTheOthers() {
         Decision decision =
                 leading(SyncFacts.primary(""))

@@ -22,7 +22,10 @@ final class EtcdExitReason {
                 return reason;
             }
         }
-        return printed.getLast().strip();
+        String last = printed.getLast().strip();
+        return last.startsWith("{") && last.endsWith("}")
+                ? "it has logged no error, so it was probably killed"
+                : last;
     }
 
     private static String reason(String line) {

@@ -32,6 +32,7 @@ public final class ProgressCounter {
 
     private long count;
     private String diskWaits = "";
+    private String writes = "";
     private String before = "";
     private long segment = -1;
     private Deadline nextCheck = Deadline.PASSED;
@@ -57,6 +58,8 @@ public final class ProgressCounter {
         if (!isDue()) {
             return;
         }
+        // The startup process sleeps during the checkpoint at the end of a crash recovery.
+        noteWrites(pids);
         StringBuilder activity = new StringBuilder();
         for (long pid : pids) {
             String title = read(pid, "cmdline").replace('\0', ' ');
@@ -84,15 +87,33 @@ public final class ProgressCounter {
         if (!isDue()) {
             return;
         }
+        noteWrites(pids);
+    }
+
+    /// The writes of the startup process count in whole megabytes, because it also logs each retry.
+    private void noteWrites(List<Long> pids) {
+        StringBuilder activity = new StringBuilder();
         for (long pid : pids) {
             String stat = read(pid, "stat");
-            if (!stat.isEmpty() && CHECKPOINTER.matcher(read(pid, "cmdline")).lookingAt()) {
+            String title = read(pid, "cmdline");
+            if (!stat.isEmpty() && CHECKPOINTER.matcher(title).lookingAt()) {
                 if (InstanceProcesses.field(stat, 3).equals("D")) {
                     diskWaits = switches(pid);
                 }
-                note(line(read(pid, "io"), "wchar:") + " " + diskWaits);
+                activity.append(written(pid)).append(' ').append(diskWaits).append(' ');
+            } else if (STARTUP.matcher(title).find()) {
+                activity.append(written(pid) >> 20).append(' ');
             }
         }
+        if (!writes.contentEquals(activity)) {
+            writes = activity.toString();
+            count++;
+        }
+    }
+
+    private static long written(long pid) {
+        String bytes = line(read(pid, "io"), "wchar:");
+        return bytes.isEmpty() ? 0 : Long.parseLong(bytes);
     }
 
     /// A tool and its children, which share its session.

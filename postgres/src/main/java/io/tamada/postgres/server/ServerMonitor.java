@@ -277,8 +277,8 @@ public final class ServerMonitor {
         boolean wasLockedOut = lockedOut;
         lockedOut = refusal == LocalProbe.LoginRefusal.WRONG_LOGIN;
         note(running, answer);
-        if (isStandby && (isFull || isOnlySlow)) {
-            // A standby that serves its clients is not a start that has stalled.
+        if (lockedOut || (isStandby && (isFull || isOnlySlow))) {
+            // A server that serves its clients is not a start that has stalled.
             progressCounter.rest();
         } else if (running != null && status == null && !stopping) {
             progressCounter.ofStart(processes.find());

@@ -65,7 +65,8 @@ final class AddressFeature implements Feature, SharedAddress {
 
     @Override
     public void observe(Snapshot snapshot) {
-        if (snapshot.view() == null || snapshot.config().json().equals(lastConfig)) {
+        if ((snapshot.view() == null && !snapshot.holdsPinnedLock())
+                || snapshot.config().json().equals(lastConfig)) {
             return;
         }
         lastConfig = snapshot.config().json();
@@ -199,8 +200,10 @@ final class AddressFeature implements Feature, SharedAddress {
     }
 
     private boolean majorityConfirms() {
-        ClusterView view =
-                Objects.requireNonNull(Objects.requireNonNull(context.snapshot()).view());
+        ClusterView view = Objects.requireNonNull(context.snapshot()).view();
+        if (view == null) {
+            return false;
+        }
         List<Member> others =
                 view.members().stream().filter(it -> !it.name().value().equals(self())).toList();
         String path = FeatureReport.PATH + "/" + AddressProvider.NAME;

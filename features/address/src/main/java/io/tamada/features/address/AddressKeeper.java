@@ -138,12 +138,13 @@ final class AddressKeeper {
             LOG.debug("etcd has not confirmed the holder of {}", address, failure);
             suspicionEnd = clock.now().plus(SUSPICION);
             noteOnPar(clock.now());
+            // An agent that starts without etcd knows nothing about its running poolers.
             isConfirmed =
-                    began.isBefore(graceEnd)
-                            && (node.isAlone()
-                                    || ((claims.isHeldBy(self)
-                                                    || (isHeld && claims.holder() == null))
-                                            && majorityConfirms.getAsBoolean()));
+                    node.isAlone()
+                            || (began.isBefore(graceEnd)
+                                    && (claims.isHeldBy(self)
+                                            || (isHeld && claims.holder() == null))
+                                    && majorityConfirms.getAsBoolean());
         }
         if (isConfirmed) {
             confirmedAt = began;

@@ -6,6 +6,7 @@ import io.tamada.core.cluster.EventKind;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.net.HostPort;
 import io.tamada.core.postgres.ServerStatus;
+import io.tamada.dcs.codec.ClusterConfigCodec;
 import io.tamada.features.api.Diagnosis;
 import io.tamada.features.api.Feature;
 import io.tamada.features.api.FeatureContext;
@@ -15,6 +16,7 @@ import io.tamada.features.databases.connection.ClientRoutes;
 import io.tamada.features.databases.connection.KnownAddresses;
 import io.tamada.features.databases.report.SharedOwner;
 import io.tamada.features.databases.shared.ImportTargets;
+import io.tamada.platform.settings.ClusterSettings;
 import io.tamada.rest.api.Caller;
 import java.util.Arrays;
 import java.util.List;
@@ -158,9 +160,16 @@ final class DatabasesFeature implements Feature, ImportTargets.ImportHost {
         }
         routeInputs = inputs;
         ClientRoutes routes = service.routes();
+        // An agent that has just started does not know the ports of the virtual IP address yet.
+        if (routes == null || (hostLists.isEmpty() && awaitsSharedAddress())) {
+            return;
+        }
         List<List<HostPort>> before = hostLists;
-        hostLists = routes == null ? List.of() : routes.hostLists();
-        if (term.isActive() && reconciler.isUsed() && routes != null && !before.equals(hostLists)) {
+        hostLists = routes.hostLists();
+        if (term.isActive()
+                && reconciler.isUsed()
+                && !before.isEmpty()
+                && !before.equals(hostLists)) {
             site.event(
                     EventKind.DATABASE_VARIABLES_CHANGED,
                     "The variables of all applications have changed: the addresses are now %s."
@@ -170,6 +179,12 @@ final class DatabasesFeature implements Feature, ImportTargets.ImportHost {
                                             .collect(Collectors.joining(", "))),
                     "");
         }
+    }
+
+    private boolean awaitsSharedAddress() {
+        return config != null
+                && ClusterConfigCodec.values(config).find(ClusterSettings.VIRTUAL_IP) != null
+                && service.sharedAddress() == null;
     }
 
     @Override

@@ -308,6 +308,7 @@ final class NodePoolers {
             ReplacementWatch watch = replacement;
             pool.replaceWith(watch == null ? null : watch.roles());
             pool.noteEtcd(now.storeFailure() == null);
+            pool.noteAlone(now.holdsPinnedLock());
             pool.follow(view, now.timing().ttl(), config);
             Map<String, Map<String, Long>> figures = status.databases();
             if (!status.takesClients() || clock.now().isAtOrAfter(statisticsDue)) {

@@ -91,6 +91,7 @@ final class Pool {
     private volatile boolean reachesServer;
     private @Nullable Monotonic unavailableSince;
     private @Nullable Monotonic etcdLostAt;
+    private boolean isAlone;
     private Waited waited = Waited.NOT;
 
     /// @param wake is called when [#follow] has new work.
@@ -132,6 +133,12 @@ final class Pool {
 
     synchronized void noteEtcd(boolean isReachable) {
         etcdLostAt = isReachable ? null : Objects.requireNonNullElseGet(etcdLostAt, clock::now);
+    }
+
+    /// The only node keeps its sessions while its server is slow, because the clients have no other
+    /// host to try.
+    synchronized void noteAlone(boolean alone) {
+        isAlone = alone;
     }
 
     /// Takes one step to reconcile the pooler with the current state of the cluster.
@@ -206,7 +213,7 @@ final class Pool {
         hasClients = available || (hasClients && bouncer.isRunning());
         Duration patience = isCutOff || !hasClients ? CONNECT_TIMEOUT : ttl.plus(OUTAGE);
         if (unavailableSince == null) {
-            return watch != null && watch.unansweredFor().compareTo(patience) >= 0;
+            return !isAlone && watch != null && watch.unansweredFor().compareTo(patience) >= 0;
         }
         // The pause of an upgrade or a restore is extended for as long as that takes.
         Monotonic end =

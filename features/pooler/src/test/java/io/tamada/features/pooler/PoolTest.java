@@ -201,6 +201,17 @@ class PoolTest {
     }
 
     @Test
+    void theOnlyNodeKeepsItsSessionsWhileEtcdAndItsServerAreSlow() throws IOException {
+        serve(cluster("a", "b"));
+        pool.noteAlone(true);
+        pool.noteEtcd(false);
+        clock.advance(Pool.CUT_OFF);
+        servers.getLast().unanswered = Duration.ofMinutes(5);
+
+        assertThat(follow(cluster("a", "b"))).isEmpty();
+    }
+
+    @Test
     void clientsOfANodeWithoutEtcdDoNotWaitForAnotherServer() throws IOException {
         serve(cluster("a", "b"));
         pool.noteEtcd(false);
