@@ -355,6 +355,7 @@ public final class LinuxPostgresControl implements PostgresControl, AutoCloseabl
                             TaskKind.REWIND,
                             new PgRewind(instance, source, upstream)::run);
             case PostgresCommand.Follow follow -> commands.follow(follow);
+            case PostgresCommand.MarkForked() -> commands.markForked();
             case PostgresCommand.FetchWal fetch -> commands.fetchWal(fetch);
             case PostgresCommand.SetSynchronousStandbys(var names, var admission) -> {
                 instance.configuration().synchronize(names, admission);

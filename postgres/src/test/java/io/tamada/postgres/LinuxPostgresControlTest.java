@@ -608,11 +608,30 @@ class LinuxPostgresControlTest {
 
             assertThat(node.fail(new PostgresCommand.StartAsStandby(null)))
                     .contains(
-                            "reset by pg_resetwal", "reinit --member node-a", "postgres --single");
+                            "reset by pg_resetwal", "reinit --member node-a", "troubleshooting.md");
 
             node.control.onlyCopyWhile(() -> true);
             node.succeed(new PostgresCommand.StartAsStandby(null));
             assertThat(node.query("SELECT n FROM kept WHERE pg_is_in_recovery()")).isEqualTo("42");
+        }
+    }
+
+    @Test
+    void aForkedCopyIsNotStartedUntilTheOperatorAllowsIt() throws Exception {
+        try (TestInstance node = new TestInstance(root, "node-a")) {
+            node.bootstrap();
+            node.succeed(new PostgresCommand.Stop(StopMode.FAST));
+            var _ = node.control.begin(new PostgresCommand.MarkForked());
+
+            Path marker = node.settings.dataDirectory().resolve("tamada.forked");
+            var _ = node.await(_ -> Files.exists(marker));
+            assertThat(node.fail(new PostgresCommand.StartAsStandby(null)))
+                    .contains("reinit --member node-a", "remove " + marker);
+            assertThat(node.fail(new PostgresCommand.Rewind(node.name, node.upstream())))
+                    .contains("same timeline");
+
+            Files.delete(marker);
+            node.succeed(new PostgresCommand.StartAsStandby(null));
         }
     }
 

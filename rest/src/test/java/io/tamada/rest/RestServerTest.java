@@ -10,6 +10,7 @@ import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
 import io.tamada.platform.http.WebRequests;
+import io.tamada.platform.os.FreePorts;
 import io.tamada.rest.health.ProxyCheckLog.ProxyUsage;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -431,12 +432,13 @@ class RestServerTest {
 
     @RepeatedTest(20)
     void aStoppedServerGivesItsPortBack() throws IOException {
-        RestServer first =
-                new RestServer(WORLD::settings, WORLD.api(), WORLD.failsafe(), WORLD.control());
-        int port = ((RestServer.ListenResult.Listening) first.start()).port();
-        first.stop();
-        first.stop();
+        int port = FreePorts.next();
         RestServerSettings settings = new SettingsBuilder(WORLD).port(port).build();
+        RestServer first =
+                new RestServer(() -> settings, WORLD.api(), WORLD.failsafe(), WORLD.control());
+        assertThat(first.start()).isEqualTo(new RestServer.ListenResult.Listening(port));
+        first.stop();
+        first.stop();
         RestServer second =
                 new RestServer(() -> settings, WORLD.api(), WORLD.failsafe(), WORLD.control());
         assertThat(second.start()).isEqualTo(new RestServer.ListenResult.Listening(port));

@@ -178,6 +178,8 @@ final class SimPostgres implements PostgresControl {
                 }
                 yield new SubmitResult.Accepted();
             }
+            // The elections must be safe without the mark, which only excludes further members.
+            case PostgresCommand.MarkForked() -> new SubmitResult.Accepted();
             case PostgresCommand.Checkpoint() -> {
                 instance.checkpoint();
                 yield new SubmitResult.Accepted();

@@ -15,6 +15,7 @@ import io.tamada.core.rejoin.RebuildCheck;
 import io.tamada.core.rejoin.RejoinState;
 import io.tamada.core.rewind.RewindCheck;
 import io.tamada.core.wal.Lsn;
+import io.tamada.core.wal.Timeline;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -218,21 +219,18 @@ final class RejoinRules {
                             RuleId.RECLONE_DIVERGED,
                             rewindSpent ? lastFailure(seen) : "");
         }
+        if (check == RewindCheck.FORKED) {
+            return forked(seen, source, leader.timeline());
+        }
         if (!rewindCanHelp) {
             return StandbyRules.steady(
                             seen,
                             RuleId.REWIND_NOT_ALLOWED,
-                            check == RewindCheck.FORKED
-                                    ? ("this member was itself a primary on timeline %s,"
-                                                            + " which pg_rewind cannot undo; set")
-                                                    .formatted(leader.timeline())
-                                            + " remove_data_directory_on_diverged_timelines, or"
-                                            + " move the data directory away"
-                                    : "set use_pg_rewind or"
-                                            + " remove_data_directory_on_diverged_timelines, or"
-                                            + " move the data directory away ("
-                                            + check
-                                            + ")")
+                            "set use_pg_rewind or"
+                                    + " remove_data_directory_on_diverged_timelines, or"
+                                    + " move the data directory away ("
+                                    + check
+                                    + ")")
                     .rejoining(seen, RejoinStep.STOPPED);
         }
         if (!source.checkpointAfterPromote()) {
@@ -261,6 +259,22 @@ final class RejoinRules {
                                                         source.name(), primary(seen, upstream)))),
                                 Plans.loopWait(seen));
         return rewind.rejoining(seen, RejoinStep.REWIND);
+    }
+
+    /// Marks the data, which could otherwise win the next election by its WAL position. The
+    /// timeline of a leader that has just been promoted is no evidence yet.
+    private static Decision forked(Observation seen, Member leader, Timeline timeline) {
+        return new Decision(
+                        RuleId.REWIND_NOT_ALLOWED,
+                        ("this member was itself a primary on timeline %s, which pg_rewind cannot undo;"
+                                        + " set remove_data_directory_on_diverged_timelines, or move the data directory away")
+                                .formatted(timeline),
+                        leader.role() == MemberRole.PRIMARY && leader.checkpointAfterPromote()
+                                ? Plans.alive(
+                                        seen, Plans.instance(new PostgresCommand.MarkForked()))
+                                : Plans.alive(seen),
+                        Plans.shorter(Plans.loopWait(seen), StandbyRules.UNSETTLED))
+                .rejoining(seen, RejoinStep.STOPPED);
     }
 
     /// Returns the source server for pg_rewind, which must be a primary. In a standby cluster, that

@@ -104,6 +104,10 @@ public sealed interface PostgresCommand {
     record SetSynchronousStandbys(StandbyNames names, ClientAdmission gate)
             implements PostgresCommand {}
 
+    /// Records that the stopped instance was a primary on the leader's timeline. It is then neither
+    /// started as a standby nor rewound, also after that leader is gone.
+    record MarkForked() implements PostgresCommand {}
+
     record Checkpoint() implements PostgresCommand {}
 
     record CreateSlot(String name) implements PostgresCommand {}

@@ -283,6 +283,7 @@ class StandbyRulesTest {
         Decision decision = forked.decide();
         assertThat(decision.rule()).isEqualTo(RuleId.REWIND_NOT_ALLOWED);
         assertThat(decision.because()).contains("itself a primary on timeline 2");
+        assertThat(commands(decision)).containsExactly(new PostgresCommand.MarkForked());
         assertThat(commands(forked.config(config().usePgRewind().removeOnDivergence()).decide()))
                 .containsExactly(new PostgresCommand.WipeAndClone(B, AT_B));
     }

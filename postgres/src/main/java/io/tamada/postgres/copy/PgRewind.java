@@ -21,6 +21,7 @@ import io.tamada.postgres.diverged.DivergedWalKeeper;
 import io.tamada.postgres.files.ConfiguredSettings;
 import io.tamada.postgres.files.ControlFile;
 import io.tamada.postgres.files.DirectoryWatch.Freshness;
+import io.tamada.postgres.files.ForkMarker;
 import io.tamada.postgres.files.StateDirectory;
 import io.tamada.postgres.files.StateDirectory.Mark;
 import io.tamada.postgres.files.TimelineFiles;
@@ -107,6 +108,10 @@ public final class PgRewind {
     private TaskResult rewind(RunningTask operation) throws IOException, InterruptedException {
         if (!instance.monitor().isDown()) {
             return new TaskResult.Failed("the server is running: stop it first");
+        }
+        String forked = new ForkMarker(instance.settings()).refusal();
+        if (forked != null) {
+            return new TaskResult.Failed(forked);
         }
         RunningLeftovers.end(instance.settings());
         // The single-user server of a pg_rewind that was killed may be there still.

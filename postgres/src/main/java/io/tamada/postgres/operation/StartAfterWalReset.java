@@ -7,6 +7,7 @@ import io.tamada.platform.process.CleanEnvironment;
 import io.tamada.platform.process.Tool;
 import io.tamada.postgres.config.LiveConfiguration.ServerRole;
 import io.tamada.postgres.files.DirectoryWatch.Freshness;
+import io.tamada.postgres.files.ForkMarker;
 import io.tamada.postgres.server.InstanceParts;
 import io.tamada.postgres.server.OrphanedProcesses;
 import io.tamada.postgres.server.StaleLock;
@@ -37,17 +38,21 @@ public final class StartAfterWalReset {
 
     private final InstanceParts instance;
     private final @Nullable Upstream upstream;
-    private final BooleanSupplier isOnlyNode;
+    private final BooleanSupplier isOnlyCopy;
 
-    /// @param isOnlyNode whether this node has the only copy of the data.
+    /// @param isOnlyCopy whether this node has the only copy of the data.
     public StartAfterWalReset(
-            InstanceParts instance, @Nullable Upstream upstream, BooleanSupplier isOnlyNode) {
+            InstanceParts instance, @Nullable Upstream upstream, BooleanSupplier isOnlyCopy) {
         this.instance = instance;
         this.upstream = upstream;
-        this.isOnlyNode = isOnlyNode;
+        this.isOnlyCopy = isOnlyCopy;
     }
 
     public TaskResult run(RunningTask operation) throws IOException, InterruptedException {
+        String forked = new ForkMarker(instance.settings()).refusal();
+        if (forked != null) {
+            return new TaskResult.Failed(forked);
+        }
         TaskResult first = start(operation);
         if (!(first instanceof TaskResult.Failed(String reason))
                 || !reason.contains(REFUSAL)
@@ -56,7 +61,7 @@ public final class StartAfterWalReset {
                 || data.backup() != DataDirectory.Backup.NONE) {
             return first;
         }
-        if (upstream != null || instance.state().isFollower() || !isOnlyNode.getAsBoolean()) {
+        if (upstream != null || instance.state().isFollower() || !isOnlyCopy.getAsBoolean()) {
             return new TaskResult.Failed(advice() + "; " + reason);
         }
         LOG.warn(
@@ -105,10 +110,13 @@ public final class StartAfterWalReset {
                 "template1");
     }
 
+    /// A member that has a leader to follow gets no advice that would discard the leader's commits.
     private String advice() {
-        return ("its WAL was reset by pg_resetwal, so it may lack commits; if another member has the"
-                        + " data, run tamada node reinit --member %s; to keep this copy, stop its agent, remove"
-                        + " standby.signal, run postgres --single on it once, and start the agent")
-                .formatted(instance.settings().memberName());
+        String reinit =
+                "its WAL was reset by pg_resetwal; if another member has the data, run tamada node reinit --member "
+                        + instance.settings().memberName();
+        return upstream != null
+                ? reinit
+                : reinit + "; otherwise see \"After pg_resetwal\" in how-to/troubleshooting.md";
     }
 }

@@ -8,6 +8,7 @@ import io.tamada.core.postgres.Upstream;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.process.Tool;
 import io.tamada.platform.runtime.Deadline;
+import io.tamada.postgres.files.ForkMarker;
 import io.tamada.postgres.files.StateDirectory;
 import io.tamada.postgres.server.InstanceParts;
 import java.io.IOException;
@@ -140,7 +141,8 @@ public final class UnarchivedWal implements AutoCloseable {
         }
         if (!instance.monitor().isDown()
                 || !(instance.directory().latest() instanceof DataDirectory.Ready data)
-                || !data.knownHere()) {
+                || !data.knownHere()
+                || new ForkMarker(instance.settings()).exists()) {
             return;
         }
         try {

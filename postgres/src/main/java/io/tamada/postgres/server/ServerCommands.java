@@ -1,12 +1,15 @@
 package io.tamada.postgres.server;
 
 import io.tamada.core.port.PostgresControl.SubmitResult;
+import io.tamada.core.postgres.DataDirectory;
 import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.postgres.Upstream;
 import io.tamada.platform.os.PosixKill;
 import io.tamada.postgres.config.LiveConfiguration.ServerRole;
 import io.tamada.postgres.files.DirectoryWatch;
+import io.tamada.postgres.files.DirectoryWatch.Freshness;
+import io.tamada.postgres.files.ForkMarker;
 import io.tamada.postgres.server.Sessions.SessionKind;
 import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
 import java.io.IOException;
@@ -65,6 +68,23 @@ public final class ServerCommands {
     public SubmitResult follow(PostgresCommand.Follow command) {
         return submitResult(
                 commands.add("follow", () -> pointAt(command.upstream(), /* withSlot= */ true)));
+    }
+
+    public SubmitResult markForked() {
+        return submitResult(commands.add("mark-forked", this::writeForkMarker));
+    }
+
+    private void writeForkMarker() {
+        // A re-clone may have begun since the request.
+        if (instance.directory().refresh(Freshness.EXACT) instanceof DataDirectory.Ready data
+                && data.wasPrimaryHere()
+                && data.knownHere()) {
+            try {
+                new ForkMarker(instance.settings()).set();
+            } catch (IOException failure) {
+                LOG.warn("Cannot mark the data directory as forked: {}", failure.getMessage());
+            }
+        }
     }
 
     public SubmitResult fetchWal(PostgresCommand.FetchWal command) {
