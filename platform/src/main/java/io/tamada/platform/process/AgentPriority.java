@@ -83,6 +83,20 @@ public final class AgentPriority {
         return line;
     }
 
+    /// Takes the agent's protection from the OOM killer away from a tool that it has just started.
+    /// The kernel would otherwise kill a backend when the tool exhausts the memory.
+    static Process unprotected(Process tool) {
+        Path score = Path.of("/proc", Long.toString(tool.pid()), "oom_score_adj");
+        try {
+            if (Files.readString(score).startsWith("-")) {
+                Files.writeString(score, "0");
+            }
+        } catch (IOException _) {
+            // The tool has already exited.
+        }
+        return tool;
+    }
+
     /// Returns whether [#inLowerSession] runs a program of this name before the command.
     public static boolean isLauncher(String name) {
         return name.equals("setsid") || name.equals("nice");

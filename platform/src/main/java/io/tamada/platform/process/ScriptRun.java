@@ -41,7 +41,7 @@ public final class ScriptRun {
         builder.environment().putAll(CleanEnvironment.forServer());
         builder.redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()));
         builder.redirectErrorStream(true);
-        ScriptRun run = new ScriptRun(name, builder.start());
+        ScriptRun run = new ScriptRun(name, AgentPriority.unprotected(builder.start()));
         Thread.ofPlatform().name("output-of-" + name).daemon().start(run::log);
         return run;
     }

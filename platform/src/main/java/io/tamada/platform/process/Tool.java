@@ -63,7 +63,7 @@ public final class Tool {
         builder.redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()));
         builder.redirectErrorStream(true);
         builder.redirectOutput(output.toFile());
-        return new Tool(builder.start(), output);
+        return new Tool(AgentPriority.unprotected(builder.start()), output);
     }
 
     /// Waits for the program to exit.
