@@ -207,6 +207,24 @@ class MembershipPlannerTest {
     }
 
     @Test
+    void aLostNodeDoesNotWaitForItsReplacementOfTheSameName() {
+        voter(1);
+        voter(2);
+        member(3, false, false, 0);
+        leaver(3);
+        var address = new NodeAddress("10.0.0.9", 8008, 5432, 2379, 2380);
+        var name = new MemberName("node3");
+        nodes.add(
+                sight(
+                        new NodeRecord(id(9), name, address, true, false, List.of(), 1),
+                        Duration.ZERO,
+                        Absence.NONE));
+        synchronous = List.of(name);
+
+        assertThat(plan()).isEqualTo(new MembershipChange.Remove(3));
+    }
+
+    @Test
     void nobodyRemovesItself() {
         member(1, false, true, 1_000_000);
         leaver(1);
