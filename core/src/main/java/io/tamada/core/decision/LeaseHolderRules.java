@@ -577,6 +577,7 @@ final class LeaseHolderRules {
                 || isReplaced
                 || isDue
                 || cannotStart(seen, leading.view())
+                || SwitchoverRules.isFailoverAwaited(seen, leading.view())
                 || cannotPromote(seen, leading.view())) {
             String because =
                     outdated

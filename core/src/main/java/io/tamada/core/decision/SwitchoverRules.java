@@ -10,10 +10,12 @@ import io.tamada.core.failover.PromotionVerdict;
 import io.tamada.core.failover.SyncRace;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
+import io.tamada.core.member.MemberState;
 import io.tamada.core.postgres.ControlData;
 import io.tamada.core.postgres.ControlState;
 import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.ServerStatus;
+import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.postgres.StopMode;
 import io.tamada.core.quorum.SyncCandidates;
 import io.tamada.core.switchover.SlotReadiness;
@@ -287,6 +289,22 @@ final class SwitchoverRules {
                 request.toString(),
                 Plans.stepDown(seen, "switchover " + request),
                 Plans.NO_DELAY);
+    }
+
+    /// Returns whether the leader's server has failed to start, and an operator has requested a
+    /// failover to a running member. The candidate itself checks whether it may take over.
+    static boolean isFailoverAwaited(Observation seen, ClusterView view) {
+        FailoverRequest request = due(seen, view);
+        return request != null
+                && request.leader() == null
+                && seen.postgres().task() instanceof ServerTask.Failed
+                && whyWrong(seen, request) == null
+                && view.members().stream()
+                        .anyMatch(
+                                it ->
+                                        request.isCandidate(it.name())
+                                                && it.state() == MemberState.RUNNING
+                                                && !it.tags().neverLeads());
     }
 
     /// Returns how a running standby handles a request while there is no leader, or null if the

@@ -32,6 +32,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.core.Scene;
 import io.tamada.core.cluster.ClusterRecord;
 import io.tamada.core.cluster.ClusterStatus;
+import io.tamada.core.cluster.FailoverRequest;
 import io.tamada.core.cluster.Initialization;
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.postgres.ControlState;
@@ -254,6 +255,19 @@ class LeaseHolderRulesTest {
                 .isEqualTo(RuleId.LEADER_HANDS_OVER);
         assertThat(scene.members(replica(A)).decide().rule())
                 .isEqualTo(RuleId.LEADER_RESTART_IN_PLACE);
+    }
+
+    @Test
+    void aLeaderThatCannotStartGivesWayToARequestedFailover() {
+        Scene scene =
+                Scene.leading()
+                        .process(down())
+                        .primaryDownSince(ago(1))
+                        .operation(failed(TaskKind.START_AS_PRIMARY, 1));
+        assertThat(scene.failover(new FailoverRequest(null, "gone", null, null, 9)).decide().rule())
+                .isEqualTo(RuleId.LEADER_RESTART_IN_PLACE);
+        assertThat(scene.failover(new FailoverRequest(null, "b", null, null, 9)).decide().rule())
+                .isEqualTo(RuleId.LEADER_HANDS_OVER);
     }
 
     @Test

@@ -117,6 +117,7 @@ public final class StartAfterWalReset {
                         + instance.settings().memberName();
         return upstream != null
                 ? reinit
-                : reinit + "; otherwise see \"After pg_resetwal\" in how-to/troubleshooting.md";
+                : reinit
+                        + " (after tamada failover --candidate NAME, if this member is the leader); otherwise see \"After pg_resetwal\" in how-to/troubleshooting.md";
     }
 }
