@@ -15,7 +15,6 @@ import io.tamada.core.rejoin.RebuildCheck;
 import io.tamada.core.rejoin.RejoinState;
 import io.tamada.core.rewind.RewindCheck;
 import io.tamada.core.wal.Lsn;
-import io.tamada.core.wal.Timeline;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -220,7 +219,7 @@ final class RejoinRules {
                             rewindSpent ? lastFailure(seen) : "");
         }
         if (check == RewindCheck.FORKED) {
-            return forked(seen, source, leader.timeline());
+            return forked(seen, source);
         }
         if (!rewindCanHelp) {
             return StandbyRules.steady(
@@ -263,12 +262,12 @@ final class RejoinRules {
 
     /// Marks the data, which could otherwise win the next election by its WAL position. The
     /// timeline of a leader that has just been promoted is no evidence yet.
-    private static Decision forked(Observation seen, Member leader, Timeline timeline) {
+    private static Decision forked(Observation seen, Member leader) {
         return new Decision(
                         RuleId.REWIND_NOT_ALLOWED,
                         ("this member was itself a primary on timeline %s, which pg_rewind cannot undo;"
                                         + " set remove_data_directory_on_diverged_timelines, or move the data directory away")
-                                .formatted(timeline),
+                                .formatted(leader.timeline()),
                         leader.role() == MemberRole.PRIMARY && leader.checkpointAfterPromote()
                                 ? Plans.alive(
                                         seen, Plans.instance(new PostgresCommand.MarkForked()))

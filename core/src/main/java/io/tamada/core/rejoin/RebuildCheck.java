@@ -76,8 +76,8 @@ public final class RebuildCheck {
                     + ")";
         }
         if (reached == null || reached.isAfter(leaderPosition)) {
-            return "its WAL ends at %s, and the leader's WAL ends at %s"
-                    .formatted(reached == null ? "an unknown position" : reached, leaderPosition);
+            return "its WAL ends at %s, which the leader is not known to have reached"
+                    .formatted(reached == null ? "an unknown position" : reached);
         }
         return null;
     }

@@ -209,6 +209,10 @@ final class Pool {
     private boolean mustClose(boolean available, Duration ttl) {
         Monotonic now = clock.now();
         unavailableSince = available ? null : Objects.requireNonNullElse(unavailableSince, now);
+        if (!available && !isClosed && !bouncer.isRunning()) {
+            // A pooler that is only about to start has not kept any client waiting.
+            unavailableSince = now;
+        }
         boolean isCutOff = etcdLostAt != null && now.isAtOrAfter(etcdLostAt.plus(CUT_OFF));
         hasClients = available || (hasClients && bouncer.isRunning());
         Duration patience = isCutOff || !hasClients ? CONNECT_TIMEOUT : ttl.plus(OUTAGE);

@@ -188,6 +188,15 @@ class PoolTest {
     }
 
     @Test
+    void theTimeBeforeAPoolerStartsDoesNotCloseItsPort() throws IOException {
+        follow(cluster("a", "b").withLeader(null));
+        clock.advance(Duration.ofSeconds(10));
+        assertThat(follow(cluster("a", "b"))).endsWith("configure a");
+
+        assertThat(follow(cluster("a", "b"))).doesNotContain("close");
+    }
+
+    @Test
     void aNodeWithoutEtcdServesAsLongAsItsServerAnswers() throws IOException {
         serve(cluster("a", "b"));
         pool.noteEtcd(false);
