@@ -94,6 +94,7 @@ final class StressedCluster implements AutoCloseable {
     }
 
     Outages underBackups(Duration length) {
+        settle();
         return under(contender.prepareBackups(primary()), length);
     }
 
