@@ -47,10 +47,10 @@ public final class EtcdSpaceReclaimer {
             EtcdMaintenance maintenance,
             long worthBytes,
             Function<String, @Nullable Long> freeBytes) {
-        this.freeBytes = freeBytes;
         this.cluster = cluster;
         this.maintenance = maintenance;
         this.worthBytes = worthBytes;
+        this.freeBytes = freeBytes;
     }
 
     private record Database(EtcdMember member, String url, EtcdMemberStatus status) {
@@ -103,7 +103,7 @@ public final class EtcdSpaceReclaimer {
         // defragmented.
         List<Database> left =
                 voters.stream().filter(d -> !relieved.contains(d.member().id())).toList();
-        // For the same reason, the reported size of the data would be too large here.
+        // The reported size of the data is outdated too, so only the reserve is required.
         return left.isEmpty()
                 ? disarm(alarms)
                 : relieve(left.stream().filter(d -> hasRoom(d, 0)).toList(), voters);

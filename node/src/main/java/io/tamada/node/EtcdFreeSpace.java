@@ -12,7 +12,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Exchanges the free space on the disks of the etcd members in the discovery handshake. etcd does
-/// not report it, and accepts no writes when it matters most.
+/// not report that space, and a full etcd could not store it.
 final class EtcdFreeSpace implements HandshakePeers {
 
     private final HandshakePeers peers;

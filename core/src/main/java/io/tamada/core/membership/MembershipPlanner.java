@@ -236,14 +236,14 @@ public final class MembershipPlanner {
             }
             ObservedMember member = memberOf(node);
             // The leader lock and the synchronous list name the replacement of a lost node.
-            boolean isSuperseded =
+            boolean isLostAndReplaced =
                     isReplaced(node) && (member == null ? !node.isFresh() : !member.answers());
             // The node may have the only copy of the data, so another member must have taken over
             // first.
             String needed =
                     facts.primary() == null
                             ? "must wait until the PostgreSQL cluster has a leader"
-                            : isSuperseded ? null : neededFor(node);
+                            : isLostAndReplaced ? null : neededFor(node);
             if (needed != null) {
                 holdBack(MembershipRule.LEAVE_WAITS, named(node) + " " + needed);
             } else if (member == null) {

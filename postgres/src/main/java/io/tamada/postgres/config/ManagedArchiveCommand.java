@@ -23,7 +23,7 @@ public final class ManagedArchiveCommand {
     /// takes the arguments of a `restore_command`, and exists only if there is a repository.
     public static final String RESTORE_SCRIPT = "backup/pgbackrest-restore";
 
-    /// That script prints this if the repository has responded, and lacks the file.
+    /// [#RESTORE_SCRIPT] prints this if the repository has responded, and lacks the file.
     public static final String NOT_ARCHIVED = "the backup repository does not have";
 
     private ManagedArchiveCommand() {}

@@ -3,8 +3,8 @@ package io.tamada.postgres.server;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// Tells from the process table whether new connections are only slow. A process that waits for a
-/// processor or is making progress will get to them, and one that hangs will not.
+/// Tells from the process table whether new connections are only slow. They are if the server is
+/// waiting for a processor or is making progress.
 final class LoginActivity {
 
     /// The title of a backend that has not finished its login.

@@ -70,9 +70,9 @@ final class LoginProbe {
     private @Nullable String database;
 
     LoginProbe(InstanceSettings settings, Sessions sessions, InstanceProcesses processes) {
-        this.processes = processes;
         this.settings = settings;
         this.sessions = sessions;
+        this.processes = processes;
     }
 
     LoginProbeResult check() {

@@ -55,9 +55,9 @@ final class NewClientCheck {
 
     NewClientCheck(
             TimeSource time, Supplier<Upstream> address, Supplier<PostmasterSample> postmaster) {
-        this.postmaster = postmaster;
         this.time = time;
         this.address = address;
+        this.postmaster = postmaster;
     }
 
     /// Since when new connections hang; null while they are accepted or none is waiting.

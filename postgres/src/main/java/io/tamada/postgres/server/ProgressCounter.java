@@ -31,7 +31,10 @@ public final class ProgressCounter {
             Pattern.compile("postgres: (?:.*?: )??checkpointer\\b");
 
     private long count;
+
+    /// The checkpointer's context switches when it was last seen waiting for the disk.
     private String diskWaits = "";
+
     private String writes = "";
     private String before = "";
     private long segment = -1;

@@ -138,7 +138,8 @@ final class AddressKeeper {
             LOG.debug("etcd has not confirmed the holder of {}", address, failure);
             suspicionEnd = clock.now().plus(SUSPICION);
             noteOnPar(clock.now());
-            // An agent that starts without etcd knows nothing about its running poolers.
+            // The only node keeps the address even if it knows no ports, because an agent that
+            // starts without etcd has not adopted its poolers.
             isConfirmed =
                     node.isAlone()
                             || (began.isBefore(graceEnd)

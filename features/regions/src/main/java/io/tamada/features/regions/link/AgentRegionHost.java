@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -194,22 +195,24 @@ public final class AgentRegionHost implements RegionHost {
         }
         var segments = new WalSegments(status.timeline(), status.history(), size);
         var repository = new RepositoryWal(context.server().settings(), "fetch-region-wal");
-        Lsn first = segments.startOf(status.replayed());
-        for (long ahead = 0;
-                ahead <= Math.max(size, RepositoryWal.READ_AHEAD_BYTES);
-                ahead += size) {
-            String name = segments.nameOf(new Lsn(first.value() + ahead));
-            if (!repository.isPresent(name)) {
-                String failure = repository.fetch(name, () -> true);
-                if (failure == null) {
-                    break;
-                }
-                return failure.contains(ManagedArchiveCommand.NOT_ARCHIVED)
-                        ? new ArchiveFetch.End(name)
-                        : new ArchiveFetch.Failed(failure);
-            }
+        long first = segments.startOf(status.replayed()).value();
+        long last = first + Math.max(size, RepositoryWal.READ_AHEAD_BYTES);
+        String missing =
+                LongStream.iterate(first, start -> start <= last, start -> start + size)
+                        .mapToObj(start -> segments.nameOf(new Lsn(start)))
+                        .filter(name -> !repository.isPresent(name))
+                        .findFirst()
+                        .orElse(null);
+        if (missing == null) {
+            return new ArchiveFetch.More();
         }
-        return new ArchiveFetch.More();
+        String failure = repository.fetch(missing, () -> true);
+        if (failure == null) {
+            return new ArchiveFetch.More();
+        }
+        return failure.contains(ManagedArchiveCommand.NOT_ARCHIVED)
+                ? new ArchiveFetch.End(missing)
+                : new ArchiveFetch.Failed(failure);
     }
 
     private void disconnect() {
