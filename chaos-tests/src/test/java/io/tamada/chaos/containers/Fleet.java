@@ -28,6 +28,7 @@ import org.testcontainers.containers.Network;
 final class Fleet implements AutoCloseable {
 
     private static final String APPLICATION = "fleet";
+    private static final Duration PROMOTION_NOTICE = Duration.ofSeconds(5);
 
     private final Network network = Network.newNetwork();
     private final String mark =
@@ -181,14 +182,19 @@ final class Fleet implements AutoCloseable {
                 () -> cluster() + tails());
     }
 
-    /// The number of the node that leads.
+    /// Returns the number of the leader. A promoted server accepts commits a moment before its
+    /// agent has observed the promotion, so this method waits for `/primary`.
     int leader() {
+        return Await.value("a response of 200 to /primary", PROMOTION_NOTICE, this::findLeader);
+    }
+
+    private Await.Seen<Integer> findLeader() {
         for (Map.Entry<Integer, NodeContainer> node : nodes.entrySet()) {
             if (node.getValue().query("/primary").status() == 200) {
-                return node.getKey();
+                return new Await.Seen.Yes<>(node.getKey());
             }
         }
-        throw new AssertionError("nobody leads: " + cluster() + tails());
+        return new Await.Seen.NotYet<>(cluster() + tails());
     }
 
     List<Integer> others(int number) {
