@@ -5,6 +5,8 @@ import io.tamada.core.membership.DiscoveryResult.Listed;
 import io.tamada.core.membership.DiscoveryResult.Location;
 import io.tamada.core.membership.DiscoveryResult.Unusable;
 import io.tamada.platform.runtime.Deadline;
+import io.tamada.platform.runtime.RequestThread;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -30,7 +32,11 @@ final class AddressLookup {
         if (pending == null || pending.isDone()) {
             CompletableFuture<DiscoveryResult> asked = new CompletableFuture<>();
             pending = asked;
-            Thread.ofPlatform().daemon().name("dns").start(() -> asked.complete(lookUp()));
+            try {
+                RequestThread.start("dns", () -> asked.complete(lookUp()));
+            } catch (IOException refusal) {
+                asked.complete(new Unusable(source(), String.valueOf(refusal.getMessage())));
+            }
         }
     }
 

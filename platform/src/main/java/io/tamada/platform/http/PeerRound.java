@@ -1,6 +1,7 @@
 package io.tamada.platform.http;
 
 import io.tamada.platform.runtime.Deadline;
+import io.tamada.platform.runtime.RequestThread;
 import io.tamada.platform.tls.TlsFileException;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -107,18 +108,23 @@ public final class PeerRound {
                 unanswered.countDown();
                 continue;
             }
-            Thread.ofPlatform()
-                    .daemon()
-                    .name("ask-" + target.name())
-                    .start(
-                            () -> {
-                                try {
-                                    results.set(slot, result(target, transfer, request, reading));
-                                } finally {
-                                    free.release();
-                                    unanswered.countDown();
-                                }
-                            });
+            Runnable exchange =
+                    () -> {
+                        try {
+                            results.set(slot, result(target, transfer, request, reading));
+                        } finally {
+                            free.release();
+                            unanswered.countDown();
+                        }
+                    };
+            try {
+                RequestThread.start("ask-" + target.name(), exchange);
+            } catch (IOException refusal) {
+                results.set(
+                        slot, reading.missing(target.name(), String.valueOf(refusal.getMessage())));
+                free.release();
+                unanswered.countDown();
+            }
         }
         await(unanswered, deadline);
         List<T> all = new ArrayList<>(targets.size());

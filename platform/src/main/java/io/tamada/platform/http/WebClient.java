@@ -2,6 +2,7 @@ package io.tamada.platform.http;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
 import io.tamada.platform.runtime.Deadline;
+import io.tamada.platform.runtime.RequestThread;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.ConnectException;
@@ -60,7 +61,7 @@ public record WebClient(
     public WebResponse send(WebRequest request, Duration timeout) throws IOException {
         HttpTransfer transfer = new HttpTransfer(this, Deadline.after(timeout));
         FutureTask<WebResponse> response = new FutureTask<>(() -> transfer.execute(request));
-        Thread.ofPlatform().daemon().name("http-request").start(response);
+        RequestThread.start("http-request", response);
         try {
             return response.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException failure) {

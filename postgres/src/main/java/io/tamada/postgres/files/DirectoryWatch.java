@@ -4,6 +4,7 @@ import io.tamada.core.postgres.DataDirectory;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.process.CleanEnvironment;
 import io.tamada.platform.runtime.Deadline;
+import io.tamada.platform.runtime.RequestThread;
 import io.tamada.postgres.files.StateDirectory.Mark;
 import io.tamada.postgres.settings.InstanceSettings;
 import java.io.IOException;
@@ -140,15 +141,15 @@ public final class DirectoryWatch {
 
     /// Like [#refresh], but keeps the last result if the disk does not respond in time.
     public void refreshWithTimeout(Freshness freshness, Duration timeout) {
-        Thread looking =
-                Thread.ofPlatform().name("directory-look").daemon().start(() -> refresh(freshness));
         try {
-            if (!looking.join(timeout)) {
+            if (!RequestThread.start("directory-look", () -> refresh(freshness)).join(timeout)) {
                 LOG.warn(
                         "The file system of {} has not responded for {} s",
                         settings.dataDirectory(),
                         timeout.toSeconds());
             }
+        } catch (IOException refusal) {
+            LOG.warn("{} was not inspected: {}", settings.dataDirectory(), refusal.getMessage());
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }

@@ -1,6 +1,8 @@
 package io.tamada.postgres.server;
 
 import io.tamada.platform.runtime.Deadline;
+import io.tamada.platform.runtime.RequestThread;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -30,16 +32,21 @@ public final class CommandQueue {
     }
 
     /// @param key what makes two pieces equal.
-    /// @return whether there was room.
+    /// @return false if the queue is full, or no thread can be started.
     public synchronized boolean add(Object key, Work work) {
         if (waiting.size() >= LIMIT && !waiting.containsKey(key)) {
             return false;
         }
-        waiting.put(key, work);
         if (!working) {
-            Thread.ofPlatform().name(name).daemon().start(this::drain);
+            try {
+                RequestThread.start(name, this::drain);
+            } catch (IOException refusal) {
+                LOG.warn("{} has failed: {}", key, refusal.getMessage());
+                return false;
+            }
             working = true;
         }
+        waiting.put(key, work);
         return true;
     }
 

@@ -2,11 +2,13 @@ package io.tamada.postgres.sql;
 
 import io.tamada.core.postgres.Upstream;
 import io.tamada.core.text.Quoting;
+import io.tamada.platform.runtime.RequestThread;
 import io.tamada.postgres.config.RewindPrivileges;
 import io.tamada.postgres.operation.RoleProvision;
 import io.tamada.postgres.server.ClientLogin;
 import io.tamada.postgres.server.Sessions;
 import io.tamada.postgres.settings.InstanceSettings;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -202,9 +204,11 @@ public final class SqlSession implements AutoCloseable {
                                         : Optional.empty();
                             }
                         });
-        Thread.ofPlatform().name("sql").daemon().start(task);
         try {
+            RequestThread.start("sql", task);
             return task.get().orElse(null);
+        } catch (IOException refusal) {
+            throw new SqlFailure(new SQLException(refusal.getMessage(), refusal));
         } catch (ExecutionException failure) {
             throw new SqlFailure(
                     failure.getCause() instanceof SQLException cause

@@ -23,11 +23,15 @@ final class EndpointExecutor implements Executor {
     }
 
     /// @param request must not throw.
-    /// @throws RejectedExecutionException if the queue is full.
+    /// @throws RejectedExecutionException if the queue is full, or no thread can be started.
     @Override
     public synchronized void execute(Runnable request) {
         if (running < MAX_RUNNING) {
-            threads.execute(() -> runFrom(request));
+            try {
+                threads.execute(() -> runFrom(request));
+            } catch (OutOfMemoryError noThread) {
+                throw new RejectedExecutionException(noThread);
+            }
             running++;
         } else if (waiting.size() < maxWaiting) {
             waiting.add(request);

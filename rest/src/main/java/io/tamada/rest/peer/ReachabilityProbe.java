@@ -2,6 +2,7 @@ package io.tamada.rest.peer;
 
 import io.tamada.core.membership.NodeAddress;
 import io.tamada.platform.runtime.Deadline;
+import io.tamada.platform.runtime.RequestThread;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -62,20 +63,22 @@ final class ReachabilityProbe {
                 open.countDown();
                 continue;
             }
-            Thread.ofPlatform()
-                    .daemon()
-                    .name("knock-" + address.host())
-                    .start(
-                            () -> {
-                                try {
-                                    verdicts.set(
-                                            slot,
-                                            verdict(address.host(), port, findsNames, deadline));
-                                } finally {
-                                    free.release();
-                                    open.countDown();
-                                }
-                            });
+            Runnable attempt =
+                    () -> {
+                        try {
+                            verdicts.set(slot, verdict(address.host(), port, findsNames, deadline));
+                        } finally {
+                            free.release();
+                            open.countDown();
+                        }
+                    };
+            try {
+                RequestThread.start("knock-" + address.host(), attempt);
+            } catch (IOException _) {
+                // The port is reported as not tried.
+                free.release();
+                open.countDown();
+            }
         }
         await(open, deadline);
         List<NodeAddress> silent = new ArrayList<>();
