@@ -78,6 +78,7 @@ final class AddressKeeper {
 
     private Monotonic holderSince;
     private Monotonic confirmedAt;
+    private Monotonic etcdRespondedAt;
     private Monotonic graceEnd;
     private Monotonic suspicionEnd;
     private long raftTerm;
@@ -100,6 +101,7 @@ final class AddressKeeper {
         this.clock = clock;
         this.holderSince = clock.now();
         this.confirmedAt = holderSince;
+        this.etcdRespondedAt = holderSince;
         this.suspicionEnd = holderSince;
         this.graceEnd = holderSince.plus(START_GRACE);
         this.onParAt = graceEnd;
@@ -128,12 +130,14 @@ final class AddressKeeper {
         }
         if (node.raftTerm() != raftTerm) {
             raftTerm = node.raftTerm();
-            noteOnPar(began);
+            // The election has extended the record of a node that has failed.
+            noteOnPar(began.plus(ClaimStore.LEASE));
             suspicionEnd = began.plus(SUSPICION);
         }
         boolean isConfirmed;
         try {
             isConfirmed = agree(node, obstacle == null, began);
+            etcdRespondedAt = began;
         } catch (IOException failure) {
             LOG.debug("etcd has not confirmed the holder of {}", address, failure);
             suspicionEnd = clock.now().plus(SUSPICION);
@@ -146,6 +150,11 @@ final class AddressKeeper {
                                     && (claims.isHeldBy(self)
                                             || (isHeld && claims.holder() == null))
                                     && majorityConfirms.getAsBoolean());
+            if (!isConfirmed
+                    && obstacle == null
+                    && began.isAtOrAfter(etcdRespondedAt.plus(LIFETIME))) {
+                problem = "etcd is unavailable: " + failure.getMessage();
+            }
         }
         if (isConfirmed) {
             confirmedAt = began;

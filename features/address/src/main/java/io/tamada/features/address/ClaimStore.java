@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// of its member, so the address moves quickly whatever the `ttl` is.
 final class ClaimStore {
 
-    private static final Duration LEASE = Duration.ofSeconds(2);
+    static final Duration LEASE = Duration.ofSeconds(2);
 
     /// A slow etcd must leave time to ask the other members before the address expires.
     private static final Duration TIMEOUT = Duration.ofMillis(700);

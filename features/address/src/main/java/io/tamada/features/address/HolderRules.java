@@ -16,6 +16,10 @@ final class HolderRules {
     /// at different moments, and the record of a failed node remains for two seconds.
     static final Duration PATIENCE = Duration.ofSeconds(3);
 
+    /// The same while the primary's node is not a candidate. It has probably failed, and a slow
+    /// node may not have noticed that yet.
+    static final Duration PATIENCE_WITHOUT_PRIMARY = Duration.ofSeconds(10);
+
     enum HolderMove {
         KEEP,
         CLAIM,
@@ -58,7 +62,12 @@ final class HolderRules {
                     : HolderMove.WAIT;
         }
         if (claims.outranks(self)) {
-            return facts.outrankedFor().compareTo(PATIENCE) >= 0
+            Duration patience =
+                    claims.candidates().values().stream()
+                                    .anyMatch(AddressClaims.AddressCandidate::primary)
+                            ? PATIENCE
+                            : PATIENCE_WITHOUT_PRIMARY;
+            return facts.outrankedFor().compareTo(patience) >= 0
                     ? HolderMove.YIELD
                     : HolderMove.KEEP;
         }

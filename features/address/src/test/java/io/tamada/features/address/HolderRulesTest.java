@@ -34,6 +34,8 @@ class HolderRulesTest {
                     a standby keeps it                     | c | abc | c  |   | true  | 0    | false | KEEP
                     a holder may lose the primary briefly  | 0 | 0ab | 0  |   | true  | 2900 | false | KEEP
                     but then yields                        | 0 | 0ab | 0  |   | true  | 3000 | false | YIELD
+                    later if the primary may have failed   | 0 | 0b  | 0  |   | true  | 9900 | false | KEEP
+                    but it yields then too                 | 0 | 0b  | 0  |   | true  | 10000 | false | YIELD
                     even if it is preferred                | 0 | 0ab | 0  | 0 | true  | 3000 | false | YIELD
                     and does not get the address back      | b | 0ab | b  | 0 | true  | 0    | false | KEEP
                     without a better node it serves reads  | 0 | 0   | 0  |   | true  | 9000 | false | KEEP
