@@ -107,6 +107,7 @@ public final class DoctorCommand extends DcsCommand {
                 managedEtcd,
                 agent != null && NodeVolume.isOnlyEtcdMember(NodeVolume.of(agent)));
         node.votes(votes);
+        node.joins(etcd);
         ClusterView view =
                 view(
                         settings,
@@ -121,7 +122,7 @@ public final class DoctorCommand extends DcsCommand {
         }
         if (view != null) {
             LeaderChange change = LeaderChangeReader.read(settings, scope, view);
-            cluster(settings, scope, view, change, diagnosis);
+            cluster(settings, scope, view, change, etcd, diagnosis);
             FeatureChecks.cluster(
                     InstalledFeatures.providers(),
                     new DoctorContext(view, etcd, new MemberApi(settings), agent),
@@ -199,6 +200,7 @@ public final class DoctorCommand extends DcsCommand {
             String scope,
             ClusterView view,
             @Nullable LeaderChange change,
+            @Nullable EtcdMembership etcd,
             Diagnosis diagnosis)
             throws DcsOptions.CommandException {
         MemberApi api = new MemberApi(settings);
@@ -209,7 +211,7 @@ public final class DoctorCommand extends DcsCommand {
         MemberChecks checks = new MemberChecks(diagnosis, change);
         checks.times(view);
         checks.leader(view, reported);
-        checks.absent(view, LeaderHistory.read(settings, scope), Instant.now());
+        checks.absent(view, LeaderHistory.read(settings, scope), etcd, Instant.now());
         reported.forEach((name, answer) -> checks.member(view, name, answer));
         new StartChecks(diagnosis).run(api, view.members(), reported);
         features(api, view.members(), reported, diagnosis);

@@ -1,6 +1,7 @@
 package io.tamada.cli.doctor;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tamada.cli.view.EtcdVotes;
 import io.tamada.command.AbsentMembers;
 import io.tamada.command.PatroniMember;
 import io.tamada.config.UnknownKeys;
@@ -13,6 +14,7 @@ import io.tamada.core.failover.LeaderChange;
 import io.tamada.core.lease.LeaseTiming;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberState;
+import io.tamada.core.membership.EtcdMembership;
 import io.tamada.features.api.Diagnosis;
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -226,15 +228,18 @@ record MemberChecks(Diagnosis diagnosis, @Nullable LeaderChange change) {
     }
 
     /// @param terms the recorded leader terms, the newest last.
-    void absent(ClusterView view, List<LeaderTerm> terms, Instant now) {
+    void absent(
+            ClusterView view, List<LeaderTerm> terms, @Nullable EtcdMembership etcd, Instant now) {
         AbsentMembers.of(view, terms, now)
                 .forEach(
                         (name, left) ->
                                 diagnosis.warn(
                                         name,
                                         "its agent is stopped or cannot reach etcd (" + left + ")",
-                                        "start its agent, or read its log if it is running; if the member is permanently lost, run: tamada node remove "
-                                                + name));
+                                        etcd != null && etcd.isMachineRunning(name)
+                                                ? EtcdVotes.MACHINE_RUNS
+                                                : "start its agent, or read its log if it is running; if the member is permanently lost, run: tamada node remove "
+                                                        + name));
     }
 
     void witness(String name, MemberReport reported) {

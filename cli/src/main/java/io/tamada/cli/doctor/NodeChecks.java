@@ -6,6 +6,7 @@ import io.tamada.config.Etcd3Settings;
 import io.tamada.config.PostgresqlSettings;
 import io.tamada.config.SettingsResult;
 import io.tamada.config.mapping.SettingsMapping;
+import io.tamada.core.membership.EtcdMembership;
 import io.tamada.core.net.HostPort;
 import io.tamada.core.port.EtcdCluster.EtcdResult;
 import io.tamada.core.text.Quoting;
@@ -119,6 +120,15 @@ final class NodeChecks {
                             : votes.ofNodes()
                                     ? "run three nodes; a new node becomes a voting etcd member within seconds of joining"
                                     : "run three etcd members");
+        }
+    }
+
+    void joins(@Nullable EtcdMembership etcd) {
+        for (String name : etcd == null ? List.<String>of() : etcd.unfinishedJoins()) {
+            diagnosis.warn(
+                    "node " + name,
+                    "has not finished joining, but the primary is already fenced if its agent or etcd stalls",
+                    "if the join was abandoned, run: tamada node remove " + name);
         }
     }
 

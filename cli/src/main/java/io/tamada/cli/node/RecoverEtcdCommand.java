@@ -80,7 +80,7 @@ public final class RecoverEtcdCommand extends DcsCommand {
             warn(warning);
         }
         try {
-            if (!yes && !force && !isDryRun && !isSure()) {
+            if (!yes && !force && !isDryRun && !isSure(volume)) {
                 throw CommandException.bare(1, "Aborted!");
             }
             OperatorRequest request =
@@ -109,10 +109,12 @@ public final class RecoverEtcdCommand extends DcsCommand {
         }
     }
 
-    private static boolean isSure() throws IOException {
+    private static boolean isSure(Path volume) throws IOException {
         System.out.print(
-                "etcd will restart with this node as its only member. Are the other"
-                        + " voting etcd members powered off or permanently lost? [y/N]: ");
+                NodeVolume.isOnlyEtcdMember(volume)
+                        ? "If the data of this node's etcd is missing, an empty etcd is created, without the secret store, the tokens and the events. Continue? [y/N]: "
+                        : "etcd will restart with this node as its only member. Are the other"
+                                + " voting etcd members powered off or permanently lost? [y/N]: ");
         System.out.flush();
         String line =
                 new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))

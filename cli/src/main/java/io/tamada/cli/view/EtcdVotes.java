@@ -24,6 +24,10 @@ public record EtcdVotes(
             "with two nodes, writes continue without the standby, but losing the primary requires"
                     + " tamada node recover-etcd on the standby";
 
+    /// The advice for an absent agent on a machine that is running, which must not be removed.
+    public static final String MACHINE_RUNS =
+            "its etcd member responds, so the machine is running; read the agent's log there, and start the agent if it is stopped";
+
     public EtcdVotes {
         unreachable = List.copyOf(unreachable);
     }

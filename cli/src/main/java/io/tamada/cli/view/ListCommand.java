@@ -132,7 +132,12 @@ public final class ListCommand extends DcsCommand {
             etcd.nodes().forEach(it -> absent.replace(SlotName.of(it.name()), it.name().value()));
         }
         for (String name : absent.values()) {
-            text.append(' ').append(EtcdVotes.unreachableLine(name)).append('\n');
+            String line =
+                    etcd != null && etcd.isMachineRunning(name)
+                            ? "The agent of %s is absent; %s"
+                                    .formatted(name, EtcdVotes.MACHINE_RUNS)
+                            : EtcdVotes.unreachableLine(name);
+            text.append(' ').append(line).append('\n');
         }
         return text.toString();
     }

@@ -255,6 +255,7 @@ class DoctorTest {
                         led("c", 2, "2026-02-28T12:00:00Z", "2026-02-28T13:00:00Z"),
                         led("d", 3, "2026-02-28T13:00:00Z", null),
                         led("a", 4, "2026-02-28T14:00:00Z", null)),
+                null,
                 NOW);
         assertThat(diagnosis.text())
                 .contains(
@@ -366,6 +367,7 @@ class DoctorTest {
                 .absent(
                         ClusterViews.view(null, ClusterViews.member("b", MemberRole.REPLICA)),
                         List.of(led("d", 3, "2026-02-28T13:00:00Z", until)),
+                        null,
                         NOW);
         assertThat(diagnosis.text()).startsWith("WARN  d: ").contains(text);
     }

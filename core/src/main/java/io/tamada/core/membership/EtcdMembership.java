@@ -50,6 +50,23 @@ public record EtcdMembership(
                 .toList();
     }
 
+    /// Whether the machine of this node is known to be running, because its etcd member answers.
+    public boolean isMachineRunning(String name) {
+        List<NodeRecord> named =
+                nodes.stream().filter(it -> it.name().value().equals(name)).toList();
+        return !named.isEmpty() && named.stream().allMatch(this::runsEtcd);
+    }
+
+    /// The names of the nodes that have asked to join the only etcd member, and have not done so.
+    public List<String> unfinishedJoins() {
+        return members.size() > 1
+                ? List.of()
+                : nodes.stream()
+                        .filter(node -> node.wantsVote() && memberOf(node) == null)
+                        .map(node -> node.name().value())
+                        .toList();
+    }
+
     /// Whether no further change of the votes is to be expected for the present nodes.
     public boolean isSettled(@Nullable MemberName primary) {
         if (!members.stream().allMatch(this::answers)) {

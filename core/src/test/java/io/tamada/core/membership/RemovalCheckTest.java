@@ -94,6 +94,19 @@ class RemovalCheckTest {
     }
 
     @Test
+    void aMachineIsKnownToRunOnlyIfItsEtcdMemberAnswers() {
+        threeWithDb2Lost();
+        var etcd = new EtcdMembership(members, answering, nodes);
+
+        assertThat(List.of("db1", "db2", "db9"))
+                .filteredOn(etcd::isMachineRunning)
+                .containsExactly("db1");
+        assertThat(etcd.unfinishedJoins()).isEmpty();
+        assertThat(new EtcdMembership(members.subList(0, 1), answering, nodes).unfinishedJoins())
+                .containsExactlyInAnyOrder("db2", "db3");
+    }
+
+    @Test
     void theLeaderAndARunningNodeAreRefused() {
         threeWithDb2Lost();
         assertRefused("db1", "db1 is the leader");

@@ -368,7 +368,7 @@ final class LeaderRequests {
                     .formatted(wait.toSeconds());
         }
         return wanted.explain() && view.leader() != null
-                ? "\n%s is still the leader. The request was cancelled, or was refused for a reason that has since ended, such as an unreachable candidate. The leader's log has the reason."
+                ? "\n%s is still the leader. It has refused the request, or the request was cancelled. The leader's log has the reason."
                         .formatted(view.leader().name())
                 : "";
     }

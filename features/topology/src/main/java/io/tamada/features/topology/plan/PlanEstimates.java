@@ -138,6 +138,10 @@ public record PlanEstimates(long dataBytes, long walBytes, long bufferBytes) {
                                         node, stays ? "restarted" : "stopped", proxy.sessions()));
             }
         }
+        if (!shape.footprint().proxies().isEmpty() && after.proxies().isEmpty()) {
+            warnings.add(
+                    "The ports of HAProxy will be closed, also at a virtual IP address. Print the URLs of the applications again with tamada db url.");
+        }
         if (shape.footprint().proxies().isEmpty() && !after.proxies().isEmpty()) {
             warnings.add(
                     "PostgreSQL sees the clients of HAProxy with the address of its node. Make sure that pg_hba does not trust that address.");
