@@ -11,7 +11,6 @@ import io.tamada.platform.os.VirtualIp;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// The text that `tamada setup` prints at its end: how to connect, which replication mode the
@@ -157,15 +156,18 @@ record ClosingText(
     }
 
     private String superuserUrl() {
-        String hosts =
+        List<String> hosts =
                 Stream.concat(servers.stream(), Stream.of(settings.postgresql().connectAddress()))
                         .map(HostPort::toString)
                         .distinct()
-                        .collect(Collectors.joining(","));
-        return "postgresql://%s@%s/postgres?target_session_attrs=read-write&connect_timeout=3&tcp_user_timeout=2500&keepalives_idle=1&keepalives_interval=1&sslmode=verify-full&sslrootcert=%s"
+                        .toList();
+        // A client gains nothing by giving up quickly on the only node.
+        int timeoutMillis = hosts.size() == 1 ? 30_000 : 2500;
+        return "postgresql://%s@%s/postgres?target_session_attrs=read-write&connect_timeout=3&tcp_user_timeout=%d&keepalives_idle=1&keepalives_interval=1&sslmode=verify-full&sslrootcert=%s"
                 .formatted(
                         UrlText.path(ClusterAccount.SUPERUSER.user(settings)),
-                        hosts,
+                        String.join(",", hosts),
+                        timeoutMillis,
                         UrlText.path(ca().toString()));
     }
 }

@@ -52,6 +52,12 @@ public enum ClientDriver {
         return !document.reserves(variable);
     }
 
+    private static boolean isPatient(ConnectionDocument document, String variable) {
+        return isDirect(document, variable)
+                || LibpqUrl.parse(Objects.requireNonNull(document.variables().get(variable)))
+                        .isPatient();
+    }
+
     /// A proxy may route to the poolers, and then has other hosts than the direct URL.
     private static boolean mayBePooled(ConnectionDocument document, String variable) {
         String direct =
@@ -79,7 +85,7 @@ public enum ClientDriver {
         String jdbc = Objects.requireNonNull(document.jdbcUrls().get(variable));
         boolean isSingle = url.hosts().size() == 1;
         return switch (this) {
-            case LIBPQ -> LibpqUrl.withTimeouts(url.text(), isDirect);
+            case LIBPQ -> LibpqUrl.withTimeouts(url.text(), isPatient(document, variable));
             case PSYCOPG -> isSingle ? LIBPQ.url(document, variable) : null;
             // PgBouncer before 1.21 does not support named prepared statements.
             case PGX -> url.text() + (isPooled ? "&default_query_exec_mode=cache_describe" : "");
@@ -113,7 +119,10 @@ public enum ClientDriver {
             case PSYCOPG ->
                     DriverCode.psycopg(
                             url.singles().stream()
-                                    .map(single -> LibpqUrl.withTimeouts(single, isDirect))
+                                    .map(
+                                            single ->
+                                                    LibpqUrl.withTimeouts(
+                                                            single, isPatient(document, variable)))
                                     .toList(),
                             mayBePooled(document, variable) ? ", prepare_threshold=None" : "");
             case NODE_POSTGRES ->
@@ -123,7 +132,7 @@ public enum ClientDriver {
                             url.without(UNKNOWN_TO_ASYNCPG),
                             url.needsPrimary(),
                             mayBePooled(document, variable) ? 0 : 100,
-                            LibpqUrl.timeoutMillis(isDirect));
+                            LibpqUrl.timeoutMillis(isPatient(document, variable)));
         };
     }
 

@@ -104,6 +104,15 @@ public record ClientRoutes(ClientRoute write, ClientRoute read, ClientRoute dire
         return direct.equals(write) ? read : direct;
     }
 
+    /// Returns whether clients use the own address of the only node. No other machine would serve a
+    /// client that gives up on it, and the URLs change anyway when a node is added.
+    boolean namesOnlyNode() {
+        return direct.kind() == RouteKind.SERVERS
+                && direct.hosts().size() == 1
+                && write.kind() != RouteKind.PROXY
+                && write.single().host().equals(direct.single().host());
+    }
+
     /// Returns what the URLs depend on. Unlike the single addresses, it is the same under every
     /// leader.
     public List<List<HostPort>> hostLists() {

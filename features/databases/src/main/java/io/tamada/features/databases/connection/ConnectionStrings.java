@@ -45,11 +45,11 @@ public record ConnectionStrings(ClientRoutes routes, ClientTls tls) {
         values.put(ConnectionVariable.URL, url(database, main, route));
         values.put(ConnectionVariable.READ_ONLY_URL, url(database, reader, routes.read()));
         if (tcpTimeouts) {
-            values.replaceAll((_, url) -> LibpqUrl.withTimeouts(url, /* isDirect= */ false));
+            values.replaceAll((_, url) -> LibpqUrl.withTimeouts(url, routes.namesOnlyNode()));
         }
         values.put(
                 ConnectionVariable.DIRECT_URL,
-                LibpqUrl.withTimeouts(url(database, main, direct), /* isDirect= */ true));
+                LibpqUrl.withTimeouts(url(database, main, direct), /* isPatient= */ true));
         values.put(ConnectionVariable.HOST, route.single().host());
         values.put(ConnectionVariable.PORT, Integer.toString(route.single().port()));
         values.put(ConnectionVariable.HOSTS, hosts(route));

@@ -22,8 +22,9 @@ public record LibpqUrl(
 
     private static final int TIMEOUT_MILLIS = 2500;
 
-    /// The timeout also ends a connection whose server does not read, as during the load of a dump.
-    private static final int DIRECT_TIMEOUT_MILLIS = 30_000;
+    /// The timeout also ends a connection whose server does not read, as during the load of a dump,
+    /// or whose virtual machine is paused.
+    private static final int LONG_TIMEOUT_MILLIS = 30_000;
 
     static LibpqUrl parse(String url) {
         Matcher parts = FORM.matcher(url);
@@ -39,17 +40,21 @@ public record LibpqUrl(
     }
 
     /// Adds the parameters with which libpq notices a machine that has failed.
-    public static String withTimeouts(String url, boolean isDirect) {
+    public static String withTimeouts(String url, boolean isPatient) {
         LibpqUrl plain = parse(url).withoutTimeouts();
         List<String> all = new ArrayList<>(plain.parameters);
-        all.add("tcp_user_timeout=" + timeoutMillis(isDirect));
+        all.add("tcp_user_timeout=" + timeoutMillis(isPatient));
         all.addAll(KEEPALIVES);
 
         return new LibpqUrl(plain.beginning, plain.hosts, plain.database, all).text();
     }
 
-    static int timeoutMillis(boolean isDirect) {
-        return isDirect ? DIRECT_TIMEOUT_MILLIS : TIMEOUT_MILLIS;
+    static int timeoutMillis(boolean isPatient) {
+        return isPatient ? LONG_TIMEOUT_MILLIS : TIMEOUT_MILLIS;
+    }
+
+    boolean isPatient() {
+        return parameters.contains("tcp_user_timeout=" + LONG_TIMEOUT_MILLIS);
     }
 
     LibpqUrl withoutTimeouts() {

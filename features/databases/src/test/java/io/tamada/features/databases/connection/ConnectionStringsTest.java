@@ -68,7 +68,7 @@ class ConnectionStringsTest {
 
         assertThat(single.variables().get("DATABASE_URL"))
                 .startsWith(plain)
-                .contains("&tcp_user_timeout=2500", "&keepalives_idle=1")
+                .contains("&tcp_user_timeout=30000", "&keepalives_idle=1")
                 .isEqualTo(ClientDriver.LIBPQ.url(single, "DATABASE_URL"));
         assertThat(ClientDriver.PGX.url(single, "DATABASE_URL")).isEqualTo(plain);
         assertThat(ClientDriver.NODE_POSTGRES.url(single, "DATABASE_URL"))
@@ -83,7 +83,11 @@ class ConnectionStringsTest {
         assertThat(ClientDriver.NODE_POSTGRES.urlOrExample(pooled, "DATABASE_URL"))
                 .contains("import pg", "@db1:6432/", "@[::3]:6432/");
         assertThat(ClientDriver.PSYCOPG.urlOrExample(pooled, "DATABASE_URL"))
-                .contains("@db1:6432/", "@db2:6432/", "tcp_user_timeout", "prepare_threshold=None");
+                .contains(
+                        "@db1:6432/",
+                        "@db2:6432/",
+                        "tcp_user_timeout=2500",
+                        "prepare_threshold=None");
         assertThat(List.of(ClientDriver.ASYNCPG, ClientDriver.NODE_POSTGRES))
                 .map(it -> it.urlOrExample(document(NO_PROXY, false, OWN_CA), "DATABASE_URL"))
                 .as("code for several servers skips the standbys")
@@ -115,6 +119,8 @@ class ConnectionStringsTest {
                                 routes.directForReaders()))
                 .map(route -> route.hosts().toString())
                 .containsExactly("[vip:6432]", "[vip:6433]", "[vip:5000]", "[vip:5000]");
+        assertThat(nodes.namesOnlyNode()).isTrue();
+        assertThat(routes.namesOnlyNode()).as("the URL stays when nodes are added").isFalse();
         assertThat(nodes.at(new SharedAddress.AddressRoute("vip", poolers, 0)).direct())
                 .isEqualTo(nodes.direct());
     }
