@@ -285,7 +285,7 @@ public final class SupervisedHaproxy implements SupervisedProgram, AutoCloseable
 
     private List<ProxyMember> members(boolean isRunning) throws UnknownHostException {
         Snapshot snapshot = snapshots.get();
-        ClusterView view = snapshot == null ? null : snapshot.view();
+        ClusterView view = snapshot == null ? null : snapshot.routingView();
         List<ProxyMember> members = new ArrayList<>();
         for (Member member : view == null ? List.<Member>of() : view.members()) {
             HostPort server = HostPort.ofUrl(member.connUrl(), 5432);

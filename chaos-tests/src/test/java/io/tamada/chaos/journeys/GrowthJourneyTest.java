@@ -94,6 +94,7 @@ class GrowthJourneyTest {
                                 journey.lab()
                                         .run(1, "tamada -c n1/main.yml doctor || true")
                                         .contains("[D685]"));
+        journey.application().awaitCommit();
         journey.lab().run(1, "mv %s %1$s.damaged".formatted(data));
         assertThat(journey.lab().tamada(1, "node recover-etcd --yes"))
                 .contains("An empty etcd was created");

@@ -36,7 +36,8 @@ final class LoneNodeSimulationTest {
         for (Simulation.Result failure : sweep.failures()) {
             assertThat(failure.violation()).as(() -> SimMain.describe(failure)).isNull();
         }
-        assertThat(sweep.total().rules).containsKey(RuleId.STORE_SILENT_ONLY_NODE);
+        assertThat(sweep.total().rules)
+                .containsKeys(RuleId.STORE_SILENT_ONLY_NODE, RuleId.STORE_SILENT_ONLY_NODE_STARTS);
     }
 
     @Test

@@ -142,6 +142,13 @@ final class DcsOutageRules {
                                     Plans.backOffLeft(seen, failed).isZero();
                             case ServerTask.None _, ServerTask.Succeeded _ -> true;
                         };
+        if (startable && restartsOnlyPrimary(seen)) {
+            return new Decision(
+                    RuleId.STORE_SILENT_ONLY_NODE_STARTS,
+                    because,
+                    SynchronousRules.startAlone(seen),
+                    Plans.SOON);
+        }
         if (startable) {
             return new Decision(
                     RuleId.STORE_SILENT_START_READ_ONLY,
@@ -156,6 +163,18 @@ final class DcsOutageRules {
                         ? List.of()
                         : FailsafePlans.slotsMoved(seen),
                 Plans.SOON);
+    }
+
+    /// Returns whether the stopped server is the primary of a pinned lock. Any other data needs a
+    /// promotion, and thus a timeline number from the DCS.
+    private static boolean restartsOnlyPrimary(Observation seen) {
+        ClusterRecord record = seen.knowledge().record();
+        return seen.writes().pinned()
+                && !seen.config().standbyCluster()
+                && record != null
+                && seen.postgres().directory() instanceof DataDirectory.Ready data
+                && data.wasPrimaryHere()
+                && !data.control().timeline().isBefore(record.timeline());
     }
 
     /// Returns whether the pause still applies while the DCS is unreachable. A newly started agent

@@ -44,6 +44,7 @@ import org.jspecify.annotations.Nullable;
 ///     none.
 /// @param serverRequest this member's progress with a restart or reinitialize request; null if
 ///     there is none.
+/// @param hasTriedRelease whether the plan of the previous cycle was to release the leader lock.
 @RecordBuilder
 public record LoopMemory(
         Monotonic startedAt,
@@ -60,7 +61,8 @@ public record LoopMemory(
         StandbyReturn standbyReturn,
         RejoinState rejoinState,
         @Nullable SwitchoverProgress switchover,
-        @Nullable ServerRequestProgress serverRequest)
+        @Nullable ServerRequestProgress serverRequest,
+        boolean hasTriedRelease)
         implements LoopMemoryBuilder.With {
 
     public static LoopMemory fresh(Monotonic startedAt) {
@@ -164,6 +166,8 @@ public record LoopMemory(
     /// @param at when the plan ended.
     public LoopMemory after(Decision decision, boolean done, Monotonic at, Duration ttl) {
         LoopMemoryBuilder next = with().synchronous(synchronous.planned(decision.plan(), at));
+        next.hasTriedRelease(
+                decision.plan().stream().anyMatch(Action.ReleaseLease.class::isInstance));
         RejoinState rejoin = rejoinState.withNote(null);
         CandidateMemory standing = candidate;
         for (MemoryUpdate what : decision.remember()) {

@@ -8,6 +8,8 @@ public enum RuleId {
     STORE_SILENT_LEASE_GOOD("S120", "etcd is unreachable; the lease is still valid"),
     STORE_SILENT_ONLY_NODE(
             "S125", "etcd is unreachable; this is the only node, so its primary keeps running"),
+    STORE_SILENT_ONLY_NODE_STARTS(
+            "S127", "etcd is unreachable; this is the only node, so its primary is started"),
     STORE_SILENT_DEADLINE_REACHED(
             "S130", "etcd is unreachable and the lease is about to expire; stopping the primary"),
     STORE_SILENT_PRIMARY_WITHOUT_LEASE(

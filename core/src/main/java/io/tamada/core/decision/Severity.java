@@ -67,6 +67,7 @@ public enum Severity {
                     WARNING;
             case STORE_SILENT_LEASE_GOOD,
                     STORE_SILENT_ONLY_NODE,
+                    STORE_SILENT_ONLY_NODE_STARTS,
                     STORE_SILENT_STANDBY_GOES_ON,
                     STORE_SILENT_START_READ_ONLY,
                     WITNESS_WITHOUT_ETCD,

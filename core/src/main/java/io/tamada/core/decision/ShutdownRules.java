@@ -1,10 +1,12 @@
 package io.tamada.core.decision;
 
+import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.postgres.StopMode;
 import io.tamada.core.time.Monotonic;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -41,12 +43,13 @@ final class ShutdownRules {
         }
         if (storeAnswers && seen.lease() instanceof LeaderLease.Held) {
             List<Action> plan = Plans.stepDown(seen, RuleId.SHUTDOWN_HANDS_OVER.message());
-            if (seen.writes().pinned()) {
-                // A full etcd refuses these writes, and the lock would never expire. No other
-                // member is waiting for it, and the next agent adopts it.
+            if (cannotReleasePinnedLock(seen)) {
+                // The lock would never expire. No other member is waiting for it, and the next
+                // agent adopts it.
                 plan.addFirst(new Action.Exit(0, RuleId.SHUTDOWN_COMPLETE.message()));
             }
-            return new Decision(RuleId.SHUTDOWN_HANDS_OVER, "", plan, Plans.NO_DELAY);
+            Duration pause = seen.writes().pinned() ? Plans.SOON : Plans.NO_DELAY;
+            return new Decision(RuleId.SHUTDOWN_HANDS_OVER, "", plan, pause);
         }
         // The final member record is published last, so that the agent exits even if that write
         // fails.
@@ -56,6 +59,19 @@ final class ShutdownRules {
             plan.add(new Action.PublishMember(Plans.self(seen)));
         }
         return new Decision(RuleId.SHUTDOWN_COMPLETE, "", plan, Plans.NO_DELAY);
+    }
+
+    /// Returns whether a full etcd has refused the writes before the release, or the pin has stayed
+    /// on record for a whole `ttl`.
+    private static boolean cannotReleasePinnedLock(Observation seen) {
+        ClusterView view = seen.view();
+        Monotonic since = seen.memory().primaryDownSince();
+        return seen.memory().hasTriedRelease()
+                && view != null
+                && view.hasPinnedLock()
+                && (seen.writes().pinned()
+                        || since == null
+                        || Plans.passed(seen, since, seen.timing().ttl()));
     }
 
     /// Returns the shutdown mode. It is fast, unless the lease could expire during a slow shutdown

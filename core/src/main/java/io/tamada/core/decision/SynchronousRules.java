@@ -457,6 +457,15 @@ final class SynchronousRules {
         return new Decision(RuleId.SYNC_RESTARTS, "", plan, Plans.loopWait(seen));
     }
 
+    /// Returns the steps that start a primary for which the `sync` key lists no standby.
+    static List<Action> startAlone(Observation seen) {
+        SyncSettings settings = seen.config().synchronous();
+        Action start = Plans.instance(new PostgresCommand.StartAsPrimary());
+        return settings.isOn()
+                ? List.of(set(alone(settings), ClientAdmission.OPEN), start)
+                : List.of(start);
+    }
+
     /// Returns the steps that precede the first start of a primary whose cluster is not in the
     /// `initialize` key yet. Until that key is written, another member may bootstrap its own
     /// cluster, and commits that were acknowledged here would be lost. Client connections are

@@ -12,6 +12,7 @@ import io.tamada.core.decision.ServerRequestProgress;
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.lease.LeaseTiming;
 import io.tamada.core.lease.WriteDeadline;
+import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberProfile;
 import io.tamada.core.membership.Neighbors;
 import io.tamada.core.order.ServerRequestSlot;
@@ -242,7 +243,7 @@ public final class HaLoop {
                         seen.postgres(),
                         ports.fencing().observe(),
                         decision,
-                        runner.published(),
+                        ownRecord(seen),
                         lastView == null
                                 ? null
                                 : Ineligibility.of(
@@ -251,6 +252,12 @@ public final class HaLoop {
                         ticks,
                         reader.leaderChanges(),
                         memory.rejoinState()));
+    }
+
+    private @Nullable Member ownRecord(Observation seen) {
+        return seen.writes().pinned() && seen.view() == null
+                ? Decider.ownRecord(seen)
+                : runner.published();
     }
 
     /// The member key of a leader with a pinned lock can expire, and a full etcd accepts no new

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// 1. The write deadline, or that of a fencing layer, is unlimited.
 /// 2. The cluster record on disk says that the lock is pinned.
-/// 3. The lock in etcd has no lease, or the server is not a primary.
+/// 3. The lock exists in etcd, and has no lease.
 ///
 /// A new agent can therefore rely on the record when etcd is unreachable.
 final class PinCoordinator {
@@ -59,16 +59,21 @@ final class PinCoordinator {
         this.records = records;
     }
 
-    /// Before the first read of etcd, takes over the pinned lock of a primary that has survived the
-    /// previous agent.
+    /// Before the first read of etcd, takes over the lock that the previous agent has left pinned.
     void resume(LocalPostgres postgres, LeaseTiming timing) {
         ClusterRecord record = records.record();
-        if (!hasStarted && record != null && record.pinned() && postgres.mayBePrimary()) {
+        if (!hasStarted && record != null && record.pinned() && isRecorded(postgres, record)) {
             store.resumePinnedLeadership();
             isPinned = true;
             deadline.lift(time.now(), timing);
         }
         hasStarted = true;
+    }
+
+    private static boolean isRecorded(LocalPostgres postgres, ClusterRecord record) {
+        return postgres.mayBePrimary()
+                || (postgres.directory() instanceof DataDirectory.Ready data
+                        && record.knows(data.control().system()));
     }
 
     boolean isPinned() {
@@ -83,13 +88,9 @@ final class PinCoordinator {
             LocalPostgres postgres,
             LeaseTiming timing) {
         if (view != null) {
-            choice = PinRule.choose(self, view, config, neighbors.get());
+            choice = PinRule.choose(self, view, config, neighbors.get(), postgres);
         }
-        if (isPinned && deadline.current() == null) {
-            // The lock was released, or was removed from etcd.
-            isPinned = false;
-            fence.pinLost(new WriteDeadline.Term(time.now().plus(timing.ttl()), timing));
-        }
+        endIfRevoked(timing);
         if (!isPinned) {
             boolean _ = records.recordPinned(false);
         } else if (choice != PinChoice.UNPIN
@@ -97,6 +98,14 @@ final class PinCoordinator {
                 && !deadline.isUnlimited()) {
             deadline.lift(time.now(), timing);
             fence.extended(postgres);
+        }
+    }
+
+    /// Ends the pin if the lock is being released, or was removed from etcd.
+    void endIfRevoked(LeaseTiming timing) {
+        if (isPinned && deadline.current() == null) {
+            isPinned = false;
+            fence.pinLost(new WriteDeadline.Term(time.now().plus(timing.ttl()), timing));
         }
     }
 
@@ -134,8 +143,9 @@ final class PinCoordinator {
         return isPinned;
     }
 
-    /// Returns why the server must not be a primary under a lease now, or null if it may.
-    @Nullable String whyNoLeasedPrimary() {
+    /// Returns why this member must not delete the leader key, put it on a lease or start a primary
+    /// now, or null if it may. The next agent would rely on a record that no longer holds.
+    @Nullable String whyRecordIsOutdated() {
         return isPinned || records.recordPinned(false) ? null : STILL_RECORDED;
     }
 

@@ -227,11 +227,12 @@ final class PlanRunner {
                                         context.view(), context.timing().ttl(), timeout),
                                 context);
             }
-            case Action.ReleaseLease _ -> release(timeout);
+            case Action.ReleaseLease _ -> release(context, timeout);
             case Action.DeletePinnedLock(var key) -> {
                 String foreign = pins.whyForeign(context.view(), postgres.observe());
-                yield foreign != null
-                        ? foreign
+                String refusal = foreign != null ? foreign : pins.whyRecordIsOutdated();
+                yield refusal != null
+                        ? refusal
                         : written(store.deletePinnedLeadership(key, timeout));
             }
             case Action.PublishMember(Member member) -> publish(member, context, timeout);
@@ -330,7 +331,7 @@ final class PlanRunner {
             return promised;
         }
         LocalPostgres server = postgres.observe();
-        String recorded = server.mayBePrimary() ? pins.whyNoLeasedPrimary() : null;
+        String recorded = pins.whyRecordIsOutdated();
         return recorded != null
                 ? recorded
                 : fence.beforeClaim(
@@ -390,7 +391,8 @@ final class PlanRunner {
             String _ = keepSession(context, timeout);
             return null;
         }
-        String failure = renew(context, timeout);
+        String recorded = context.view().hasPinnedLock() ? pins.whyRecordIsOutdated() : null;
+        String failure = recorded != null ? recorded : renew(context, timeout);
         if (failure == null && pins.pin(timeout(context.timing()))) {
             confirmedSentAt = null;
         }
@@ -458,12 +460,19 @@ final class PlanRunner {
 
     /// Releases the leader lock, unless the server may accept writes. The rules never request a
     /// release in that state, and this check is a second safeguard.
-    private @Nullable String release(Duration timeout) {
+    private @Nullable String release(Context context, Duration timeout) {
         if (postgres.observe().mayBePrimary()) {
             return "the server may still be a primary";
         }
+        boolean wasPinned = pins.isPinned();
         revoke();
-        return written(store.releaseLeadership(timeout));
+        pins.endIfRevoked(context.timing());
+        String recorded = pins.whyRecordIsOutdated();
+        if (wasPinned && recorded != null) {
+            // The record is being cleared, and the next cycle releases the lock.
+            return null;
+        }
+        return recorded != null ? recorded : written(store.releaseLeadership(timeout));
     }
 
     /// Publishes the member record. WAL positions change constantly, and every write wakes the
@@ -549,7 +558,7 @@ final class PlanRunner {
         if (promised != null) {
             return promised;
         }
-        String recorded = pins.whyNoLeasedPrimary();
+        String recorded = pins.whyRecordIsOutdated();
         if (recorded != null) {
             return recorded;
         }

@@ -2,6 +2,7 @@ package io.tamada.core.loop;
 
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.cluster.LeaderKey;
 import io.tamada.core.decision.Decision;
 import io.tamada.core.decision.RuleId;
 import io.tamada.core.fencing.FencingStatus;
@@ -11,6 +12,7 @@ import io.tamada.core.member.Member;
 import io.tamada.core.postgres.LocalPostgres;
 import io.tamada.core.rejoin.RejoinState;
 import io.tamada.core.time.Monotonic;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The state that the HA loop knew at the end of its last cycle. The REST API and the metrics read
@@ -20,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// @param view the last state that was read from the DCS; null if no read has succeeded yet.
 /// @param viewAt when that read was started; null if no read has succeeded yet.
 /// @param self this member's record as it was last published; null before the first publication.
+///     While the only node cannot reach etcd, it is the record that would be published.
 /// @param whyNot why this member is not eligible to become the leader; null if no reason is known.
 /// @param failsafeActive whether a leader is running in failsafe mode, either this member or one
 ///     that this member has acknowledged.
@@ -51,6 +54,19 @@ public record Snapshot(
         return (lease instanceof LeaderLease.Vacant && !postgres.isDown())
                 || decision.rule() == RuleId.GATE_SHUT
                 || decision.rule() == RuleId.SYNC_CATCHES_UP;
+    }
+
+    /// Returns the view by which clients are routed, or null if the members are unknown. The only
+    /// node does not need etcd to know its primary.
+    public @Nullable ClusterView routingView() {
+        return self != null && decision.rule() == RuleId.STORE_SILENT_ONLY_NODE
+                ? ClusterView.EMPTY
+                        .with()
+                        .leader(new LeaderKey(self.name(), 0, 0, 0))
+                        .members(List.of(self))
+                        .config(config)
+                        .build()
+                : view;
     }
 
     /// Returns whether this member is the only node, and has pinned the leader lock for that

@@ -7,6 +7,9 @@ import static io.tamada.core.Facts.SYSTEM;
 import static io.tamada.core.Facts.ago;
 import static io.tamada.core.Facts.config;
 import static io.tamada.core.Facts.down;
+import static io.tamada.core.Facts.in;
+import static io.tamada.core.Facts.primaryData;
+import static io.tamada.core.Facts.standbyData;
 import static io.tamada.core.Facts.timeline;
 import static io.tamada.core.Facts.urls;
 import static io.tamada.core.decision.Plan.commands;
@@ -18,6 +21,7 @@ import io.tamada.core.cluster.SystemIdentifier;
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberTags;
+import io.tamada.core.postgres.ControlState;
 import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.StopMode;
 import java.time.Duration;
@@ -60,6 +64,22 @@ class DcsUnavailableAtStartTest {
                 .process(down())
                 .knowledge(knowledge(SYSTEM, lastLeader, "{}"))
                 .neverRead(ago(10));
+    }
+
+    static Scene onlyNode() {
+        return rebooted(A)
+                .pinned()
+                .lease(new LeaderLease.Unconfirmed(in(9999)))
+                .directory(primaryData(ControlState.IN_PRODUCTION, 1, 100));
+    }
+
+    @Test
+    void theOnlyNodeStartsItsPrimaryButPromotesNoStandby() {
+        assertThat(commands(onlyNode().decide()))
+                .containsExactly(new PostgresCommand.StartAsPrimary());
+        assertThat(commands(onlyNode().directory(standbyData(1, 100)).decide()))
+                .containsExactly(new PostgresCommand.StartAsStandby(null));
+        assertThat(commands(onlyNode().config(config().pause()).decide())).isEmpty();
     }
 
     private static Scene foundPrimary(MemberName lastLeader) {

@@ -130,6 +130,7 @@ class EveryRuleTest {
                             .pinned()
                             .storeAnswers(false)
                             .lease(new LeaderLease.Unconfirmed(in(9999)));
+            case STORE_SILENT_ONLY_NODE_STARTS -> DcsUnavailableAtStartTest.onlyNode();
             case STORE_SILENT_DEADLINE_REACHED ->
                     Scene.leading().storeAnswers(false).lease(new LeaderLease.Unconfirmed(in(9)));
             case STORE_SILENT_PRIMARY_WITHOUT_LEASE ->

@@ -33,7 +33,9 @@ class RegionHoldRulesTest {
         if (makesPrimary(usual)) {
             assertThat(held.rule()).isEqualTo(RuleId.REGION_ASKS_FIRST);
             assertThat(makesPrimary(held)).isFalse();
-            assertThat(held.plan()).contains(new Action.RenewLease());
+            // A pinned lock has no lease to renew.
+            assertThat(held.plan().contains(new Action.RenewLease()))
+                    .isEqualTo(rule != RuleId.STORE_SILENT_ONLY_NODE_STARTS);
         } else {
             assertThat(held).isEqualTo(usual);
         }

@@ -52,7 +52,15 @@ class ShutdownRulesTest {
 
     @Test
     void theOnlyNodeExitsEvenIfEtcdRefusesTheReleaseOfItsLock() {
-        var plan = ending().pinned().process(down()).decide().plan();
+        assertThat(ending().pinned().process(down()).decide().plan())
+                .noneMatch(Action.Exit.class::isInstance);
+
+        var plan =
+                ending().pinned()
+                        .process(down())
+                        .remembering(it -> it.withHasTriedRelease(true))
+                        .decide()
+                        .plan();
 
         assertThat(plan.getFirst()).isInstanceOf(Action.Exit.class);
         assertThat(plan).contains(new Action.RenewLease());

@@ -37,6 +37,7 @@ import io.tamada.core.port.LoopJournal;
 import io.tamada.core.postgres.ControlState;
 import io.tamada.core.postgres.DataDirectory;
 import io.tamada.core.postgres.LocalPostgres;
+import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.region.RegionInquiry;
 import io.tamada.core.time.Monotonic;
@@ -110,6 +111,7 @@ class PinnedLockLoopTest {
 
     private void restartAgent() {
         disk.earlier = disk.durable;
+        disk.config = config().build();
         deadline = new WriteDeadline();
         loop = newLoop();
     }
@@ -165,6 +167,70 @@ class PinnedLockLoopTest {
         assertThat(tickAt(2 * DAY).decision().rule()).isEqualTo(RuleId.STORE_SILENT_ONLY_NODE);
         assertThat(deadline.covers(in(3 * DAY))).isTrue();
         assertThat(postgres.submitted).isEmpty();
+    }
+
+    private void stopServer() {
+        postgres.local =
+                new LocalPostgres(postgres.local.directory(), down(), new ServerTask.None());
+    }
+
+    @Test
+    void thePrimaryIsStartedAfterAPowerFailureWithoutEtcd() {
+        leadAlone();
+        stopServer();
+        store.read = new ReadResult.Unreachable("no response");
+        neighbors = Neighbors.UNKNOWN;
+        restartAgent();
+
+        tickAt(DAY);
+
+        assertThat(postgres.submitted).containsExactly(new PostgresCommand.StartAsPrimary());
+    }
+
+    @Test
+    void theLockIsReleasedOnlyAfterTheRecordIsCleared() {
+        leadAlone();
+        stopServer();
+        loop.requestShutdown();
+        disk.diskWorks = false;
+
+        tickAt(100);
+        tickAt(101);
+        assertThat(loop.exit()).isNull();
+        tickAt(130);
+
+        assertThat(store.calls).doesNotContain("release", "renew 30");
+        assertThat(loop.exit()).isNotNull();
+    }
+
+    @Test
+    void aLockThatWasReleasedIsNotResumed() {
+        leadAlone();
+        stopServer();
+        loop.requestShutdown();
+        tickAt(100);
+        tickAt(101);
+        assertThat(store.calls).contains("release").doesNotContain("pin");
+
+        store.read = new ReadResult.Unreachable("no response");
+        restartAgent();
+        tickAt(DAY);
+
+        assertThat(postgres.submitted).containsExactly(new PostgresCommand.StartAsStandby(null));
+    }
+
+    @Test
+    void clientsAreRoutedToTheOnlyPrimaryBeforeEtcdHasResponded() {
+        leadAlone();
+        store.read = new ReadResult.Unreachable("no response");
+        restartAgent();
+
+        Snapshot snapshot = tickAt(DAY);
+
+        assertThat(snapshot.view()).isNull();
+        assertThat(Objects.requireNonNull(snapshot.routingView()).runningPrimary())
+                .extracting(Member::name)
+                .isEqualTo(A);
     }
 
     @Test

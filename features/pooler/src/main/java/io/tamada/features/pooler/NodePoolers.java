@@ -82,7 +82,7 @@ final class NodePoolers {
     }
 
     void observed(Snapshot now) {
-        if (now.view() != null) {
+        if (now.routingView() != null) {
             follow(now);
         }
         followers.forEach(Follower::publishHealth);
@@ -97,7 +97,7 @@ final class NodePoolers {
                 now.config().pooling().enabled() || (snapshot == null && Files.exists(directory));
         // pg_upgrade does not carry over the functions that the poolers need.
         isNew |=
-                Objects.requireNonNull(now.view()).versionChange() != null
+                Objects.requireNonNull(now.routingView()).versionChange() != null
                         && isLeading(now)
                         && !(snapshot != null && isLeading(snapshot));
         snapshot = now;
@@ -304,7 +304,7 @@ final class NodePoolers {
                 return failing(setup.problem());
             }
             role = config.role();
-            ClusterView view = Objects.requireNonNull(now.view());
+            ClusterView view = Objects.requireNonNull(now.routingView());
             ReplacementWatch watch = replacement;
             pool.replaceWith(watch == null ? null : watch.roles());
             pool.noteEtcd(now.storeFailure() == null);

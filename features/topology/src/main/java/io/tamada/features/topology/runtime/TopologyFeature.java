@@ -65,9 +65,9 @@ public final class TopologyFeature implements Feature, OperationKindSource, Clie
 
     @Override
     public void observe(Snapshot snapshot) throws IOException, InterruptedException {
-        // Until etcd has responded, an adopted HAProxy is left as it is.
+        // Until the members are known, an adopted HAProxy is left as it is.
         ClusterView view = snapshot.view();
-        if (view == null) {
+        if (snapshot.routingView() == null) {
             return;
         }
         if (!snapshot.config().json().equals(lastConfig)) {
@@ -75,8 +75,10 @@ public final class TopologyFeature implements Feature, OperationKindSource, Clie
             values = ClusterConfigCodec.values(snapshot.config());
         }
         routing.apply(values);
-        routing.follow(view);
-        tasks.observe(view, values, snapshot.at());
+        if (view != null) {
+            routing.follow(view);
+            tasks.observe(view, values, snapshot.at());
+        }
     }
 
     @Override
