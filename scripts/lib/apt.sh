@@ -36,6 +36,7 @@ apt_packages() {
     gcc) echo gcc libc6-dev ;;
     ip) echo iproute2 ;;
     psycopg) echo python3-psycopg ;;
+    qemu-*-static) echo qemu-user-static ;;
     *) echo "$1" ;;
     esac
 }

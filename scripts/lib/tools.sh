@@ -55,6 +55,7 @@ how_to_get() {
     gcc) echo "a C compiler: the package gcc" ;;
     rpm) echo "rpmbuild, which builds the .rpm: the package rpm or rpm-build" ;;
     patroni) echo "patronictl, for the compatibility tests: the package patroni" ;;
+    qemu-*-static) echo "$1, which emulates an old processor: the package qemu-user-static" ;;
     ip) echo "ip: the package iproute2" ;;
     psycopg) echo "psycopg 3, for the application of the journeys: the package python3-psycopg" ;;
     *) echo "$1: the package $1" ;;
