@@ -95,7 +95,8 @@ public final class PgBackRest {
                 new PgBackRest(program, complete, workDirectory, Map.of(), false, null, null);
         try {
             Files.createDirectories(workDirectory, DurableFiles.PRIVATE_DIRECTORY);
-            DurableFiles.replace(result.configFile(), complete.text(workDirectory));
+            DurableFiles.replace(
+                    result.configFile(), complete.text(workDirectory, program.minor()));
         } catch (IOException failure) {
             throw new BackupException(
                     "%s cannot be written: %s".formatted(result.configFile(), failure));

@@ -22,7 +22,8 @@ public record PgBackRestConfig(
     }
 
     /// @param workDirectory holds the locks, which members on one machine must not share.
-    String text(Path workDirectory) {
+    /// @param minor the release of pgBackRest, which warns about options that it does not know.
+    String text(Path workDirectory, int minor) {
         Map<String, String> options = new TreeMap<>(repository.options());
         options.putAll(secrets.options());
         options.put("compress-type", "zst");
@@ -31,6 +32,10 @@ public record PgBackRestConfig(
         // Retention decides what expires.
         options.put("expire-auto", "n");
         options.put("repo1-retention-full", "9999999");
+        if (minor >= PgBackRestProgram.PAGE_ERRORS_MINOR) {
+            // A backup warns about such a page. The other tables must still be restorable.
+            options.put("checksum-page-error", "n");
+        }
         options.put("log-level-file", "off");
         options.put("log-timestamp", "n");
         options.put("lock-path", workDirectory.resolve("lock").toString());

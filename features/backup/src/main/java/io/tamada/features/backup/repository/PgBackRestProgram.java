@@ -22,6 +22,9 @@ public record PgBackRestProgram(Path path, int minor, PgBackRest.CommandLauncher
     /// standby were corrected only between 2.48 and 2.52.1.
     public static final int BLOCKS_MINOR = 53;
 
+    /// From this release on, one damaged page makes a restore and an expiry fail by default.
+    static final int PAGE_ERRORS_MINOR = 60;
+
     private static final int OLDEST_MINOR = 45;
 
     /// The first release of pgBackRest 2 that supports each major version of PostgreSQL.

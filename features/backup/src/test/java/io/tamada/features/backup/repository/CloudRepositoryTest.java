@@ -62,7 +62,7 @@ class CloudRepositoryTest {
                         RepositorySecrets.of(repository, _ -> "a2V5"),
                         "main",
                         Path.of("/data"));
-        String text = config.text(Path.of("/work"));
+        String text = config.text(Path.of("/work"), 55);
 
         assertThat(repository.problem()).isNull();
         assertThat(text.lines()).contains(line, "repo1-path=/pg");

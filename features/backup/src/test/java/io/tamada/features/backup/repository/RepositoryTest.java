@@ -83,7 +83,9 @@ class RepositoryTest {
         var secrets = new RepositorySecrets("KEY", "SECRET", "pass # phrase");
         var config = new PgBackRestConfig(repository, secrets, "my cluster", Path.of("/data"));
 
-        assertThat(config.text(Path.of("/work")).lines())
+        assertThat(config.text(Path.of("/work"), 60).lines()).contains("checksum-page-error=n");
+        assertThat(config.text(Path.of("/work"), 59)).doesNotContain("checksum-page-error");
+        assertThat(config.text(Path.of("/work"), 45).lines())
                 .contains(
                         "repo1-path=/",
                         "repo1-s3-bucket=bucket",
