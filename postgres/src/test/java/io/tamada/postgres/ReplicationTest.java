@@ -258,7 +258,7 @@ class ReplicationTest {
 
             var tuning = new ClusterConfig.TuningSettings(true, 0, "");
             long large = 16L << 20;
-            var before = new NodeResources(large, "", 2, large, large, large, 0, large);
+            var before = new NodeResources(large, "", 2, large, large, large, 0, large, false);
             new ObjectMapper()
                     .writeValue(
                             crashed.settings.stateDirectory().resolve("tuning.json").toFile(),

@@ -26,6 +26,26 @@ record ControlGroups(Path root) {
                 .orElse(UNLIMITED);
     }
 
+    /// Returns the limit for huge pages, which is zero in a pod that has not requested any.
+    ///
+    /// @param size as in the names of the files, such as `2MB`.
+    long hugePageBytes(String size) {
+        return directories("hugetlb").stream()
+                .flatMap(
+                        group ->
+                                Stream.of(".max", ".limit_in_bytes")
+                                        .map(
+                                                suffix ->
+                                                        read(
+                                                                group.resolve(
+                                                                        "hugetlb."
+                                                                                + size
+                                                                                + suffix))))
+                .mapToLong(text -> text.equals("0") ? 0 : limit(text))
+                .min()
+                .orElse(UNLIMITED);
+    }
+
     /// Returns the processors on which this process may run, or its quota if that is lower.
     int processors() {
         long count = 0;

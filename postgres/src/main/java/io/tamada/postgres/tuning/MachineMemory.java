@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 /// @param total RAM and swap.
 /// @param physical RAM.
 /// @param hugePages all reserved huge pages, whether or not they are in use.
-public record MachineMemory(long total, long physical, long hugePages) {
+/// @param hugePageSize the default size of one.
+public record MachineMemory(long total, long physical, long hugePages, long hugePageSize) {
 
     private static final Pattern LINE = Pattern.compile("(\\w+):\\s+([0-9]{1,15}).*");
     private static final long KIB_IN_MIB = 1024;
@@ -44,7 +45,13 @@ public record MachineMemory(long total, long physical, long hugePages) {
         return new MachineMemory(
                 (physical + swap) / KIB_IN_MIB,
                 physical / KIB_IN_MIB,
-                pages * pageSize / KIB_IN_MIB);
+                pages * pageSize / KIB_IN_MIB,
+                pageSize / KIB_IN_MIB);
+    }
+
+    /// Returns the size of a huge page as cgroups name it.
+    String hugePageLabel() {
+        return hugePageSize < 1024 ? hugePageSize + "MB" : hugePageSize / 1024 + "GB";
     }
 
     /// Returns null if the machine has enough memory.

@@ -40,6 +40,12 @@ public record ResourceProbe(Path root, Path data) {
             memory = configuredMb;
             source = "tamada.tuning.memory";
         }
+        long ordinary = Math.min(memory, machine - installed.hugePages());
+        long granted = groups.hugePageBytes(installed.hugePageLabel()) >> 20;
+        if (granted <= installed.hugePages() && configuredMb == 0) {
+            // The memory limit of a pod does not include its huge pages.
+            memory = ordinary + granted;
+        }
         Path wal = data.resolve("pg_wal");
         File disk = (Files.exists(wal) ? wal : data).toFile();
         return new NodeResources(
@@ -49,8 +55,9 @@ public record ResourceProbe(Path root, Path data) {
                 disk.getTotalSpace() >> 20,
                 disk.getUsableSpace() >> 20,
                 root.resolve("dev/shm").toFile().getTotalSpace() >> 20,
-                installed.hugePages(),
-                Math.min(memory, machine - installed.hugePages()));
+                Math.min(granted, installed.hugePages()),
+                ordinary,
+                granted < installed.hugePages());
     }
 
     /// Adds up the plans of the dedicated clusters that have a node on this machine.

@@ -33,6 +33,8 @@ public final class SizingRule {
     /// A backend that compiles a query loads LLVM, which needs about this much.
     private static final long JIT = 32;
 
+    private static final long MAX_IDLE_HUGE_PAGES = 256;
+
     private static final long MIN_WORK_MEM_KB = 1024;
     private static final long MAX_WORK_MEM_KB = 256 << 10;
     private static final long WORK_MEM_STEP_KB = 256;
@@ -91,10 +93,15 @@ public final class SizingRule {
             reason = "huge_pages is on, and %d MB are reserved".formatted(node.hugePagesMb());
         }
         add("shared_buffers", size(buffers), reason);
+        long actual = ownSize("shared_buffers", 8, buffers);
+        long cached = ordinary + (actual < node.hugePagesMb() ? actual : 0);
         add(
                 "effective_cache_size",
-                size(usable * 3 / 4),
-                "shared buffers and page cache, three quarters of that memory");
+                size(Math.min(usable * 3 / 4, cached)),
+                cached < usable * 3 / 4
+                        ? "shared buffers and page cache, which cannot use huge pages"
+                        : "shared buffers and page cache, three quarters of that memory");
+        hugePages(actual, inHugePages);
         if (node.devShmMb() < usable / 4) {
             add(
                     "dynamic_shared_memory_type",
@@ -102,7 +109,29 @@ public final class SizingRule {
                     "/dev/shm has only %d MB, too little for parallel queries"
                             .formatted(node.devShmMb()));
         }
-        return ownSize("shared_buffers", 8, buffers);
+        return actual;
+    }
+
+    /// Reserved pages may be meant for another program, so only the operator can hand them to
+    /// PostgreSQL.
+    ///
+    /// @param fitting the largest size of the shared buffers that fits into the reserved pages.
+    private void hugePages(long buffers, long fitting) {
+        long reserved = node.hugePagesMb();
+        if (node.areHugePagesLimited() && (reserved == 0 || buffers > fitting)) {
+            add(
+                    "huge_pages",
+                    "off",
+                    "the server would crash at the cgroup's limit of %d MB".formatted(reserved));
+        }
+        boolean areUsed = buffers < reserved && !own.getOrDefault("huge_pages", "").matches(OFF);
+        long idle = areUsed ? reserved - buffers : reserved;
+        boolean areOfThisNode = node.memoryMb() - node.ordinaryMb() == reserved;
+        if (areOfThisNode && idle > Math.max(reserved / 4, MAX_IDLE_HUGE_PAGES)) {
+            warnings.add(
+                    "PostgreSQL leaves %d of the %d MB of reserved huge pages idle. Unless another program uses them, set huge_pages to on, and either reserve %d MB or set shared_buffers to %s."
+                            .formatted(idle, reserved, (buffers + 64) * 8 / 7, size(fitting)));
+        }
     }
 
     /// Returns the memory of one maintenance command and all autovacuum workers.

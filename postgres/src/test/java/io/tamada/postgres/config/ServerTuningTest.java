@@ -62,7 +62,7 @@ class ServerTuningTest {
     void aRunningServerKeepsItsValuesAcrossARestartOfTheAgent() throws IOException {
         var earlier =
                 new ServerTuning.Measurement(
-                        ON.tuning(), new NodeResources(512, "", 1, 9000, 9000, 512, 0, 512));
+                        ON.tuning(), new NodeResources(512, "", 1, 9000, 9000, 512, 0, 512, false));
         new ObjectMapper()
                 .writeValue(settings.stateDirectory().resolve("tuning.json").toFile(), earlier);
         var tuning = new ServerTuning(settings);

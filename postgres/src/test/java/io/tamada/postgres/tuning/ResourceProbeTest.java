@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,6 +57,15 @@ class ResourceProbeTest {
         var probe = new ResourceProbe(root, root.resolve("data/own"));
         assertThat(probe.measure(0).ordinaryMb()).isEqualTo(6144);
         assertThat(probe.measure(2048).ordinaryMb()).isEqualTo(2048);
+
+        write("proc/self/cgroup", "0::/");
+        write("sys/fs/cgroup/memory.max", "2147483648");
+        write("sys/fs/cgroup/hugetlb.1GB.max", "0");
+        write("sys/fs/cgroup/hugetlb.2MB.max", "1073741824");
+        NodeResources pod = probe.measure(0);
+        assertThat(List.of(pod.memoryMb(), pod.ordinaryMb(), pod.hugePagesMb()))
+                .containsExactly(3072L, 2048L, 1024L);
+        assertThat(pod.areHugePagesLimited()).isTrue();
     }
 
     @Test

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.platform.settings.SettingType;
 import io.tamada.postgres.tuning.SizingRule.Recommendation;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -15,7 +17,7 @@ class SizingRuleTest {
 
     private static NodeResources node(long memoryMb, int processors) {
         return new NodeResources(
-                memoryMb, "", processors, 1 << 20, 1 << 19, memoryMb / 2, 2048, memoryMb);
+                memoryMb, "", processors, 1 << 20, 1 << 19, memoryMb / 2, 2048, memoryMb, false);
     }
 
     private static Map<String, String> values(NodeResources node, Map<String, String> own) {
@@ -127,10 +129,39 @@ class SizingRuleTest {
         "10240, off, 1232MB, 5888kB"
     })
     void queriesCannotUseReservedHugePages(long pages, String mode, String buffers, String work) {
-        var node = new NodeResources(16_384, "", 8, 1 << 20, 1 << 19, 8192, pages, 16_384 - pages);
+        var node =
+                new NodeResources(
+                        16_384, "", 8, 1 << 20, 1 << 19, 8192, pages, 16_384 - pages, false);
         assertThat(values(node, Map.of("huge_pages", mode)))
                 .containsEntry("shared_buffers", buffers)
                 .containsEntry("work_mem", work);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0, ''",
+        "4096, ''",
+        "2048, leaves 2048 of the 2048 MB",
+        "10240, leaves 6448 of the 10240 MB"
+    })
+    void aWarningNamesIdleHugePages(long pages, String warning) {
+        var node =
+                new NodeResources(
+                        16_384, "", 8, 1 << 20, 1 << 19, 8192, pages, 16_384 - pages, false);
+
+        List<String> warnings = SizingRule.of(node, Map.of()).warnings();
+
+        assertThat(warnings)
+                .hasSize(warning.isEmpty() ? 0 : 1)
+                .allMatch(it -> it.contains(warning));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, off", "512, off", "2048,"})
+    void aPodUsesHugePagesOnlyWithinItsLimit(long pages, @Nullable String expected) {
+        var pod = new NodeResources(4096 + pages, "", 2, 1 << 20, 1 << 19, 8192, pages, 4096, true);
+
+        assertThat(values(pod, Map.of()).get("huge_pages")).isEqualTo(expected);
     }
 
     @Test
@@ -141,14 +172,18 @@ class SizingRuleTest {
 
     @Test
     void aServerWithLargeSegmentsStartsOnAFullDisk() {
-        var node = new NodeResources(16_384, "", 8, 100_000, 900, 8192, 0, 16_384);
+        var node = new NodeResources(16_384, "", 8, 100_000, 900, 8192, 0, 16_384, false);
         assertThat(values(node, Map.of("min_wal_size", "1280MB")))
                 .containsEntry("max_wal_size", "1280MB");
     }
 
     @Test
     void respectsASmallDiskAndTheDevShmOfAContainer() {
-        assertThat(values(new NodeResources(16_384, "", 8, 100_000, 3000, 64, 0, 16_384), Map.of()))
+        assertThat(
+                        values(
+                                new NodeResources(
+                                        16_384, "", 8, 100_000, 3000, 64, 0, 16_384, false),
+                                Map.of()))
                 .containsEntry("max_wal_size", "512MB")
                 .containsEntry("dynamic_shared_memory_type", "sysv");
         assertThat(values(node(16_384, 8), Map.of()))
