@@ -23,6 +23,10 @@ FROM debian:${DEBIAN}
 ARG PG_MAJOR=17
 # An earlier version that is installed too, so that `tamada upgrade` can upgrade its data.
 ARG PG_PREVIOUS=
+# Locales besides en_US.UTF-8, with which the official PostgreSQL image creates its databases: "de_DE.UTF-8 fr_FR.UTF-8".
+ARG LOCALES=
+# Further Debian packages, such as extensions: "postgresql-17-pgvector postgresql-17-postgis-3".
+ARG PACKAGES=
 # Packages start nothing here, and create no cluster of their own.
 RUN printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d && chmod 755 /usr/sbin/policy-rc.d \
     && mkdir -p /etc/postgresql-common/createcluster.d \
@@ -34,7 +38,13 @@ RUN printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d && chmod 755 /usr/sbin
     fi \
     && apt-get install -y --no-install-recommends \
         "postgresql-$PG_MAJOR" ${PG_PREVIOUS:+"postgresql-$PG_PREVIOUS"} etcd-server etcd-client haproxy pgbouncer pgbackrest \
-        openssl curl ca-certificates libnss-extrausers \
+        openssl curl ca-certificates libnss-extrausers locales xz-utils zstd $PACKAGES \
+        # Debian 13 has moved older names of time zones, such as US/Eastern, to this package.
+        $(apt-cache search --names-only '^tzdata-legacy$' | cut -d' ' -f1) \
+    && for locale in en_US.UTF-8 $LOCALES; do \
+        awk -v name="$locale" '$1 == name { print; found = 1 } END { exit !found }' /usr/share/i18n/SUPPORTED >>/etc/locale.gen \
+        || { echo "LOCALES: found $locale, expected a name from /usr/share/i18n/SUPPORTED" >&2; exit 1; }; \
+    done && locale-gen \
     && apt-get clean \
     && rm -rf /var/lib/apt/lists/* /var/log/*.log /var/log/apt /var/lib/etcd /usr/share/locale/* /usr/share/man/* \
     && find /usr/share/doc /usr/share/postgresql/*/man -type f ! -name copyright -delete

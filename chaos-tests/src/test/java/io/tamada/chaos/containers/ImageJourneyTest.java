@@ -52,6 +52,7 @@ class ImageJourneyTest {
                     IntStream.rangeClosed(1, 3).forEach(fleet::start);
                     fleet.awaitHealthy(3, 3, TIMEOUT);
                 });
+        steps.run("use what databases of the official image need", () -> useImage(fleet.node(1)));
         try (SteadyWriter writer = SteadyWriter.begin(fleet::addresses, TIMEOUT)) {
             steps.run(
                     "kill the leader's container, and start it again",
@@ -112,6 +113,15 @@ class ImageJourneyTest {
                                 .hasSize(1);
                     });
         }
+    }
+
+    private static void useImage(NodeContainer node) {
+        String query =
+                "SELECT 'a' < 'B' COLLATE \"en_US.utf8\", timestamptz '2020-01-01 12:00Z' AT TIME ZONE 'US/Eastern'";
+        var result = node.run("psql", "-XAt", "-U", "postgres", "-c", query);
+        assertThat(result.getStdout()).as(result.getStderr()).contains("t|2020-01-01 07:00:00");
+        assertThat(node.run("sh", "-c", "echo text | xz | xz -dc | zstd | zstd -dc").getStdout())
+                .isEqualTo("text\n");
     }
 
     private static void awaitReadiness(Fleet fleet) {
