@@ -1,5 +1,6 @@
 package io.tamada.node;
 
+import io.tamada.platform.process.CleanEnvironment;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.SettingsResult;
 import io.tamada.core.loop.Snapshot;
@@ -125,6 +126,10 @@ public final class NodeProcess {
             return refused(List.of(why));
         }
         try {
+            String foreign = VolumePermissions.whyNotOwner(settings.places(), CleanEnvironment.effectiveUser());
+            if (foreign != null) {
+                return refused(List.of(foreign));
+            }
             VolumePermissions.narrow(settings.places());
             VolumeFiles files = new VolumeFiles(settings.places().volume());
             NodeId id = files.identity();

@@ -7,6 +7,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Reverts the permissions that Kubernetes gives a volume for `fsGroup`. It makes every file
 /// writable by the group, but PostgreSQL refuses such a data directory, key or password file.
@@ -17,6 +18,17 @@ final class VolumePermissions {
     private static final int SET_GROUP_ID = 1 << 10;
 
     private VolumePermissions() {}
+
+    /// Returns why this user cannot run the server, or null. Kubernetes gives a volume to a new
+    /// group, but never to a new user, and only root could change the owner.
+    static @Nullable String whyNotOwner(NodeSettings.NodePaths places, int user)
+            throws IOException {
+        int owner = Files.isDirectory(places.data()) ? CleanEnvironment.owner(places.data()) : user;
+        return owner == user || (Files.isReadable(places.data()) && !places.hasData())
+                ? null
+                : "%s: found the owner %d, expected %d, the user ID of this container. Run the container with the user ID %2$d again (Helm: podSecurityContext.runAsUser), or run as root: chown -R %3$d %4$s"
+                        .formatted(places.data(), owner, user, places.volume());
+    }
 
     /// Removes the group's access from this user's files below the volume, if `fsGroup` has been
     /// applied to them. The volume itself is unchanged, so Kubernetes need not apply it again.

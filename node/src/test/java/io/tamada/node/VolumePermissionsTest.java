@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -33,6 +34,20 @@ class VolumePermissionsTest {
         assertThat(mode(volume)).isEqualTo("rwxrwx---");
         assertThat(mode(data)).isEqualTo(expectedData);
         assertThat(mode(file)).isEqualTo(expectedFile);
+    }
+
+    @Test
+    void theFormerOwnerOfTheDataIsNamed() throws IOException {
+        Path data = Files.createDirectory(volume.resolve("data"));
+        var places = new NodeSettings.NodePaths(data, volume);
+        int owner = (int) Files.getAttribute(data, "unix:uid");
+        assertThat(VolumePermissions.whyNotOwner(places, 20_002)).isNull();
+
+        Files.createFile(data.resolve("PG_VERSION"));
+
+        assertThat(VolumePermissions.whyNotOwner(places, owner)).isNull();
+        assertThat(VolumePermissions.whyNotOwner(places, 20_002))
+                .contains("with the user ID " + owner + " again", "chown -R 20002 " + volume);
     }
 
     private static void setMode(Path path, String octal) throws IOException {
