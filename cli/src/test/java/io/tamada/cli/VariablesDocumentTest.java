@@ -104,7 +104,7 @@ class VariablesDocumentTest {
             | `SUDO_USER` | commands that change the cluster | The user who is recorded as the author of a change. By default, it is the user who runs the command. |
             | `TAMADA_JOIN_TOKEN` | `setup` | A single-use token with which a joining node fetches the cluster secret. `tamada expand` prints it. |
             | `TAMADA_SECRET` | `setup` | The cluster secret. If it is not set, the first node generates a secret, and a joining node prompts for it. |
-            | `TAMADA_BACKUP_S3_KEY`, `TAMADA_BACKUP_S3_SECRET`, `TAMADA_BACKUP_AZURE_KEY`, `TAMADA_BACKUP_PASSPHRASE` | commands that are given a backup repository, such as `backup setup` | The keys and the passphrase of the repository. If one is needed and not set, the command prompts for it. |
+            | `TAMADA_BACKUP_S3_KEY`, `TAMADA_BACKUP_S3_SECRET`, `TAMADA_BACKUP_AZURE_KEY`, `TAMADA_BACKUP_PASSPHRASE` | commands that are given a backup repository, such as `backup setup` | The keys and the passphrase of the repository. `NAME_FILE` can name a file with the value instead. If one is needed and not set, the command prompts for it. |
             | `TAMADA_NEW_SECRET` | `access ca-certificate --new-secret` | The cluster secret that is to replace the current one. If it is not set, the command prompts for it. |
             | `PATRONI_SUPERUSER_PASSWORD`, `PATRONI_REPLICATION_PASSWORD`, `PATRONI_RESTAPI_PASSWORD` | `setup` | The passwords, instead of `--superuser-password`, `--replication-password` and `--api-password`. |
             | `EDITOR` | `config edit` | The editor, with optional arguments. By default, the command uses `editor` or `vi`. |
@@ -136,7 +136,7 @@ class VariablesDocumentTest {
             | `POSTGRES_SUPERUSER_PASSWORD` | The password of the role `postgres`. | required |
             | `POSTGRES_REPLICATION_PASSWORD` | The password of the role `replicator`. | required |
             | `CLUSTER_SECRET` | The cluster secret, with which a node proves that it belongs to the cluster. It must have at least 16 characters and be the same on every node. | derived from the two passwords |
-            | `TLS_ENABLED` | Makes PostgreSQL, the poolers and the REST API use the node's certificate, and refuses remote PostgreSQL clients without TLS. It must be the same on every node, and cannot be changed later. | `false` |
+            | `TLS_ENABLED` | Makes PostgreSQL, the poolers and the REST API use the node's certificate, and refuses remote PostgreSQL clients without TLS. It must be the same on every node. A node with data ignores a later change, with a warning. | `false` |
             | `RESTAPI_USERNAME` | The user name for REST API requests that change something. | `tamada` |
             | `RESTAPI_PASSWORD` | The password for those requests. | derived from the cluster secret |
 
@@ -172,7 +172,7 @@ class VariablesDocumentTest {
             ### Settings of a new cluster
 
             These variables take effect only when a new cluster is bootstrapped. To change a running cluster, use
-            `tamada config edit`.
+            `tamada config edit`. A node warns at its start if one of them differs from the cluster's setting.
 
             | variable | description | default |
             |---|---|---|

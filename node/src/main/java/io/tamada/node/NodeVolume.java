@@ -17,7 +17,9 @@ public final class NodeVolume {
     public static Path of(@Nullable AgentSettings agent) {
         if (agent == null) {
             return NodeEnvironment.volume(
-                    Path.of(System.getenv().getOrDefault("PGDATA", NodeEnvironment.DEFAULT_DATA)));
+                    Path.of(
+                            new Variables(System.getenv())
+                                    .text("PGDATA", NodeEnvironment.DEFAULT_DATA)));
         }
         Path data = agent.postgresql().dataDirectory();
         return agent.tamada().node() == null

@@ -2,9 +2,12 @@ package io.tamada.features.backup.command;
 
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.Prompter;
+import io.tamada.config.TextFile;
 import io.tamada.features.backup.repository.Repository;
 import io.tamada.features.backup.repository.RepositorySecrets;
 import io.tamada.features.backup.repository.StorageType;
+import java.io.IOException;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -184,7 +187,7 @@ public final class RepositoryOptions {
             Map<String, String> environment,
             @Nullable Prompter prompter)
             throws CommandException {
-        String value = environment.getOrDefault(variable, "");
+        String value = valueOf(variable, environment);
         if (value.isEmpty() && prompter != null) {
             value = prompter.secret(question);
         }
@@ -192,6 +195,24 @@ public final class RepositoryOptions {
             refuse(variable + ": found nothing, expected a value in this environment variable");
         }
         return value;
+    }
+
+    /// Returns the variable, or the contents of the file that its `_FILE` form names; empty if
+    /// neither is set.
+    public static String valueOf(String variable, Map<String, String> environment)
+            throws CommandException {
+        String value = environment.getOrDefault(variable, "");
+        String file = environment.getOrDefault(variable + "_FILE", "");
+        if (!value.isEmpty() || file.isEmpty()) {
+            return value;
+        }
+        try {
+            return TextFile.read(Path.of(file)).stripTrailing();
+        } catch (IOException | InvalidPathException unreadable) {
+            throw CommandException.usage(
+                    "%s_FILE: found %s (%s), expected a readable file that contains the value"
+                            .formatted(variable, file, unreadable.getClass().getSimpleName()));
+        }
     }
 
     private static void refuse(@Nullable String problem) throws CommandException {

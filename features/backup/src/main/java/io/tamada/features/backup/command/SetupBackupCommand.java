@@ -115,7 +115,8 @@ final class SetupBackupCommand extends BackupSubcommand {
                             .formatted(repository.location()));
         }
         boolean hasPassphrase =
-                !System.getenv().getOrDefault(RepositorySecrets.PASSPHRASE_VARIABLE, "").isEmpty();
+                !RepositoryOptions.valueOf(RepositorySecrets.PASSPHRASE_VARIABLE, System.getenv())
+                        .isEmpty();
         RepositorySecrets secrets =
                 dryRun.isGiven()
                         ? RepositorySecrets.NONE
