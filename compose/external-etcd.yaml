@@ -21,6 +21,9 @@ x-node: &node
       PROGRAM: ${TAMADA_PROGRAM:-source}
       PG_MAJOR: ${PG_MAJOR:-17}
       PG_PREVIOUS: ${PG_PREVIOUS:-}
+      LOCALES: ${IMAGE_LOCALES:-}
+      PACKAGES: ${IMAGE_PACKAGES:-}
+  env_file: node-variables.txt
   stop_grace_period: 60s
   restart: unless-stopped
   depends_on: [etcd-1, etcd-2, etcd-3]
@@ -83,13 +86,13 @@ services:
 
   haproxy-1:
     <<: *proxy
-    ports: ["5432:5000", "5433:5001"]
+    ports: ["${PRIMARY_PORT:-5432}:5000", "${STANDBY_PORT:-5433}:5001"]
   haproxy-2:
     <<: *proxy
-    ports: ["5442:5000", "5443:5001"]
+    ports: ["${PRIMARY_PORT_2:-5442}:5000", "${STANDBY_PORT_2:-5443}:5001"]
   haproxy-3:
     <<: *proxy
-    ports: ["5452:5000", "5453:5001"]
+    ports: ["${PRIMARY_PORT_3:-5452}:5000", "${STANDBY_PORT_3:-5453}:5001"]
 
 volumes:
   etcd-1:

@@ -18,6 +18,9 @@ services:
         PROGRAM: ${TAMADA_PROGRAM:-source}
         PG_MAJOR: ${PG_MAJOR:-17}
         PG_PREVIOUS: ${PG_PREVIOUS:-}
+        LOCALES: ${IMAGE_LOCALES:-}
+        PACKAGES: ${IMAGE_PACKAGES:-}
+    env_file: node-variables.txt
     environment:
       APP_NAME: ${APP_NAME:-my-postgres}
       POSTGRES_SUPERUSER_PASSWORD: ${POSTGRES_SUPERUSER_PASSWORD:?see compose/.env.example}

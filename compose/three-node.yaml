@@ -17,8 +17,7 @@ x-environment: &environment
   ETCD_PEER_PORT: ${ETCD_PEER_PORT:-2380}
   LOCATION_API_URLS: http://locations:8080
   MIN_NODES: ${MIN_NODES:-3}
-  SYNCHRONOUS_MODE: ${SYNCHRONOUS_MODE:-}
-  POOLING_ENABLED: ${POOLING_ENABLED:-}
+  POOLING_ENABLED: ${POOLING_ENABLED:-${PROXY_TO_POOLERS:-}}
   # The nodes share this machine, so each is tuned for a part of its memory.
   TAMADA_TUNING_MEMORY: ${TAMADA_TUNING_MEMORY:-2GB}
 
@@ -31,6 +30,9 @@ x-node: &node
       PROGRAM: ${TAMADA_PROGRAM:-source}
       PG_MAJOR: ${PG_MAJOR:-17}
       PG_PREVIOUS: ${PG_PREVIOUS:-}
+      LOCALES: ${IMAGE_LOCALES:-}
+      PACKAGES: ${IMAGE_PACKAGES:-}
+  env_file: node-variables.txt
   environment: *environment
   # Whoever has this name is a node: for the location API and the proxy.
   networks: {default: {aliases: [node]}}
@@ -65,6 +67,7 @@ services:
     environment:
       POSTGRES_PORT: ${POSTGRES_PORT:-5432}
       PATRONI_API_PORT: ${PATRONI_API_PORT:-8008}
+      PROXY_TO_POOLERS: ${PROXY_TO_POOLERS:-false}
     volumes: ["./haproxy.cfg:/etc/haproxy/tamada.cfg:ro"]
     ports: ["${PRIMARY_PORT:-5432}:5000", "${STANDBY_PORT:-5433}:5001"]
     healthcheck: {disable: true}

@@ -2,4 +2,5 @@
 FROM debian:trixie-slim
 RUN apt-get update && apt-get install -y --no-install-recommends prometheus && rm -rf /var/lib/apt/lists/*
 USER prometheus
-ENTRYPOINT ["prometheus", "--config.file=/monitoring/prometheus.yml"]
+ENTRYPOINT case $(echo "${TLS_ENABLED:-}" | tr A-Z a-z) in true | yes | on | 1) tls=-tls ;; *) tls= ;; esac \
+    && exec prometheus "--config.file=/monitoring/prometheus$tls.yml"

@@ -157,14 +157,16 @@ final class NodeEnvironment {
     }
 
     /// The setting determines the type of the CA, so nodes that differ in it do not trust each
-    /// other.
+    /// other. A node with data keeps its setting, and [IgnoredVariables] warns about the variable.
     private boolean tls(NodePaths places) {
         boolean wanted = variables.flag("TLS_ENABLED", false);
         try {
             Path ca = new NodeDirectory(places.volume()).caCertificate();
             boolean before =
                     PemFiles.certificates(ca).getFirst().getPublicKey() instanceof ECPublicKey;
-            if (wanted != before) {
+            if (places.hasData()) {
+                return before;
+            } else if (wanted != before) {
                 variables.wrong(
                         "TLS_ENABLED",
                         Boolean.toString(wanted),

@@ -1,6 +1,5 @@
 package io.tamada.node;
 
-import io.tamada.platform.process.CleanEnvironment;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.SettingsResult;
 import io.tamada.core.loop.Snapshot;
@@ -12,6 +11,7 @@ import io.tamada.platform.log.AgentLog;
 import io.tamada.platform.os.FileFailure;
 import io.tamada.platform.os.Privileges;
 import io.tamada.platform.process.AgentPriority;
+import io.tamada.platform.process.CleanEnvironment;
 import io.tamada.platform.runtime.Signals;
 import io.tamada.platform.runtime.Systemd;
 import io.tamada.platform.runtime.UncaughtFailure;
@@ -126,7 +126,9 @@ public final class NodeProcess {
             return refused(List.of(why));
         }
         try {
-            String foreign = VolumePermissions.whyNotOwner(settings.places(), CleanEnvironment.effectiveUser());
+            String foreign =
+                    VolumePermissions.whyNotOwner(
+                            settings.places(), CleanEnvironment.effectiveUser());
             if (foreign != null) {
                 return refused(List.of(foreign));
             }
@@ -153,6 +155,11 @@ public final class NodeProcess {
                     try (AgentLog _ = AgentLog.start(agent.log())) {
                         Logger log = LoggerFactory.getLogger(NodeProcess.class);
                         warnings.forEach(log::warn);
+                        if (container.hasData() && LastKnownConfig.record(agent) != null) {
+                            IgnoredVariables.warnings(
+                                            environment, container, LastKnownConfig.of(agent))
+                                    .forEach(log::warn);
+                        }
                         Consumer<Snapshot> observer =
                                 container.tls()
                                         ? CertificateNameWatch.started(

@@ -7,6 +7,7 @@ import io.tamada.config.AgentSettings;
 import io.tamada.config.NewCluster;
 import io.tamada.config.SettingsReader;
 import io.tamada.config.SettingsResult;
+import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.net.HostPort;
 import io.tamada.node.etcd.ClusterSecret.Signatures;
@@ -296,6 +297,35 @@ class NodeEnvironmentTest {
                 .singleElement()
                 .asString()
                 .contains("TLS_ENABLED: found false, expected true");
+    }
+
+    @Test
+    void anExistingClusterIgnoresTheVariablesOfANewOneWithAWarning() throws Exception {
+        Path data = Files.createDirectory(root.resolve("data"));
+        Map<String, String> plain = with("PGDATA", data.toString());
+        boolean _ =
+                new NodeSecret(loaded(plain).node(), "pg", Signatures.ED25519, null)
+                        .certificates()
+                        .renew(List.of());
+        Files.writeString(data.resolve("PG_VERSION"), "17");
+        Map<String, String> changed = new TreeMap<>(plain);
+        changed.putAll(
+                Map.of(
+                        "TLS_ENABLED",
+                        "true",
+                        "SYNCHRONOUS_MODE",
+                        "quorum",
+                        "CLUSTER_TTL",
+                        "30",
+                        "POSTGRES_DB",
+                        "shop"));
+
+        assertThat(loaded(changed).tls()).isFalse();
+        assertThat(IgnoredVariables.warnings(plain, loaded(plain), ClusterConfig.DEFAULTS))
+                .isEmpty();
+        assertThat(IgnoredVariables.warnings(changed, loaded(changed), ClusterConfig.DEFAULTS))
+                .map(warning -> warning.split(" ", -1)[2])
+                .containsExactly("SYNCHRONOUS_MODE", "TLS_ENABLED", "POSTGRES_DB");
     }
 
     @Test

@@ -30,7 +30,8 @@ public final class Sql {
         how.setProperty("connectTimeout", Integer.toString(timeoutSeconds));
         how.setProperty("loginTimeout", Integer.toString(timeoutSeconds));
         how.setProperty("socketTimeout", Integer.toString(timeoutSeconds));
-        how.setProperty("sslmode", "disable");
+        // TLS is used only if the server requires it.
+        how.setProperty("sslmode", "allow");
         how.setProperty("gssEncMode", "disable");
         how.setProperty("ApplicationName", "ledger");
         return DriverManager.getConnection(

@@ -24,6 +24,8 @@ final class Compose implements AutoCloseable {
     private final int reads = FreePorts.next();
     private String clusterSecret = "only for the tests of containers";
 
+    private boolean template;
+
     /// @param files a compose file, and any files that override it.
     Compose(String... files) {
         this.files = List.of(files);
@@ -37,6 +39,11 @@ final class Compose implements AutoCloseable {
     /// Sets the variable for the containers that are created from now on.
     void useClusterSecret(String secret) {
         clusterSecret = secret;
+    }
+
+    /// Uses the values of `.env.example`, as a new user does.
+    void useTemplate() {
+        template = true;
     }
 
     Path directory() {
@@ -62,6 +69,7 @@ final class Compose implements AutoCloseable {
                                 "compose",
                                 "-p",
                                 "tamadatest"));
+        line.addAll(template ? List.of("--env-file", ".env.example") : List.of());
         files.forEach(file -> line.addAll(List.of("-f", file)));
         line.addAll(List.of(arguments));
         return Launched.run(Launched.As.CALLER, directory, TIMEOUT, line);

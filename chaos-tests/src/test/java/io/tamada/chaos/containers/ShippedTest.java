@@ -26,8 +26,11 @@ class ShippedTest {
     @Test
     void threeNodesOutliveTheDeathOfTheirFirstLeader() throws Exception {
         try (Compose compose = new Compose("three-node.yaml", "backup.yaml")) {
+            compose.useTemplate();
             compose.run("up", "--no-build", "--detach");
             outlivesItsLeader(compose, List.of("node1", "node2", "node3"), compose.writes());
+            assertThat(Sql.peek(compose.writes(), "SHOW ssl")).isEqualTo("on");
+            assertThat(shell(compose, "tamada config show")).contains("synchronous_mode: quorum");
             restoresItsBackup(compose);
         }
     }
@@ -73,6 +76,7 @@ class ShippedTest {
     @Test
     void nodesBesideAnEtcdOfTheirOwnOutliveTheDeathOfTheirLeader() throws Exception {
         try (Compose compose = new Compose("external-etcd.yaml")) {
+            compose.useTemplate();
             compose.run("up", "--no-build", "--detach");
             String published = compose.run("port", "haproxy-1", "5000").strip();
             int port = Integer.parseInt(published.substring(published.lastIndexOf(':') + 1));
