@@ -75,17 +75,19 @@
     <errorprone.version>2.50.0</errorprone.version>
     <google-java-format.version>1.35.0</google-java-format.version>
     <graphql-java.version>26.2</graphql-java.version>
-    <grpc.version>1.83.0</grpc.version>
+    <grpc.version>1.86.0</grpc.version>
+    <jackson.version>2.21.10</jackson.version>
     <jetcd.version>0.8.7</jetcd.version>
     <jspecify.version>1.0.0</jspecify.version>
     <junit.version>6.1.3</junit.version>
     <junixsocket.version>2.10.1</junixsocket.version>
     <micronaut.platform.version>4.10.17</micronaut.platform.version>
+    <netty.version>4.2.22.Final</netty.version>
     <nullaway.version>0.14.0</nullaway.version>
     <picocli.version>4.7.7</picocli.version>
-    <postgresql.version>42.7.13</postgresql.version>
+    <postgresql.version>42.7.15</postgresql.version>
     <record-builder.version>52</record-builder.version>
-    <slf4j.version>2.0.17</slf4j.version>
+    <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml-engine.version>3.0.1</snakeyaml-engine.version>
     <testcontainers.version>1.21.4</testcontainers.version>
   </properties>
@@ -248,6 +250,21 @@
         <groupId>io.grpc</groupId>
         <artifactId>grpc-bom</artifactId>
         <version>${grpc.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <!-- These two read input from the network, and the platform adopts their security fixes late. -->
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-bom</artifactId>
+        <version>${netty.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>com.fasterxml.jackson</groupId>
+        <artifactId>jackson-bom</artifactId>
+        <version>${jackson.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
