@@ -44,6 +44,8 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
       # Without this image, the tests of the packages and of the container image are skipped.
       - run: docker pull debian:trixie-slim
+      - if: matrix.part == 'newest'
+        run: docker pull debian:sid-slim
       - run: sudo git config --global --add safe.directory "$GITHUB_WORKSPACE"
       # The tests run as root, because they install packages and start servers as the user postgres.
       - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" .ci/complete ${{ matrix.part }}
