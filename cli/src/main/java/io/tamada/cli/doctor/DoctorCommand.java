@@ -17,6 +17,7 @@ import io.tamada.command.NodeOnly;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.DcsSettings;
 import io.tamada.config.SettingsResult;
+import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.failover.LeaderChange;
 import io.tamada.core.member.Member;
@@ -119,6 +120,11 @@ public final class DoctorCommand extends DcsCommand {
                     "votes",
                     "not checked: etcd has not listed its members in time",
                     "run tamada doctor again");
+        }
+        if (agent != null) {
+            ClusterConfig config = view == null ? null : view.config();
+            new VersionChecks(diagnosis)
+                    .run(agent, managedEtcd, config != null && config.pooling().enabled());
         }
         if (view != null) {
             LeaderChange change = LeaderChangeReader.read(settings, scope, view);
