@@ -37,10 +37,25 @@ jobs:
       # The tests run as root, because they install packages and start servers as the user postgres.
       - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" ${{ matrix.command }}
 
+  # Builds the packages and the image on arm64, and fails over with each of them.
+  arm64:
+    runs-on: ubuntu-24.04-arm
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 25
+      - run: docker pull debian:trixie-slim
+      - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" ./tamada test --shipped PackagesTest ImageJourneyTest
+
   # A rule for protected branches can require this one job.
   ci:
     if: always()
-    needs: stage
+    needs: [stage, arm64]
     runs-on: ubuntu-24.04
     steps:
-      - run: test "${{ needs.stage.result }}" = success
+      - run: test "${{ needs.stage.result }} ${{ needs.arm64.result }}" = "success success"

@@ -20,6 +20,8 @@ public record EtcdBinary(Path path, int minor, int patch) {
 
     private static final int OLDEST = 4;
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(20);
+    private static final String HOW_TO_INSTALL =
+            "install the package etcd-server on Debian and Ubuntu 24.04, and otherwise copy etcd from a release of version 3.5 at https://github.com/etcd-io/etcd/releases to /usr/local/bin";
     private static final String VERSION_OUTPUT = "etcd Version: ";
 
     /// @throws IOException with a message for the operator, if no usable binary is found.
@@ -32,9 +34,7 @@ public record EtcdBinary(Path path, int minor, int patch) {
                 return of(program);
             }
         }
-        throw new IOException(
-                "the etcd binary was not found in PATH; install it (Debian: apt-get"
-                        + " install etcd-server)");
+        throw new IOException("the etcd binary was not found in PATH; " + HOW_TO_INSTALL);
     }
 
     private static EtcdBinary of(Path program) throws IOException, InterruptedException {
@@ -52,7 +52,12 @@ public record EtcdBinary(Path path, int minor, int patch) {
                 VERSION.matcher(reported.substring(Math.max(0, reported.indexOf(VERSION_OUTPUT))));
         if (!version.find() || Integer.parseInt(version.group(1)) < OLDEST) {
             throw new IOException(
-                    program + " is not etcd 3." + OLDEST + " or later: " + reported.strip());
+                    "%s is not etcd 3.%d or later (%s); %s"
+                            .formatted(
+                                    program,
+                                    OLDEST,
+                                    reported.strip().lines().findFirst().orElse("no output"),
+                                    HOW_TO_INSTALL));
         }
         return new EtcdBinary(
                 program, Integer.parseInt(version.group(1)), Integer.parseInt(version.group(2)));
