@@ -44,7 +44,7 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
       # Without this image, the tests of the packages and of the container image are skipped.
       - run: docker pull debian:trixie-slim
-      - if: matrix.part == 'newest'
+      - if: startsWith(matrix.part, 'newest')
         run: docker pull debian:sid-slim
       - run: sudo git config --global --add safe.directory "$GITHUB_WORKSPACE"
       # The tests run as root, because they install packages and start servers as the user postgres.

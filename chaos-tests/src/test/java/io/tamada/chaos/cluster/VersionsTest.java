@@ -34,9 +34,9 @@ class VersionsTest {
         String chosen = System.getProperty("tamada.versions", "");
         assumeTrue(chosen.equals("true") || List.of(chosen.split(",", -1)).contains("" + major));
         Path binDirectory = programs(major);
-        assumeTrue(
-                TestBinaries.isServer(binDirectory),
-                "PostgreSQL " + major + " is not to be had here");
+        assertThat(TestBinaries.isServer(binDirectory))
+                .as("PostgreSQL %d is installed, or micromamba can install it", major)
+                .isTrue();
         boolean keepsSlots = major >= FAILOVER_SLOTS;
         ClusterPlan plan =
                 ClusterPlan.threeNodes()
