@@ -90,7 +90,12 @@ public final class SupervisedEtcd implements LocalEtcd, SupervisedProgram, AutoC
     @Override
     public synchronized Observed observe() {
         boolean isRunning = supervisor.isRunning();
-        return new Observed(disk, isRunning, isRunning ? null : supervisor.lastError());
+        String error = isRunning ? null : supervisor.lastError();
+        if (error != null) {
+            // An operator may have moved damaged data away a moment ago.
+            disk = data.inspect();
+        }
+        return new Observed(disk, isRunning, error);
     }
 
     @Override
