@@ -102,6 +102,12 @@ public record PgBouncerRelease(Path binary, int number) {
         return number >= 124;
     }
 
+    /// Whether it remembers every parameter that a server has reported, and sets it on all later
+    /// servers. An earlier major version then refuses each client because of an unknown parameter.
+    public boolean tracksAllParameters() {
+        return number >= 126;
+    }
+
     /// Describes the faults that only a newer release corrects.
     public List<String> limitations(ClusterPoolingSettings.PoolMode mode) {
         List<String> faults = new ArrayList<>();

@@ -48,6 +48,7 @@ public final class ServerWatch implements TargetWatch {
     private volatile @Nullable String problem = "the server has not responded yet";
     private volatile @Nullable Connection session;
     private volatile boolean closed;
+    private volatile int major;
     private volatile long sinceNanos = System.nanoTime();
     private volatile @Nullable Long askedNanos;
 
@@ -89,6 +90,11 @@ public final class ServerWatch implements TargetWatch {
     }
 
     @Override
+    public int major() {
+        return major;
+    }
+
+    @Override
     public boolean hasEnded() {
         return ended.getAndSet(false);
     }
@@ -108,6 +114,7 @@ public final class ServerWatch implements TargetWatch {
                             Sessions.SessionKind.ORDINARY,
                             PooledServer.TIMEOUT)) {
                 session = open;
+                major = open.getMetaData().getDatabaseMajorVersion();
                 if (!awaitActivation()) {
                     return;
                 }

@@ -25,6 +25,9 @@ public interface TargetWatch extends AutoCloseable {
     /// Returns why the server accepts no clients, or null if it does.
     @Nullable String problem();
 
+    /// Returns the major version of the server at the last login; zero before the first one.
+    int major();
+
     /// Whether a session has ended since the previous call.
     boolean hasEnded();
 

@@ -80,6 +80,7 @@ final class Pool {
     private boolean planned;
     private boolean dropDue;
     private boolean hadWriters;
+    private int serverMajor;
 
     /// Whether the port refuses connections. A driver then tries the next host, which it does not
     /// after an error from PgBouncer.
@@ -179,6 +180,14 @@ final class Pool {
         }
         // Checked first, so that the pause does not end before the server's rules are applied.
         boolean available = problem() == null;
+        if (available && detectDowngrade() && config.release().tracksAllParameters()) {
+            LOG.info(
+                    "the server has an earlier major version now; restarting the {} pooler",
+                    access.label());
+            written = null;
+            closePort();
+            return;
+        }
         isClosed = mustClose(available, ttl);
         reachesServer =
                 available && watch != null && watch.unansweredFor().compareTo(CONNECT_TIMEOUT) < 0;
@@ -204,6 +213,13 @@ final class Pool {
         boolean isDemoted = hadWriters && isStandby && replacement == null;
         hadWriters = !isStandby && (hadWriters || (target != null && target.primary()));
         return isDemoted;
+    }
+
+    /// Returns true once after the rollback of a major upgrade.
+    private boolean detectDowngrade() {
+        int before = serverMajor;
+        serverMajor = watch == null || watch.major() == 0 ? before : watch.major();
+        return serverMajor < before;
     }
 
     private boolean mustClose(boolean available, Duration ttl) {

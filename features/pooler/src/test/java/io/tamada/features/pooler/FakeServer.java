@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// A server as its watch reports it.
 final class FakeServer implements TargetWatch, ServerProbe {
 
+    int major = 17;
     @Nullable String problem = "it has not answered yet";
     @Nullable ClientRules rules;
     Set<String> databases = Set.of("shop");
@@ -31,6 +32,11 @@ final class FakeServer implements TargetWatch, ServerProbe {
     @Override
     public @Nullable String problem() {
         return problem;
+    }
+
+    @Override
+    public int major() {
+        return major;
     }
 
     @Override

@@ -19,6 +19,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class PoolTest {
 
@@ -105,6 +107,21 @@ class PoolTest {
         assertThat(follow(demoted)).containsExactly("close");
         serve(demoted);
         assertThat(follow(demoted)).isEmpty();
+        assertThat(status().state()).isEqualTo(PoolStatus.PoolState.SERVING);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"124, 15, false", "126, 15, true", "126, 18, false"})
+    void aPgBouncerThatTracksAllParametersIsRestartedForAnEarlierServer(
+            int release, int major, boolean restarts) throws IOException {
+        serve(cluster("a", "b"));
+        servers.getLast().major = major;
+
+        pool.follow(cluster("a", "b"), TTL, Fixtures.config(release));
+
+        assertThat(process.takeCommands().contains("close")).isEqualTo(restarts);
+        serve(cluster("a", "b"));
+        assertThat(follow(cluster("a", "b"))).isEmpty();
         assertThat(status().state()).isEqualTo(PoolStatus.PoolState.SERVING);
     }
 
