@@ -96,7 +96,7 @@ class ShippedTest {
                         TIMEOUT,
                         () -> {
                             String list = list(compose, first);
-                            return list.contains("streaming")
+                            return list.contains("Quorum Standby")
                                     && !list.contains("cannot tolerate a node failure");
                         },
                         () -> list(compose, first) + compose.logs());
