@@ -47,6 +47,7 @@ final class NodeEnvironment {
     private static final int MAX_FOUNDERS = 99;
 
     /// The rest of each name after the second underscore is a key of `tamada.backup.initial`.
+    /// The variables of the second repository have `SECOND_` at that place.
     private static final List<String> BACKUP_VARIABLES =
             List.of(
                     "TAMADA_BACKUP_REPOSITORY",
@@ -222,9 +223,11 @@ final class NodeEnvironment {
     private Map<String, Secret> initialBackup() {
         Map<String, Secret> section = new TreeMap<>();
         for (String name : BACKUP_VARIABLES) {
-            Secret value = variables.secret(name);
-            if (value != null) {
-                section.put(name.split("_", 3)[2].toLowerCase(Locale.ROOT), value);
+            for (String variable : List.of(name, name.replace("_BACKUP_", "_BACKUP_SECOND_"))) {
+                Secret value = variables.secret(variable);
+                if (value != null) {
+                    section.put(variable.split("_", 3)[2].toLowerCase(Locale.ROOT), value);
+                }
             }
         }
         return section;

@@ -38,11 +38,13 @@ class AutomaticSetupTest {
         Path secret = cluster.directory().resolve("secret");
         Path repository = cluster.directory().resolve("repository");
         Launched.giveToPostgres(Files.writeString(secret, "the first cluster secret\n"));
+        Path second = cluster.directory().resolve("second");
+        Launched.giveToPostgres(Files.createDirectory(second));
         // This file makes the first attempt fail.
         Files.createFile(repository);
         String section =
-                "tamada: {secret_file: %s, backup: {initial: {repository: %s, passphrase: %s}}}\n"
-                        .formatted(secret, repository, PASSPHRASE);
+                "tamada: {secret_file: %s, backup: {initial: {repository: %s, passphrase: %s, second_repository: %s, second_passphrase: %3$s-2}}}\n"
+                        .formatted(secret, repository, PASSPHRASE, second);
         TestNode first = cluster.nodes().getFirst();
         first.editConfig(text -> text + section);
         cluster.start();
@@ -66,6 +68,9 @@ class AutomaticSetupTest {
         awaitLog(first, "Backups to " + repository + " are set up");
         assertThat(cluster.tamada("backup", "status"))
                 .contains(repository + " (encrypted)", "Restorable:  from");
+        awaitLog(first, "Backups to " + second + " are set up");
+        assertThat(cluster.tamada("backup", "status", "--second"))
+                .contains(second + " (encrypted)", "Restorable:  from");
 
         Files.writeString(secret, "the second cluster secret\n");
         awaitLog(first, "The secret store is now encrypted with the secret of this node");
@@ -110,6 +115,8 @@ class AutomaticSetupTest {
                 () -> cluster.etcd().value(tokens).contains(clusterId),
                 () -> first.agent().tail(20));
 
+        cluster.tamada("backup", "disable", "--second", "--force");
+        assertThat(cluster.tamada("config", "show")).contains("automatic_setup: false");
         cluster.tamada("backup", "disable", "--force");
         Await.until(
                 "a configuration that rules out another automatic setup",

@@ -74,7 +74,7 @@ final class BackupFeature
     private final SecondArchiveKeeper secondArchive;
     private final BackupMeters secondMeters;
     private final ReadinessProbe readiness;
-    private final AutomaticSetup automaticSetup;
+    private final List<AutomaticSetup> automaticSetups;
     private final BackupMeters meters;
     private final StandbyServer standbyServer;
     private final StandbyCloner cloner;
@@ -96,7 +96,7 @@ final class BackupFeature
         this.secondMeters = second.meters(secondArchive::status);
         this.archive = first.archiverFactory().keeper(secondArchive);
         this.readiness = first.readinessProbe();
-        this.automaticSetup = first.automaticSetup();
+        this.automaticSetups = List.of(first.automaticSetup(), second.automaticSetup());
         this.standbyServer = first.standbyServer();
         this.meters = first.meters(archive::status);
         this.cloner = first.cloner();
@@ -148,7 +148,7 @@ final class BackupFeature
 
     @Override
     public void observe(Snapshot snapshot) {
-        automaticSetup.observe(snapshot);
+        automaticSetups.forEach(setup -> setup.observe(snapshot));
         divergedWal.observe(snapshot);
         if (hasSecondThreads || snapshot.config().equals(observedConfig)) {
             return;
@@ -260,7 +260,7 @@ final class BackupFeature
 
     @Override
     public boolean isUnconfigured(ClusterConfig config) {
-        return InitialBackupSettings.appliesTo(config);
+        return InitialBackupSettings.appliesTo(RepositoryNumber.FIRST, config);
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.tamada.command.Obstacles;
 import io.tamada.command.PathCheck;
 import io.tamada.command.ProgressList;
 import io.tamada.config.AgentSettings;
+import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.catalog.RestoreTarget;
 import io.tamada.features.backup.catalog.RestoreTargets;
 import io.tamada.features.backup.command.RecoveryOptions;
@@ -129,14 +130,16 @@ public final class NodeRestoreCommand extends DcsCommand {
     private static void requireOwnArchive(
             AgentSettings agent, RepositoryAccess source, String cluster)
             throws CommandException, IOException {
-        InitialBackupSettings own = InitialBackupSettings.of(agent.values());
-        if (own != null
-                && cluster.equals(agent.scope())
-                && source.isSameAs(new RepositoryAccess(own.repository(), own.secrets()))) {
-            throw CommandException.invalid(
-                    "RESTORE_FROM",
-                    "the archive to which the new cluster would write",
-                    "another repository for the new backups, or another APP_NAME");
+        for (RepositoryNumber number : RepositoryNumber.values()) {
+            InitialBackupSettings own = InitialBackupSettings.of(number, agent.values());
+            if (own != null
+                    && cluster.equals(agent.scope())
+                    && source.isSameAs(new RepositoryAccess(own.repository(), own.secrets()))) {
+                throw CommandException.invalid(
+                        "RESTORE_FROM",
+                        "the archive to which the new cluster would write",
+                        "another repository for the new backups, or another APP_NAME");
+            }
         }
     }
 

@@ -6,6 +6,7 @@ import io.tamada.dcs.secret.SecretStore;
 import io.tamada.dcs.secret.SecretStoreException;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.api.SecretStores;
+import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.member.OperationStarter;
 import io.tamada.features.backup.member.RepositoryConfig;
 import io.tamada.features.backup.report.MemberReadiness;
@@ -28,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Starts the operation `backup-setup` on the leader for the [InitialBackupSettings], if the
-/// cluster has never had a repository. It never restarts a server or replaces a user's command.
+/// cluster has never had that repository. It never restarts a server or replaces a user's command.
 public final class AutomaticSetup {
 
     private static final Logger LOG = LoggerFactory.getLogger(AutomaticSetup.class);
@@ -40,12 +41,9 @@ public final class AutomaticSetup {
     /// The standbys of a new cluster are not ready at first, which deserves no warning.
     private static final Duration QUIET_PERIOD = Duration.ofSeconds(30);
 
-    /// Only entries with this prefix are removed from the secret store, because a concurrent
-    /// `tamada backup setup` may have just added one of its own.
-    private static final String ENTRY_PREFIX = RepositorySecrets.NAME_PREFIX + "initial-";
-
     private final FeatureContext context;
     private final RepositoryConfig config;
+    private final RepositoryNumber number;
     private final OperationStarter starter;
     private @Nullable Thread worker;
 
@@ -56,6 +54,7 @@ public final class AutomaticSetup {
             FeatureContext context, RepositoryConfig config, OperationStarter starter) {
         this.context = context;
         this.config = config;
+        this.number = config.number();
         this.starter = starter;
     }
 
@@ -69,15 +68,15 @@ public final class AutomaticSetup {
                 || !context.cluster().isPrimaryLeader()) {
             return;
         }
-        if (InitialBackupSettings.appliesTo(snapshot.config())) {
-            worker = context.threads().start("initial-setup", () -> run(initial));
+        if (InitialBackupSettings.appliesTo(number, snapshot.config())) {
+            worker = context.threads().start(number.named("initial-setup"), () -> run(initial));
         } else {
             declined = snapshot.config();
         }
     }
 
     private @Nullable InitialBackupSettings initial() {
-        return InitialBackupSettings.of(context.settings().values());
+        return InitialBackupSettings.of(number, context.settings().values());
     }
 
     /// A reload that changes the settings ends the attempts, and [#observe] begins new ones.
@@ -85,7 +84,7 @@ public final class AutomaticSetup {
         return initial.equals(initial())
                 && context.cluster().isPrimaryLeader()
                 && context.cluster().lastView().config() != null
-                && InitialBackupSettings.appliesTo(config.clusterConfig());
+                && InitialBackupSettings.appliesTo(number, config.stored());
     }
 
     private void run(InitialBackupSettings initial) throws InterruptedException {
@@ -111,7 +110,7 @@ public final class AutomaticSetup {
                         location,
                         failure.reason(),
                         delay.toSeconds(),
-                        InitialBackupSettings.AUTOMATIC_SETUP.key());
+                        number.key(InitialBackupSettings.AUTOMATIC_SETUP.key()));
             }
             sleepUnlessReloaded(initial, delay);
             delay = Collections.min(List.of(delay.multipliedBy(2), MAX_RETRY_DELAY));
@@ -144,7 +143,7 @@ public final class AutomaticSetup {
             List<MemberReadiness> members = BackupSetupOperation.readiness(context.cluster());
             String active = operations().operationReplacing(ClusterResource.REPOSITORY);
             return active == null
-                    ? initial.obstacle(members)
+                    ? initial.obstacle(number, members)
                     : "Operation %s is still active.".formatted(active);
         } catch (UnavailableException failure) {
             return failure.getMessage();
@@ -159,8 +158,10 @@ public final class AutomaticSetup {
         }
         try {
             SecretStore store = SecretStores.ofAgent(context);
-            String name = ENTRY_PREFIX + UUID.randomUUID();
-            store.removeIf(other -> other.startsWith(ENTRY_PREFIX));
+            // A concurrent `tamada backup setup` may have just added an entry, which must stay.
+            String prefix = number.named(RepositorySecrets.NAME_PREFIX) + "initial-";
+            String name = prefix + UUID.randomUUID();
+            store.removeIf(other -> other.startsWith(prefix));
             store.put(name, initial.secrets().encode());
             return initial.repository().withCredentials(name);
         } catch (SecretStoreException failure) {

@@ -2,20 +2,24 @@ package io.tamada.features.backup.setup;
 
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.dcs.codec.ClusterConfigCodec;
+import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.report.MemberReadiness;
 import io.tamada.features.backup.repository.Repository;
 import io.tamada.features.backup.repository.RepositorySecrets;
 import io.tamada.features.backup.settings.BackupSettings;
+import io.tamada.features.backup.settings.RepositorySettings;
 import io.tamada.platform.settings.SettingDefinition;
 import io.tamada.platform.settings.SettingType;
 import io.tamada.platform.settings.SettingValues;
 import io.tamada.postgres.config.ManagedArchiveCommand;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The repository that a node's file or environment names for [AutomaticSetup].
+/// A repository that a node's file or environment names for [AutomaticSetup].
 public record InitialBackupSettings(Repository repository, RepositorySecrets secrets) {
 
     private static final String SECTION = "tamada.backup.initial.";
@@ -125,7 +129,17 @@ public record InitialBackupSettings(Repository repository, RepositorySecrets sec
                     .describedAs(
                             "Determines whether the leader of a cluster without a repository sets up the one that its setting `tamada.backup.initial.repository` names. `tamada backup disable` turns this off.");
 
-    private static final List<SettingDefinition<String>> OF_THE_NODE =
+    static final SettingDefinition<Boolean> SECOND_AUTOMATIC_SETUP =
+            SettingDefinition.cluster(
+                            RepositoryNumber.SECOND.key(AUTOMATIC_SETUP.key()), SettingType.BOOLEAN)
+                    .withDefault(true)
+                    .protect()
+                    .describedAs(
+                            "Determines whether the leader of a cluster with one repository adds the one that its setting `tamada.backup.initial.second_repository` names. `tamada backup disable --second` turns this off.");
+
+    private static final String SECOND_PREFIX = "second_";
+
+    private static final List<SettingDefinition<String>> OF_THE_FIRST =
             List.of(
                     REPOSITORY,
                     S3_ENDPOINT,
@@ -142,36 +156,74 @@ public record InitialBackupSettings(Repository repository, RepositorySecrets sec
                     AZURE_KEY,
                     PASSPHRASE);
 
+    private static final List<SettingDefinition<String>> OF_THE_SECOND =
+            OF_THE_FIRST.stream().map(InitialBackupSettings::ofSecond).toList();
+
     public static final List<SettingDefinition<?>> DEFINITIONS =
-            Stream.<SettingDefinition<?>>concat(OF_THE_NODE.stream(), Stream.of(AUTOMATIC_SETUP))
+            Stream.of(OF_THE_FIRST, OF_THE_SECOND, List.of(AUTOMATIC_SETUP, SECOND_AUTOMATIC_SETUP))
+                    .<SettingDefinition<?>>flatMap(List::stream)
                     .toList();
 
-    /// Returns null if the node names no repository. Settings that it does not use are ignored.
-    public static @Nullable InitialBackupSettings of(SettingValues values) {
-        String location = values.find(REPOSITORY);
+    private static SettingDefinition<String> ofSecond(SettingDefinition<String> first) {
+        String name = SECOND_PREFIX + first.name();
+        return new SettingDefinition<>(
+                first.scope(),
+                SECTION + name,
+                first.type(),
+                first.defaultValue(),
+                first.defaultText(),
+                first.effect(),
+                List.of(RepositorySecrets.VARIABLE_PREFIX + name.toUpperCase(Locale.ROOT)),
+                first.isProtected(),
+                first.isSecret(),
+                "Works like `%s`, for the second repository.".formatted(first.key()));
+    }
+
+    /// Returns null if the node does not name that repository. Settings that the repository does
+    /// not use are ignored.
+    public static @Nullable InitialBackupSettings of(
+            RepositoryNumber number, SettingValues values) {
+        boolean isFirst = number == RepositoryNumber.FIRST;
+        Map<String, String> all =
+                BackupSettings.byName(values, isFirst ? OF_THE_FIRST : OF_THE_SECOND);
+        Function<String, @Nullable String> named =
+                name -> all.get(isFirst ? name : SECOND_PREFIX + name);
+        String location = named.apply(REPOSITORY.name());
         if (location == null) {
             return null;
         }
-        Map<String, String> named = BackupSettings.byName(values, OF_THE_NODE);
-        Repository repository = Repository.of(location, named::get);
-        return new InitialBackupSettings(repository, RepositorySecrets.of(repository, named::get));
+        Repository repository = Repository.of(location, named);
+        return new InitialBackupSettings(repository, RepositorySecrets.of(repository, named));
     }
 
-    /// Whether a cluster with this configuration has never had a repository. The managed
-    /// `archive_command` remains if somebody has removed the repository with `tamada config edit`.
-    public static boolean appliesTo(ClusterConfig config) {
+    /// Whether a cluster with this configuration has never had that repository, and can get it now.
+    /// The managed `archive_command` remains if somebody has removed the first repository with
+    /// `tamada config edit`.
+    ///
+    /// @param config the configuration as etcd has it.
+    public static boolean appliesTo(RepositoryNumber number, ClusterConfig config) {
         SettingValues values = ClusterConfigCodec.values(config);
-        return values.find(BackupSettings.REPOSITORY) == null
+        boolean hasFirst = values.find(BackupSettings.REPOSITORY) != null;
+        if (number == RepositoryNumber.SECOND) {
+            return hasFirst
+                    && RepositorySettings.repository(number, config) == null
+                    && values.get(SECOND_AUTOMATIC_SETUP);
+        }
+        return !hasFirst
                 && values.get(AUTOMATIC_SETUP)
                 && !ManagedArchiveCommand.ARCHIVE.equals(
                         config.postgres().parameters().get("archive_command"));
     }
 
     /// Returns what prevents the setup on these members and what to do, or null if nothing does.
-    @Nullable String obstacle(List<MemberReadiness> members) {
+    @Nullable String obstacle(RepositoryNumber number, List<MemberReadiness> members) {
         String problem = secrets.problem(repository);
         if (problem != null) {
-            return problem + ".";
+            String prefix = RepositorySecrets.VARIABLE_PREFIX;
+            return (number == RepositoryNumber.FIRST
+                            ? problem
+                            : problem.replace(prefix, prefix + "SECOND_"))
+                    + ".";
         }
         List<String> obstacles = SetupRules.obstacles(members, repository, true);
         if (!obstacles.isEmpty()) {

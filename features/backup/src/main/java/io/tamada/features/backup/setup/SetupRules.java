@@ -85,7 +85,7 @@ public final class SetupRules {
     public static ObjectNode secondSettings(@Nullable Repository repository) {
         ObjectNode values = ApiJson.MAPPER.createObjectNode();
         ObjectNode first = repositorySettings(repository);
-        first.remove(List.of(ARCHIVE_COMMAND, InitialBackupSettings.AUTOMATIC_SETUP.key()));
+        first.remove(ARCHIVE_COMMAND);
         first.forEachEntry((key, value) -> values.set(RepositoryNumber.SECOND.key(key), value));
         return values;
     }

@@ -6,6 +6,7 @@ import io.tamada.config.SettingsReader;
 import io.tamada.config.SettingsResult;
 import io.tamada.dcs.codec.ClusterConfigCodec;
 import io.tamada.dcs.kv.Bytes;
+import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.report.MemberReadiness;
 import io.tamada.features.backup.repository.Repository;
 import io.tamada.features.backup.repository.RepositorySecrets;
@@ -44,9 +45,15 @@ class InitialBackupSettingsTest {
     }
 
     private static @Nullable InitialBackupSettings find(String... variables) {
+        return find(RepositoryNumber.FIRST, variables);
+    }
+
+    private static @Nullable InitialBackupSettings find(
+            RepositoryNumber number, String... variables) {
         SettingsResult result = read(variables);
         assertThat(result).isInstanceOf(SettingsResult.Loaded.class);
-        return InitialBackupSettings.of(((SettingsResult.Loaded) result).settings().values());
+        return InitialBackupSettings.of(
+                number, ((SettingsResult.Loaded) result).settings().values());
     }
 
     private static InitialBackupSettings of(String... variables) {
@@ -122,8 +129,49 @@ class InitialBackupSettingsTest {
                 .isFalse();
     }
 
+    @Test
+    void theSecondRepositoryInheritsNothingFromTheFirst() {
+        String[] variables = {
+            "REPOSITORY=s3://near",
+            "S3_KEY=hush1",
+            "S3_SECRET=hush2",
+            "PASSPHRASE=hush3",
+            "SECOND_REPOSITORY=s3://far"
+        };
+
+        var second = Objects.requireNonNull(find(RepositoryNumber.SECOND, variables));
+
+        assertThat(second.repository().location()).isEqualTo("s3://far");
+        assertThat(second.secrets()).isEqualTo(RepositorySecrets.NONE);
+        assertThat(second.obstacle(RepositoryNumber.SECOND, List.of()))
+                .contains("TAMADA_BACKUP_SECOND_S3_KEY");
+        assertThat(find(RepositoryNumber.SECOND, "REPOSITORY=/mnt/backup")).isNull();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+            {}                                                         | false
+            {'repository': '/a'}                                       | true
+            {'repository': '/a', 'second': {'retention': '30d'}}       | true
+            {'repository': '/a', 'second': {'repository': '/b'}}       | false
+            {'repository': '/a', 'second': {'automatic_setup': false}} | false
+            """)
+    void theSecondRepositoryIsAddedOnceAfterTheFirst(String section, boolean expected) {
+        assertThat(applies(RepositoryNumber.SECOND, "{'tamada': {'backup': " + section + "}}"))
+                .isEqualTo(expected);
+    }
+
     private static boolean applies(String json) {
+        return applies(RepositoryNumber.FIRST, json);
+    }
+
+    private static boolean applies(RepositoryNumber number, String json) {
         return InitialBackupSettings.appliesTo(
+                number,
                 Objects.requireNonNull(
                         ClusterConfigCodec.decode(Bytes.utf8(json.replace('\'', '"')), _ -> {})));
     }
@@ -140,6 +188,7 @@ class InitialBackupSettingsTest {
         String obstacle =
                 of("REPOSITORY=" + location)
                         .obstacle(
+                                RepositoryNumber.FIRST,
                                 List.of(
                                         new MemberReadiness(
                                                 "db1", null, mode, command, null, null)));
