@@ -67,6 +67,16 @@ backup:
   schedule: "0 2 * * *"
   retention: 7d
   onUninstall: true
+  # A second repository is added after the first one. It inherits none of the values above.
+  second:
+    existingClaim: ""
+    path: ""
+    s3: {bucket: "", endpoint: "", region: "", uriStyle: "", privateCa: false, keyType: shared}
+    azure: {account: "", container: "", endpoint: "", uriStyle: "", privateCa: false, keyType: shared}
+    existingSecret: ""
+    encrypted: false
+    schedule: ""
+    retention: ""
 
 # A new release is restored from a backup if either existingClaim or s3.bucket is set.
 restore:

@@ -1,4 +1,10 @@
-{{/* These templates take the name of a section, which is "backup" or "restore", and its values. */}}
+{{/* The values of each repository by the name of its section, as JSON. With --reuse-values, keys can be missing. */}}
+{{- define "tamada.repositories" -}}
+{{- $second := merge (deepCopy (.Values.backup.second | default dict)) (dict "s3" dict "path" "" "existingClaim" "") -}}
+{{- dict "backup" .Values.backup "restore" .Values.restore "second" $second | toJson -}}
+{{- end }}
+
+{{/* The following templates take the name of a section and its values. */}}
 
 {{/* The result is empty if the section names no repository. */}}
 {{- define "tamada.repository" -}}
@@ -16,9 +22,9 @@ azure://{{ clean (printf "%s/%s/%s" $values.azure.account $values.azure.containe
 {{- $section := first . }}
 {{- $values := last . }}
 {{- with include "tamada.repository" . }}
-{{- $isBackup := eq $section "backup" }}
+{{- $prefix := get (dict "backup" "TAMADA_BACKUP" "second" "TAMADA_BACKUP_SECOND" "restore" "RESTORE") $section }}
 {{- $files := printf "/etc/tamada/%s/" $section }}
-{{- $variables := dict (ternary "REPOSITORY" "FROM" $isBackup) . "CLUSTER" $values.cluster "AT" $values.at }}
+{{- $variables := dict (ternary "FROM" "REPOSITORY" (eq $section "restore")) . "CLUSTER" $values.cluster "AT" $values.at }}
 {{- $_ := set $variables "PASSPHRASE_FILE" (and $values.encrypted (print $files "PASSPHRASE")) }}
 {{- if $values.s3.bucket }}
 {{- $_ := merge $variables (dict "S3_ENDPOINT" $values.s3.endpoint "S3_REGION" $values.s3.region "S3_URI_STYLE" $values.s3.uriStyle) }}
@@ -36,7 +42,7 @@ azure://{{ clean (printf "%s/%s/%s" $values.azure.account $values.azure.containe
 {{- end }}
 {{- range $name, $value := $variables }}
 {{- if $value }}
-- {name: {{ ternary "TAMADA_BACKUP" "RESTORE" $isBackup }}_{{ $name }}, value: {{ quote $value }}}
+- {name: {{ $prefix }}_{{ $name }}, value: {{ quote $value }}}
 {{- end }}
 {{- end }}
 {{- end }}

@@ -28,6 +28,15 @@ tamada:
   backup:
     schedule: {{ quote .Values.backup.schedule }}
     retention: {{ quote .Values.backup.retention }}
+    {{- $second := .Values.backup.second | default dict }}
+    {{- if or $second.schedule $second.retention }}
+    second:
+      {{- range $key, $value := pick $second "schedule" "retention" }}
+      {{- with $value }}
+      {{ $key }}: {{ quote . }}
+      {{- end }}
+      {{- end }}
+    {{- end }}
 {{- end -}}
 # The agents apply changes of these files without a restart.
 apiVersion: v1

@@ -1,7 +1,10 @@
 {{- $name := include "tamada.name" . }}
-{{- $repositories := dict "backup" .Values.backup "restore" .Values.restore }}
-{{- /* A pod does not start if two of its volumes name the same claim. */}}
-{{- $sharesClaim := eq .Values.backup.existingClaim .Values.restore.existingClaim }}
+{{- $repositories := include "tamada.repositories" . | fromJson }}
+{{- /* A pod does not start if two of its volumes name the same claim, so each claim gets the name of its first section. */}}
+{{- $volumes := dict }}
+{{- range $section, $values := $repositories }}
+{{- $_ := merge $volumes (dict $values.existingClaim $section) }}
+{{- end }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -110,7 +113,7 @@ spec:
             - {name: shm, mountPath: /dev/shm}
             {{- range $section, $values := $repositories }}
             {{- if $values.existingClaim }}
-            - {name: {{ ternary "backup" $section $sharesClaim }}, mountPath: /mnt/{{ $section }}, readOnly: {{ eq $section "restore" }}}
+            - {name: {{ get $volumes $values.existingClaim }}, mountPath: /mnt/{{ $section }}, readOnly: {{ eq $section "restore" }}}
             {{- end }}
             {{- if $values.existingSecret }}
             - {name: {{ $section }}-secret, mountPath: /etc/tamada/{{ $section }}}
@@ -135,7 +138,7 @@ spec:
         - {name: tmp, emptyDir: {}}
         - {name: shm, emptyDir: {medium: Memory}}
         {{- range $section, $values := $repositories }}
-        {{- if and $values.existingClaim (or (eq $section "backup") (not $sharesClaim)) }}
+        {{- if and $values.existingClaim (eq $section (get $volumes $values.existingClaim)) }}
         - {name: {{ $section }}, persistentVolumeClaim: {claimName: {{ quote $values.existingClaim }}}}
         {{- end }}
         {{- with $values.existingSecret }}

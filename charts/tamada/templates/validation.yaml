@@ -29,12 +29,26 @@
 {{- $restore := .Values.restore }}
 {{- include "tamada.validateRepository" (list "backup" $backup) }}
 {{- include "tamada.validateRepository" (list "restore" $restore) }}
+{{- $second := (include "tamada.repositories" . | fromJson).second }}
+{{- include "tamada.validateRepository" (list "backup.second" $second) }}
+{{- with include "tamada.repository" (list "backup" $second) }}
+{{- $first := include "tamada.repository" (list "backup" $backup) }}
+{{- if not $first }}
+{{- fail "backup.second: found a second repository without a first one, expected backup.s3.bucket, backup.azure.container or backup.existingClaim" }}
+{{- end }}
+{{- if and (eq . $first) (eq $second.existingClaim $backup.existingClaim) (eq ($second.s3.endpoint | default "") $backup.s3.endpoint) }}
+{{- fail "backup.second: found the first repository, expected another place" }}
+{{- end }}
+{{- end }}
 {{- with include "tamada.repository" (list "backup" $restore) }}
 {{- if not $restore.cluster }}
 {{- fail "restore.cluster: found nothing, expected the name of the release that has taken the backups" }}
 {{- end }}
-{{- if and (eq . (include "tamada.repository" (list "backup" $backup))) (eq $restore.existingClaim $backup.existingClaim) (eq $restore.cluster $name) }}
-{{- fail "backup.path: found the archive that is being restored, expected another path or another release name, because two clusters must never write to one archive" }}
+{{- $source := . }}
+{{- range $section, $values := dict "backup" $backup "backup.second" $second }}
+{{- if and (eq $source (include "tamada.repository" (list "backup" $values))) (eq $restore.existingClaim $values.existingClaim) (eq $restore.cluster $name) }}
+{{- fail (printf "%s.path: found the archive that is being restored, expected another path or another release name, because two clusters must never write to one archive" $section) }}
+{{- end }}
 {{- end }}
 {{- end }}
 

@@ -154,6 +154,34 @@ class HelmChartTest {
     }
 
     @Test
+    void aSecondRepositoryHasItsOwnVariablesAndSharesAVolume() {
+        ObjectNode objects =
+                render(
+                        """
+                        backup:
+                          s3: {bucket: near}
+                          existingSecret: keys
+                          second: {existingClaim: far, path: new, existingSecret: other, encrypted: true, retention: 30d}
+                        restore: {existingClaim: far, cluster: old}
+                        """);
+
+        assertThat(pod(objects).toString())
+                .contains(
+                        "\"TAMADA_BACKUP_SECOND_REPOSITORY\",\"value\":\"/mnt/second/new\"",
+                        "\"TAMADA_BACKUP_SECOND_PASSPHRASE_FILE\",\"value\":\"/etc/tamada/second/PASSPHRASE\"",
+                        "\"name\":\"restore\",\"mountPath\":\"/mnt/second\",\"readOnly\":false")
+                .containsOnlyOnce("\"claimName\":\"far\"")
+                .doesNotContain("SECOND_S3");
+        assertThat(objects.path("ConfigMap/db-release").at("/data/config.json").asText())
+                .contains("\"second\":{\"retention\":\"30d\"}");
+    }
+
+    @Test
+    void theValuesOfAReleaseWithoutASecondRepositoryGiveTheSamePods() {
+        assertThat(pod(render("backup: {second: null}"))).isEqualTo(pod(render("")));
+    }
+
+    @Test
     void scalingAndSettingsRestartNoPod() {
         ObjectNode changed =
                 render(
@@ -179,6 +207,7 @@ class HelmChartTest {
         assertThat(render(values)).isEqualTo(render(values));
         assertThat(url(render(values))).startsWith("postgresql://app@");
         assertThat(url(render(""))).isNotEqualTo(url(render("")));
+        assertThat(render("").findValuesAsText("immutable")).containsExactly("true", "true");
     }
 
     @ParameterizedTest
@@ -198,6 +227,8 @@ class HelmChartTest {
                     auth: {password: hush, existingSecret: s} | auth: found both
                     auth: {password: "hush "}                 | auth.password: found
                     backup: {s3: {bucket: b}}                 | backup.existingSecret: found nothing
+                    backup: {second: {existingClaim: c}}      | without a first one
+                    backup: {existingClaim: c, second: {existingClaim: c}} | found the first repository
                     restore: {cluster: old}                   | restore: found no repository
                     restore: {existingClaim: c}               | restore.cluster: found nothing
                     {backup: {existingClaim: c, path: /}, restore: {existingClaim: c, cluster: db}} | one archive

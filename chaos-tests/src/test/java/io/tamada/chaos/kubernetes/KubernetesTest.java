@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -63,6 +64,7 @@ class KubernetesTest {
                 () ->
                         namespace.kubectl(
                                 "delete pod --force --grace-period=0 " + namespace.leader("db")));
+        writer.survives("leader's machine drained", 3, this::drainLeader);
         writer.survives(
                 "leader frozen",
                 3,
@@ -82,6 +84,68 @@ class KubernetesTest {
                 () ->
                         namespace.kubectl(
                                 "delete pvc/data-%1$s pod/%1$s".formatted(namespace.leader("db"))));
+    }
+
+    /// Only the leader is evicted, because the cluster may have one machine, or other tenants.
+    private void drainLeader() {
+        String leader = namespace.leader("db");
+        String machine = namespace.kubectl("get -o jsonpath={.spec.nodeName} pod " + leader);
+        String drain = "drain " + machine + " --delete-emptydir-data --pod-selector=tamada-test=";
+        String standby = leader.equals("db-0") ? "db-1" : "db-0";
+        String mark = UUID.randomUUID().toString();
+        try {
+            namespace.kubectl("label pod " + leader + " tamada-test=" + mark);
+            namespace.kubectl(drain + mark);
+            namespace.kubectl("label pod " + standby + " tamada-test=" + mark);
+            assertThat(namespace.tryKubectl(drain + mark + " --timeout=3s").failed())
+                    .contains("disruption budget");
+        } finally {
+            namespace.kubectl("uncordon " + machine);
+        }
+    }
+
+    @Test
+    void theOutputOfHelmTemplateCanBeAppliedTwice() throws IOException {
+        namespace.apply(namespace.template("db", "replicas: 3"));
+        namespace.awaitHealthy("db", 3);
+        var writer = new ApplicationWriter(namespace);
+        String secret = namespace.secret("db-cluster", "CLUSTER_SECRET");
+
+        writer.survives(
+                "other generated passwords applied, and leader deleted",
+                3,
+                () -> {
+                    assertThat(namespace.tryApply(namespace.template("db", "replicas: 3")).failed())
+                            .contains("immutable");
+                    assertThat(namespace.secret("db-cluster", "CLUSTER_SECRET")).isEqualTo(secret);
+                    namespace.kubectl("delete pod " + namespace.leader("db"));
+                });
+
+        // The application has the password already.
+        String url = namespace.secret("db-app", "DATABASE_URL");
+        namespace.kubectl("delete secret db-app");
+        String values = "auth: {existingSecret: db-cluster}";
+        namespace.apply(namespace.template("db", values));
+        namespace.apply(namespace.template("db", values));
+        namespace.awaitHealthy("db", 3);
+        writer.awaitMoreCommits();
+        assertThat(namespace.kubectl("exec db-0 -- psql -Atc", "SELECT 1", url)).isEqualTo("1");
+    }
+
+    @Test
+    void aRollbackBringsNoRetiredSecretBack() {
+        update("replicas: 1");
+        namespace.kubectl(
+                "patch secret db-cluster -p",
+                "{\"stringData\": {\"CLUSTER_SECRET\": \"the-secret-after-a-rotation\"}}");
+        namespace.deploy("db", "auth: {password: second}").succeeded();
+
+        namespace.helm("rollback --wait db 1").succeeded();
+
+        assertThat(namespace.secret("db-cluster", "CLUSTER_SECRET"))
+                .isEqualTo("the-secret-after-a-rotation");
+        assertThat(namespace.secret("db-app", "DATABASE_URL")).contains(":second@");
+        TestNamespace.eventually(() -> namespace.sql("db", "SELECT 1").succeeded());
     }
 
     /// `-Dtamada.node.image` names an image in which Node.js finds the package `pg`.
@@ -142,7 +206,10 @@ class KubernetesTest {
         writer.survives("scaling from 1 to 3", 3, () -> update("replicas: 3"));
         writer.survives("scaling from 3 to 5", 5, () -> update("replicas: 5"));
         assertThat(namespace.kubectl("exec db-0 -- etcdctl member list").lines()).hasSize(3);
-        writer.survives("scaling from 5 to 3", 3, () -> update("replicas: 3"));
+        namespace.kubectl("exec db-0 -- tamada switchover --force --candidate db-4");
+        namespace.awaitHealthy("db", 5);
+        assertThat(namespace.leader("db")).isEqualTo("db-4");
+        writer.survives("scaling from 5 to 3, with the leader", 3, () -> update("replicas: 3"));
         TestNamespace.eventually(
                 () ->
                         assertThat(
@@ -204,9 +271,10 @@ class KubernetesTest {
                 """);
         namespace.kubectl("create secret generic keys --from-literal=PASSPHRASE=test-passphrase");
         String repository = "existingClaim: backups, existingSecret: keys, encrypted: true";
-        String values = "backup: {%s}".formatted(repository);
+        String values = "backup: {%s, second: {%1$s, path: second}}".formatted(repository);
         update(values);
         awaitBackup("db");
+        awaitBackup("db", "--second");
         namespace.sql("db", "CREATE TABLE notes AS SELECT 'first' AS note").succeeded();
         String between = namespace.sql("db", "SELECT now()").succeeded();
 
@@ -238,13 +306,14 @@ class KubernetesTest {
         namespace.helm("uninstall --wait --cascade=foreground db").succeeded();
     }
 
-    private void awaitBackup(String release) {
+    private void awaitBackup(String release, String... options) {
         TestNamespace.eventually(
                 () ->
                         assertThat(
                                         namespace.kubectl(
                                                 "exec %s-0 -- tamada backup list"
-                                                        .formatted(release)))
+                                                        .formatted(release),
+                                                options))
                                 .containsPattern("[0-9]{6}F"));
     }
 }

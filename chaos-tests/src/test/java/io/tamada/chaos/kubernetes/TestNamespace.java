@@ -36,7 +36,11 @@ final class TestNamespace implements AutoCloseable {
     }
 
     void apply(String manifest) {
-        ToolRun.of(manifest, "kubectl apply -f - -n " + name).succeeded();
+        tryApply(manifest).succeeded();
+    }
+
+    ToolRun tryApply(String manifest) {
+        return ToolRun.of(manifest, "kubectl apply -f - -n " + name);
     }
 
     ToolRun helm(String words) {
@@ -47,11 +51,19 @@ final class TestNamespace implements AutoCloseable {
     ///
     /// @param values the values that change, as YAML.
     ToolRun deploy(String release, String values) {
+        return runChart("upgrade --install --reuse-values --wait", release, values);
+    }
+
+    /// Returns the objects of a release, which Helm renders without asking Kubernetes.
+    String template(String release, String values) {
+        return runChart("template --no-hooks", release, values).succeeded();
+    }
+
+    private ToolRun runChart(String command, String release, String values) {
         int colon = IMAGE.lastIndexOf(':');
         return ToolRun.of(
                 values,
-                "helm -n %s upgrade --install --reuse-values --wait -f - %s %s"
-                        .formatted(name, release, ToolRun.CHART),
+                "helm -n %s %s -f - %s %s".formatted(name, command, release, ToolRun.CHART),
                 "--set-string=image.repository=%s,image.tag=%s"
                         .formatted(IMAGE.substring(0, colon), IMAGE.substring(colon + 1)),
                 "--set=storage.size=2Gi");
