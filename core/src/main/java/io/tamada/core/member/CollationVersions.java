@@ -9,10 +9,20 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param libc such as `2.36`; null if the server knows no versioned collation of the C library.
 /// @param icu the version of ICU's root collation, such as `153.120`; null without ICU.
-public record CollationVersions(@Nullable String libc, @Nullable String icu) {
+/// @param architecture such as `aarch64`; null for an earlier release. Trigram indexes depend on it,
+///     because `char` is signed on some architectures only.
+public record CollationVersions(
+        @Nullable String libc, @Nullable String icu, @Nullable String architecture) {
+
+    /// Messages name only the other architectures.
+    private static final String USUAL_ARCHITECTURE = "x86_64";
 
     /// The versions of a stopped server, of Patroni, and of earlier releases.
     public static final CollationVersions UNKNOWN = new CollationVersions(null, null);
+
+    public CollationVersions(@Nullable String libc, @Nullable String icu) {
+        this(libc, icu, null);
+    }
 
     public boolean isKnown() {
         return libc != null || icu != null;
@@ -20,7 +30,7 @@ public record CollationVersions(@Nullable String libc, @Nullable String icu) {
 
     /// Whether a library has different versions. A version that one side lacks is not compared.
     public boolean differsFrom(CollationVersions other) {
-        return differ(libc, other.libc) || differ(icu, other.icu);
+        return differ(libc, other.libc) || differ(icu, other.icu) || differ(architecture, other.architecture);
     }
 
     /// Whether the versions are known to be the same. Unknown versions neither match nor differ.
@@ -40,6 +50,9 @@ public record CollationVersions(@Nullable String libc, @Nullable String icu) {
         }
         if (icu != null) {
             text.add("ICU " + icu);
+        }
+        if (architecture != null && !architecture.equals(USUAL_ARCHITECTURE)) {
+            text.add("built for " + architecture);
         }
         return text.toString();
     }

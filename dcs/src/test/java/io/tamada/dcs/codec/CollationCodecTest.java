@@ -16,7 +16,7 @@ class CollationCodecTest {
         Member member =
                 Member.at(new MemberName("a"), "http://a")
                         .withIdentity("id")
-                        .withCollations(new CollationVersions("2.36", "153.120"));
+                        .withCollations(new CollationVersions("2.36", "153.120", "aarch64"));
         ClusterStatus status =
                 ClusterStatus.EMPTY.withCollations(new CollationVersions("2.36", null));
 
@@ -26,6 +26,15 @@ class CollationCodecTest {
                 .isEqualTo(
                         "{\"optime\":0,\"tamada\":{\"collation_versions\":{\"libc\":\"2.36\"}}}");
         assertThat(StatusCodec.decode(StatusCodec.encode(status))).isEqualTo(status);
+    }
+
+    @Test
+    void anArchitectureDiffersOnlyFromAnotherKnownOne() {
+        var arm = new CollationVersions("2.36", null, "aarch64");
+
+        assertThat(arm.differsFrom(new CollationVersions("2.36", null, "x86_64"))).isTrue();
+        assertThat(arm.matches(new CollationVersions("2.36", null))).isTrue();
+        assertThat(arm).hasToString("C library 2.36, built for aarch64");
     }
 
     @Test

@@ -35,12 +35,13 @@ final class CollationQuery {
                                FROM pg_catalog.pg_collation
                               WHERE collprovider = 'c' AND collversion IS NOT NULL LIMIT 1), %s),
                    (SELECT pg_catalog.pg_collation_actual_version(oid) FROM pg_catalog.pg_collation
-                     WHERE collname = 'und-x-icu' LIMIT 1)
+                     WHERE collname = 'und-x-icu' LIMIT 1),
+                   pg_catalog.substring(pg_catalog.version(), ' on ([a-z0-9_]+)-')
             """
                         .formatted(major < FIRST_WITH_DATABASE_VERSIONS ? "NULL" : OF_DATABASES);
         try (ResultSet row = statement.executeQuery(sql)) {
             row.next();
-            return new CollationVersions(row.getString(1), row.getString(2));
+            return new CollationVersions(row.getString(1), row.getString(2), row.getString(3));
         } catch (SQLException failure) {
             if (!Sessions.state(failure).matches("(0A|22|42|XX).*")) {
                 throw failure;
