@@ -1,5 +1,6 @@
 package io.tamada.features.upgrade;
 
+import java.util.TreeMap;
 import io.tamada.core.postgres.ControlData;
 import io.tamada.core.postgres.Upstream;
 import io.tamada.core.text.Quoting;
@@ -44,6 +45,7 @@ final class PgUpgradeRun {
     private static final int MAX_LISTED_BYTES = 200;
     private static final String OUTPUT = "pg_upgrade_output.d";
     private static final String PARAMETERS = "tamada-parameters.conf";
+    private static final String ALLOWED_PLUGINS = "output_plugin_libraries";
     private static final String OWNER = "tamada-owner";
 
     /// Replaces [#OWNER] when the cluster has the guard, so that an earlier release, which would
@@ -56,6 +58,7 @@ final class PgUpgradeRun {
     private static final String PRIVATE_CONFIGURATION =
             """
             archive_command = ''
+            huge_pages = off
             max_logical_replication_workers = 0
             """;
 
@@ -115,7 +118,12 @@ final class PgUpgradeRun {
         }
         require("initdb", arguments, Map.of());
         StringBuilder parameters = new StringBuilder(PRIVATE_CONFIGURATION);
-        source.parameters()
+        Map<String, String> inherited = new TreeMap<>(source.parameters());
+        // A minor release has added this parameter, and the new version may be an earlier one.
+        if (!Files.readString(fresh.resolve("postgresql.conf")).contains(ALLOWED_PLUGINS)) {
+            inherited.remove(ALLOWED_PLUGINS);
+        }
+        inherited
                 .forEach(
                         (name, value) ->
                                 parameters.append(

@@ -45,8 +45,8 @@ record SourceFacts(
             SELECT name, pg_catalog.current_setting(name) FROM pg_catalog.pg_settings WHERE name IN (
                 'archive_mode', 'dynamic_library_path', 'max_connections', 'max_locks_per_transaction',
                 'max_prepared_transactions', 'max_replication_slots', 'max_wal_senders', 'max_wal_size',
-                'max_worker_processes', 'min_wal_size', 'shared_preload_libraries', 'track_commit_timestamp',
-                'wal_keep_size', 'wal_level', 'wal_log_hints')
+                'max_worker_processes', 'min_wal_size', 'output_plugin_libraries', 'shared_preload_libraries',
+                'track_commit_timestamp', 'wal_keep_size', 'wal_level', 'wal_log_hints')
             """;
 
     private static final String CLUSTER =

@@ -86,9 +86,10 @@ record ChangeoverReplication(ChangeoverCluster old, ChangeoverCluster target) {
     /// Returns what the new cluster still lacks, or null if it and its standbys have caught up.
     @Nullable StepMove lag(SqlSession oldPrimary, SqlSession newPrimary)
             throws IOException, SqlFailure {
+        // PostgreSQL 19 has renamed the column of the errors of the initial copy.
         List<String> failing =
                 newPrimary.column(
-                        "SELECT datname FROM pg_stat_subscription_stats JOIN pg_subscription AS s ON s.oid = subid JOIN pg_database AS d ON d.oid = subdbid WHERE apply_error_count + sync_error_count >= "
+                        "SELECT datname FROM pg_stat_subscription_stats AS t JOIN pg_subscription AS s ON s.oid = subid JOIN pg_database AS d ON d.oid = subdbid WHERE apply_error_count + coalesce(to_jsonb(t) ->> 'sync_table_error_count', to_jsonb(t) ->> 'sync_error_count')::bigint >= "
                                 + MAX_ERRORS);
         if (!failing.isEmpty()) {
             return StepMove.fail(
