@@ -15,6 +15,12 @@ public final class HaproxyConfig {
 
     private static final String RESOLVERS =
             """
+            .if version_atleast(3.2)
+            # HAProxy would ignore IPv6 addresses on a machine that has no default route for them.
+            global
+                dns-accept-family ipv4,ipv6
+            .endif
+
             # A member may return with the same host name and another address.
             resolvers names
                 parse-resolv-conf
@@ -69,18 +75,19 @@ public final class HaproxyConfig {
     /// Renders the file for an HAProxy whose output shares a volume with the data, which a line for
     /// every connection would fill. HAProxy still prints its warnings and alerts.
     public static String renderWithoutLog(ProxySettings settings, ProxySlots slots) {
-        return withoutLog(render(settings, slots));
+        return supervised(render(settings, slots));
     }
 
     /// The same for an HAProxy that has only the pooled ports.
     public static String renderPooledWithoutLog(ProxySettings settings, ProxySlots slots) {
-        // HAProxy would otherwise share a port that another one has, and take some of its clients.
-        String global = global(settings).replace("global\n", "global\n    noreuseport\n");
-        return withoutLog(global + defaults(settings.timing()) + pooled(settings, slots));
+        return supervised(global(settings) + defaults(settings.timing()) + pooled(settings, slots));
     }
 
-    private static String withoutLog(String text) {
-        return text.replaceAll("(?m)^ +(log |option tcplog).*\n", "");
+    /// Without `noreuseport`, HAProxy would share a port that another one has, and take some of its
+    /// clients.
+    private static String supervised(String text) {
+        return text.replaceFirst("(?m)^global\n", "global\n    noreuseport\n")
+                .replaceAll("(?m)^ +(log |option tcplog).*\n", "");
     }
 
     private static String introduction(ProxySettings.ProxyListen listen) {
@@ -320,7 +327,7 @@ public final class HaproxyConfig {
                 + member.endpoint(backend)
                 + " port "
                 + member.restPort()
-                + (lookedUp.contains(member.host()) ? " resolvers names" : "")
+                + (lookedUp.contains(member.host()) ? " resolvers names resolve-prefer ipv4" : "")
                 + '\n';
     }
 

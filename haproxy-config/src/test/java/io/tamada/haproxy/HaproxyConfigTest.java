@@ -180,6 +180,15 @@ final class HaproxyConfigTest {
     }
 
     @Test
+    void aSupervisedProxySharesNoPort() {
+        ProxySettings settings = ProxySettings.defaults().withPooledPort(5032);
+        ProxySlots slots = ProxySlots.of(THREE, 8);
+
+        assertThat(HaproxyConfig.renderWithoutLog(settings, slots)).containsOnlyOnce("noreuseport");
+        assertThat(HaproxyConfig.renderPooledWithoutLog(settings, slots)).containsOnlyOnce("noreuseport");
+    }
+
+    @Test
     void theSiteOfARenderedFileCanBeRead() {
         ProxySettings plain = ProxySettings.defaults().withPooledPort(5032);
         ProxySettings local = plain.withSite("zone #1+é");
