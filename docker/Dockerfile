@@ -4,10 +4,11 @@
 #
 # Behind a proxy that inspects TLS, first copy its CA certificate to docker/authorities/NAME.crt.
 
+ARG BASE=debian
 ARG DEBIAN=trixie-slim
 
 # --- The program with its own Java, laid out as in the packages ------------------------------------------
-FROM debian:${DEBIAN} AS program
+FROM ${BASE}:${DEBIAN} AS program
 # `source` compiles it here; `stage` takes target/layout, where ./tamada layout has left one.
 ARG PROGRAM=source
 COPY . /source
@@ -18,7 +19,7 @@ RUN if [ "$PROGRAM" = source ] || [ ! -d /source/target/layout/tamada ]; then \
     fi && mv /source/target/layout/tamada /program && rm -f /program/*.aot
 
 # --- The node --------------------------------------------------------------------------------------------
-FROM debian:${DEBIAN}
+FROM ${BASE}:${DEBIAN}
 # 13 to 18. Those that Debian does not have come from the PostgreSQL project's own repository.
 ARG PG_MAJOR=17
 # An earlier version that is installed too, so that `tamada upgrade` can upgrade its data.
@@ -45,6 +46,8 @@ RUN printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d && chmod 755 /usr/sbin
         awk -v name="$locale" '$1 == name { print; found = 1 } END { exit !found }' /usr/share/i18n/SUPPORTED >>/etc/locale.gen \
         || { echo "LOCALES: found $locale, expected a name from /usr/share/i18n/SUPPORTED" >&2; exit 1; }; \
     done && locale-gen \
+    # initdb crashes if the machine has huge pages that the container may not use. The agent removes this line afterward.
+    && echo 'huge_pages = off # only for initdb' | tee -a /usr/share/postgresql/*/postgresql.conf.sample \
     && apt-get clean \
     && rm -rf /var/lib/apt/lists/* /var/log/*.log /var/log/apt /var/lib/etcd /usr/share/locale/* /usr/share/man/* \
     && find /usr/share/doc /usr/share/postgresql/*/man -type f ! -name copyright -delete
@@ -84,7 +87,7 @@ LABEL org.opencontainers.image.title="Tamada" \
 VOLUME /var/lib/postgresql
 EXPOSE 5432 6432 6433 8008 2379 2380
 HEALTHCHECK --interval=10s --timeout=3s --start-period=60s \
-    CMD curl --fail --silent --max-time 2 --output /dev/null "http://127.0.0.1:${PATRONI_API_PORT:-8008}/liveness"
+    CMD curl --noproxy '*' --fail --silent --max-time 2 --output /dev/null "http://127.0.0.1:${PATRONI_API_PORT:-8008}/liveness"
 # PID 1 is a small C program that reaps zombies, forwards signals, and restarts the agent while PostgreSQL keeps running.
 # If it starts as root, it makes `postgres` the owner of these directories and switches to that user. Any other user in
 # the group root can also start it, and the root file system can be read-only.

@@ -120,6 +120,11 @@ class ImageJourneyTest {
                 "SELECT 'a' < 'B' COLLATE \"en_US.utf8\", timestamptz '2020-01-01 12:00Z' AT TIME ZONE 'US/Eastern'";
         var result = node.run("psql", "-XAt", "-U", "postgres", "-c", query);
         assertThat(result.getStdout()).as(result.getStderr()).contains("t|2020-01-01 07:00:00");
+        String files = "$PGDATA/*.conf /usr/share/postgresql/*/postgresql.conf.sample";
+        assertThat(node.run("sh", "-c", "grep -l 'only for initdb' " + files).getStdout().lines())
+                .singleElement()
+                .asString()
+                .endsWith(".sample");
         assertThat(node.run("sh", "-c", "echo text | xz | xz -dc | zstd | zstd -dc").getStdout())
                 .isEqualTo("text\n");
     }

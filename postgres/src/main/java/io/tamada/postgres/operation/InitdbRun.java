@@ -36,6 +36,8 @@ public final class InitdbRun {
     private static final List<String> NOT_FOR_USERS =
             List.of("--pgdata", "--nosync", "--no-sync", "--pwfile", "--sync-only", "--version");
 
+    private static final String LINE_FOR_INITDB = "huge_pages = off # only for initdb\n";
+
     private final InstanceParts instance;
 
     public InitdbRun(InstanceParts instance) {
@@ -133,6 +135,7 @@ public final class InitdbRun {
                     ? TaskResult.CANCELLED
                     : new TaskResult.Failed("initdb has failed: " + result.lastLines());
         }
+        removeLineForInitdb();
         instance.processes().resolveAgain();
         instance.configuration()
                 .files()
@@ -142,6 +145,16 @@ public final class InitdbRun {
         state.unmark(Mark.INITDB);
         MembershipMarker.remember(instance);
         return TaskResult.DONE;
+    }
+
+    /// The image adds a line to PostgreSQL's sample file, because `initdb` of the versions before 16
+    /// accepts no parameters.
+    private void removeLineForInitdb() throws IOException {
+        Path file = instance.settings().dataDirectory().resolve("postgresql.conf");
+        String text = DurableFiles.readOrNull(file);
+        if (text != null && text.contains(LINE_FOR_INITDB)) {
+            DurableFiles.replace(file, text.replace(LINE_FOR_INITDB, ""));
+        }
     }
 
     /// Cleans up after a failed initdb.
