@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// One of the compose files, as a person uses it.
 final class Compose implements AutoCloseable {
@@ -117,6 +118,40 @@ final class Compose implements AutoCloseable {
                                                 .count()
                                         == count - 1,
                         () -> peek(() -> inside(service, "tamada", "list")) + logs());
+    }
+
+    /// Waits until the three nodes of `.env.example` can lose their leader.
+    void awaitFailoverReadiness() {
+        Supplier<String> list = () -> peek(() -> inside("node1", "tamada", "list"));
+        Duration _ =
+                Await.until(
+                        "two quorum standbys and three voters",
+                        TIMEOUT,
+                        () -> {
+                            String members = list.get();
+                            return members.lines()
+                                                    .filter(
+                                                            it ->
+                                                                    it.matches(
+                                                                            ".*Quorum Standby.*streaming.*"))
+                                                    .count()
+                                            == 2
+                                    && !members.contains("cannot tolerate a node failure");
+                        },
+                        () -> list.get() + logs());
+    }
+
+    /// Returns the service of `three-node.yaml` that runs the primary.
+    String leader() {
+        return Stream.of("node1", "node2", "node3")
+                .filter(this::isLeader)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    boolean isLeader(String service) {
+        String request = "curl -s -o /dev/null -w %{http_code} http://localhost:8008/primary";
+        return peek(() -> inside(service, "sh", "-c", request)).endsWith("200");
     }
 
     @Override

@@ -21,7 +21,6 @@ import org.junit.jupiter.api.Timeout;
 class ShippedTest {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
-    private static final String READY = "200";
 
     @Test
     void threeNodesOutliveTheDeathOfTheirFirstLeader() throws Exception {
@@ -101,8 +100,7 @@ class ShippedTest {
                         },
                         () -> list(compose, first) + compose.logs());
 
-        String leader =
-                nodes.stream().filter(node -> leads(compose, node)).findFirst().orElseThrow();
+        String leader = nodes.stream().filter(compose::isLeader).findFirst().orElseThrow();
         compose.run("kill", leader);
         Duration away = awaitWrite(compose, port, "INSERT INTO kept VALUES (43)");
         System.out.printf(
@@ -116,21 +114,6 @@ class ShippedTest {
 
     private static String list(Compose compose, String node) {
         return Compose.peek(() -> compose.inside(node, "tamada", "list"));
-    }
-
-    private static boolean leads(Compose compose, String node) {
-        return Compose.peek(
-                        () ->
-                                compose.inside(
-                                        node,
-                                        "curl",
-                                        "--silent",
-                                        "--output",
-                                        "/dev/null",
-                                        "--write-out",
-                                        "%{http_code}",
-                                        "http://localhost:8008/primary"))
-                .endsWith(READY);
     }
 
     /// With a new connection each time, as a client that has just been cut off.

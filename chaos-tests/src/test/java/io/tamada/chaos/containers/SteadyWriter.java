@@ -24,6 +24,7 @@ final class SteadyWriter implements AutoCloseable {
     private static final int TIMEOUT_SECONDS = 5;
 
     private final Supplier<List<String>> hosts;
+    private final String role;
     private final Thread thread;
     private final Set<Long> acknowledged = new ConcurrentSkipListSet<>();
     private final Set<String> systems = new ConcurrentSkipListSet<>();
@@ -31,14 +32,20 @@ final class SteadyWriter implements AutoCloseable {
     private volatile long lastNanos = System.nanoTime();
     private volatile long longestGapNanos;
 
-    private SteadyWriter(Supplier<List<String>> hosts) {
+    private SteadyWriter(String role, Supplier<List<String>> hosts) {
+        this.role = role;
         this.hosts = hosts;
         this.thread = Thread.ofPlatform().daemon().name("steady-writer").unstarted(this::run);
     }
 
     /// @param hosts asked before each connection.
     static SteadyWriter begin(Supplier<List<String>> hosts, Duration timeout) {
-        SteadyWriter writer = new SteadyWriter(hosts);
+        return beginAs("postgres", hosts, timeout);
+    }
+
+    /// @param role also the name of the database.
+    static SteadyWriter beginAs(String role, Supplier<List<String>> hosts, Duration timeout) {
+        SteadyWriter writer = new SteadyWriter(role, hosts);
         Await.until(
                 "the writer's table",
                 timeout,
@@ -51,20 +58,20 @@ final class SteadyWriter implements AutoCloseable {
 
     private Connection connect() throws SQLException {
         Properties how = new Properties();
-        how.setProperty("user", "postgres");
+        how.setProperty("user", role);
         how.setProperty("password", Sql.PASSWORD);
         how.setProperty("targetServerType", "primary");
         how.setProperty("hostRecheckSeconds", "0");
         how.setProperty("connectTimeout", "1");
         how.setProperty("loginTimeout", Integer.toString(TIMEOUT_SECONDS));
         how.setProperty("socketTimeout", Integer.toString(TIMEOUT_SECONDS));
-        how.setProperty("sslmode", "disable");
+        how.setProperty("sslmode", "prefer");
         how.setProperty("gssEncMode", "disable");
         String all = String.join(",", hosts.get());
         if (all.isEmpty()) {
             throw new SQLException("no node runs");
         }
-        return DriverManager.getConnection("jdbc:postgresql://" + all + "/postgres", how);
+        return DriverManager.getConnection("jdbc:postgresql://" + all + "/" + role, how);
     }
 
     /// @return what went wrong, or null.
