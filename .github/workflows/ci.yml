@@ -30,6 +30,7 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
+          check-latest: true
       # The tests install Helm, rclone and further versions of PostgreSQL with it.
       - uses: mamba-org/setup-micromamba@v2
       # Without this image, the tests of the packages and of the container image are skipped.
@@ -49,6 +50,7 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
+          check-latest: true
       - run: docker pull debian:trixie-slim
       - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" ./tamada test --shipped PackagesTest ImageJourneyTest
 

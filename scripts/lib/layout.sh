@@ -7,12 +7,14 @@ layout=$root/target/layout/tamada
 
 pom_property() { sed -n "s|.*<$1>\(.*\)</$1>|\1|p" "$root/pom.xml"; }
 
+# All files get the same timestamp as the entries of the jars.
+source_date_epoch() { date --date="$(pom_property project.build.outputTimestamp)" +%s; }
+
 build_layout() {
     shipping=yes
     require_tools unzip
     build
-    # All files get the same timestamp as the entries of the jars.
-    SOURCE_DATE_EPOCH=$(date --date="$(pom_property project.build.outputTimestamp)" +%s)
+    SOURCE_DATE_EPOCH=$(source_date_epoch)
     export SOURCE_DATE_EPOCH
     now=$(stamp src/main)-$(cd "$root" && checksum packaging LICENSE)
     [ "$(cat "$layout.stamp" 2>/dev/null)" != "$now" ] || return 0

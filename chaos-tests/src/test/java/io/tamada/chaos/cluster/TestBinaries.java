@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
@@ -16,8 +17,11 @@ public final class TestBinaries {
 
     private static final Path INSTALLED = Path.of("/usr/lib/postgresql");
 
-    /// Those of the newest version that is installed.
-    public static final Path POSTGRES = installed(newest());
+    /// Those of the newest version that is installed, unless `--oldest` has selected another.
+    public static final Path POSTGRES =
+            Optional.ofNullable(Integer.getInteger("tamada.postgres"))
+                    .map(TestBinaries::ofVersion)
+                    .orElseGet(() -> installed(newest()));
 
     private TestBinaries() {}
 

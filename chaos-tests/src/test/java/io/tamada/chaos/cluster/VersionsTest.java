@@ -3,8 +3,10 @@ package io.tamada.chaos.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,8 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs a short scenario on every version of PostgreSQL that is installed or that `micromamba` can
-/// install, with this machine's etcd and HAProxy: `./tamada test --versions`. Each run prints its
-/// row for docs/reference/versions.md. `-Dtamada.versions=17,18` selects versions.
+/// install, with this machine's etcd and HAProxy: `./tamada test --versions`. Each run records its
+/// row for `scripts/versions-page`. `-Dtamada.versions=17,18` selects versions.
 @EnabledIfSystemProperty(named = "tamada.versions", matches = ".+")
 class VersionsTest {
 
@@ -102,12 +104,24 @@ class VersionsTest {
             awaitSlot(cluster, first);
             shown.add("failover slot");
         }
-        System.out.printf(
-                "| %s | %s | %s | %s |%n",
-                TestBinaries.version(binDirectory + "/postgres", "--version"),
-                TestBinaries.version("/usr/bin/etcd", "--version"),
-                TestBinaries.version("/usr/sbin/haproxy", "-v"),
-                String.join(", ", shown));
+        recordRow(binDirectory);
+    }
+
+    private void recordRow(Path binDirectory) throws IOException {
+        String row =
+                "| %s | %s | %s | %s |%n"
+                        .formatted(
+                                TestBinaries.version(binDirectory + "/postgres", "--version"),
+                                TestBinaries.version("etcd", "--version"),
+                                TestBinaries.version("/usr/sbin/haproxy", "-v"),
+                                String.join(", ", shown));
+        System.out.print(row);
+        Path records = AgentProgram.launcher().resolveSibling(".build/complete/versions");
+        Files.writeString(
+                Files.createDirectories(records).resolve("version-test"),
+                row,
+                StandardOpenOption.CREATE,
+                StandardOpenOption.APPEND);
     }
 
     private static TestNode settled(TestCluster cluster) {
