@@ -144,8 +144,8 @@ class RestoredBackupTest {
             b.begin(new PostgresCommand.CreateSlot("node_a"));
             b.awaitStatus(s -> !s.slots().isEmpty());
             a.succeed(new PostgresCommand.StartAsStandby(b.upstream()));
-            ServerStatus status = a.awaitStatus(ServerStatus::streaming);
-            assertThat(status.timeline()).isEqualTo(new Timeline(2));
+            // The standby first streams the rest of the first timeline.
+            a.awaitStatus(s -> s.streaming() && new Timeline(2).equals(s.timeline()));
             a.awaitAnswer("SELECT string_agg(what, ',') FROM t", "before,after");
 
             assertThat(a.query("SHOW wal_keep_size")).isEqualTo("1000TB");
