@@ -25,6 +25,7 @@ final class CertificateWatch {
     private final Runnable renewed;
     private @Nullable FileTime inUse;
     private Deadline nextCheck = Deadline.PASSED;
+    private @Nullable String checkedHost;
     private @Nullable String lastError;
 
     /// @param renewed is called when the certificate has changed, regardless of who renewed it.
@@ -40,13 +41,14 @@ final class CertificateWatch {
         void run() throws IOException, InterruptedException;
     }
 
-    /// Renews the certificate if necessary, at most once per [#INTERVAL].
+    /// Renews the certificate if necessary, at most once per [#INTERVAL] for the same host.
     ///
     /// @param host the address at which other nodes reach this node.
     void poll(String host) throws InterruptedException {
-        if (!nextCheck.hasPassed()) {
+        if (!nextCheck.hasPassed() && host.equals(checkedHost)) {
             return;
         }
+        checkedHost = host;
         nextCheck = Deadline.after(INTERVAL);
         check(() -> certificates.renewFor(host));
     }

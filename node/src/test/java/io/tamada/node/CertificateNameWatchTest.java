@@ -62,6 +62,7 @@ class CertificateNameWatchTest {
                             .getPublicKey());
             return own.getSubjectAlternativeNames().stream()
                     .map(name -> String.valueOf(name.get(1)))
+                    .distinct()
                     .toList();
         }
     }

@@ -37,4 +37,18 @@ class CertificateWatchTest {
         assertThat(Files.readString(certificates.identity())).isNotEqualTo(first);
         assertThat(heard).as("times that PostgreSQL was told").isEqualTo(2);
     }
+
+    /// A container that joins a cluster finds its name only after its first certificate.
+    @Test
+    void aNewHostNameGetsIntoTheCertificateAtOnce() throws InterruptedException {
+        var secret = new ClusterSecret("correct horse battery", "demo");
+        var watch =
+                new CertificateWatch(
+                        new NodeCertificates(directory, secret, () -> now), () -> heard++);
+
+        watch.poll("10.0.0.1");
+        watch.poll("node-2");
+
+        assertThat(heard).isEqualTo(2);
+    }
 }

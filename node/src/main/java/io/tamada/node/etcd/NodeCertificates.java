@@ -381,6 +381,12 @@ public final class NodeCertificates {
             text.append(isAddress(name) ? "IP." : "DNS.").append(++number).append(" = ");
             text.append(name).append('\n');
         }
+        // Before version 15, libpq compares an IP address only with the DNS names.
+        for (String name : names) {
+            if (isAddress(name) && !name.contains(":")) {
+                text.append("DNS.").append(++number).append(" = ").append(name).append('\n');
+            }
+        }
         return text.toString();
     }
 
