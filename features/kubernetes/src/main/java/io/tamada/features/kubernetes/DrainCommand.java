@@ -24,7 +24,7 @@ import picocli.CommandLine.Command;
         footer = {"  tamada node drain"})
 final class DrainCommand extends DcsCommand {
 
-    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofSeconds(75);
 
     @Override
     public void run(DcsOptions store) throws CommandException {

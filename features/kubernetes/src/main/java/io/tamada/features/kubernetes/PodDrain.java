@@ -20,6 +20,9 @@ final class PodDrain {
     /// pods that are deleted together with this one also begin to drain.
     private static final Duration ENDPOINT_REMOVAL_DELAY = Duration.ofSeconds(3);
 
+    /// The leader waits at most this long for those pods to stop.
+    private static final Duration OTHER_PODS_TIMEOUT = Duration.ofSeconds(15);
+
     private static final Duration SWITCHOVER_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
 
@@ -30,9 +33,26 @@ final class PodDrain {
     static String run(LocalPod pod, PodReadiness readiness) throws InterruptedException {
         readiness.markDraining();
         Thread.sleep(ENDPOINT_REMOVAL_DELAY);
+        awaitOtherPods(pod);
         String result = switchOver(pod);
         LOG.info("This pod is about to stop. {}", result);
         return result;
+    }
+
+    private static void awaitOtherPods(LocalPod pod) throws InterruptedException {
+        Monotonic deadline = pod.now().plus(OTHER_PODS_TIMEOUT);
+        while (pod.now().isBefore(deadline)) {
+            ClusterView view = pod.context().cluster().lastView();
+            if (!PodRules.isPrimary(view, pod.self())) {
+                return;
+            }
+            Map<MemberName, PodStatus> others = pod.otherPods(view);
+            if (PodRules.successors(view, others).isEmpty()
+                    || PodRules.doSynchronousStandbysStay(view, others)) {
+                return;
+            }
+            Thread.sleep(RETRY_INTERVAL);
+        }
     }
 
     private static String switchOver(LocalPod pod) throws InterruptedException {

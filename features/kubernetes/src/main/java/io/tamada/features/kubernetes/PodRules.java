@@ -101,6 +101,16 @@ final class PodRules {
         return !isSynchronous(view) || (view.sync() != null && view.sync().lists(name));
     }
 
+    /// Whether all synchronous standbys keep running. A candidate may need the vote of each, so a
+    /// switchover would stall while one of them stops.
+    static boolean doSynchronousStandbysStay(ClusterView view, Map<MemberName, PodStatus> others) {
+        SyncState sync = view.sync();
+        return sync == null
+                || sync.standbys().stream()
+                        .map(name -> others.get(new MemberName(name)))
+                        .allMatch(pod -> pod != null && !pod.draining());
+    }
+
     /// Returns the voting pods that must leave before the StatefulSet may shrink to this size.
     static List<String> mustLeave(List<NodeRecord> nodes, int replicas) {
         return nodes.stream()

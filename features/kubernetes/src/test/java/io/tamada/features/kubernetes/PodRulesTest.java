@@ -120,6 +120,21 @@ class PodRulesTest {
     }
 
     @Test
+    void aSwitchoverWaitsForSynchronousStandbysThatStop() {
+        var draining = new PodStatus(false, "", true, 1, 2);
+
+        assertThat(
+                        PodRules.doSynchronousStandbysStay(
+                                view(3), Map.of(pod(1), ROUTING, pod(2), draining)))
+                .isTrue();
+        assertThat(
+                        PodRules.doSynchronousStandbysStay(
+                                view(3), Map.of(pod(1), draining, pod(2), ROUTING)))
+                .isFalse();
+        assertThat(PodRules.doSynchronousStandbysStay(view(3), Map.of(pod(2), ROUTING))).isFalse();
+    }
+
+    @Test
     void votingPodsMustLeaveAndOthersAreRemovedOnceTheyHaveStopped() {
         assertThat(PodRules.mustLeave(nodes(5), 3)).isEmpty();
         assertThat(PodRules.mustLeave(nodes(5), 1)).containsExactly("db-7-2", "db-7-1");
