@@ -194,7 +194,7 @@ final class TemporaryRestore {
             }
             command.print(
                     new TemporaryServerText(recovery.server(), directory, commit, diverged != null)
-                            .format(program, member, node.leader()));
+                            .format(program, node.repositoryNumber(), member, node.leader()));
             recovery.detach();
             isIntact = true;
         } catch (SqlFailure failure) {

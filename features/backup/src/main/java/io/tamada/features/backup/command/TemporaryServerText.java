@@ -2,6 +2,7 @@ package io.tamada.features.backup.command;
 
 import io.tamada.command.ShellWord;
 import io.tamada.core.postgres.Upstream;
+import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.catalog.RestoreTargets;
 import io.tamada.features.backup.recovery.RecoveryParameters;
 import io.tamada.features.backup.recovery.RecoveryServer;
@@ -22,7 +23,11 @@ record TemporaryServerText(
         boolean isDiverged) {
 
     /// @param primary null if the cluster has no leader.
-    String format(String program, InstanceSettings member, @Nullable Upstream primary) {
+    String format(
+            String program,
+            RepositoryNumber repository,
+            InstanceSettings member,
+            @Nullable Upstream primary) {
         String role = server.site().superuser();
         String url =
                 "postgresql://%s@/%s?host=%s&port=%d"
@@ -40,7 +45,7 @@ record TemporaryServerText(
           psql %s
         %s
         %s:
-          %s restore --to-dir %s --read-only --at TARGET
+          %s restore%s --to-dir %s --read-only --at TARGET
         To stop the server and delete its files:
           tamada restore --to-dir %<s --remove
         """
@@ -61,6 +66,7 @@ record TemporaryServerText(
                                 ? "To move forward to a later target without another restore"
                                 : "To restore another target, from which the server can then move forward",
                         program,
+                        repository == RepositoryNumber.SECOND ? " --second" : "",
                         ShellWord.of(directory.root()));
     }
 
