@@ -46,8 +46,10 @@ RUN printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d && chmod 755 /usr/sbin
         awk -v name="$locale" '$1 == name { print; found = 1 } END { exit !found }' /usr/share/i18n/SUPPORTED >>/etc/locale.gen \
         || { echo "LOCALES: found $locale, expected a name from /usr/share/i18n/SUPPORTED" >&2; exit 1; }; \
     done && locale-gen \
-    # initdb crashes if the machine has huge pages that the container may not use. The agent removes this line afterward.
-    && echo 'huge_pages = off # only for initdb' | tee -a /usr/share/postgresql/*/postgresql.conf.sample \
+    # initdb crashes if the machine has huge pages that the container may not use. The agent removes the first line afterward.
+    # The others are initdb's usual choices. Its trials still crash, so it would choose the smallest values.
+    && printf '%s\n' 'huge_pages = off # only for initdb' 'shared_buffers = 128MB' 'max_connections = 100' \
+        | tee -a /usr/share/postgresql/*/postgresql.conf.sample \
     && apt-get clean \
     && rm -rf /var/lib/apt/lists/* /var/log/*.log /var/log/apt /var/lib/etcd /usr/share/locale/* /usr/share/man/* \
     && find /usr/share/doc /usr/share/postgresql/*/man -type f ! -name copyright -delete
@@ -58,9 +60,9 @@ COPY --from=program /program /opt/tamada
 COPY docker/tamada /usr/local/bin/tamada
 # The link patronictl keeps existing scripts working. Platforms such as OpenShift assign a user ID that is in the group root
 # and not in /etc/passwd. That group can therefore write the node's directories, and docker/tamada registers the user.
-# An empty volume that is mounted at /mnt/backup inherits the owner of that directory, and can be a backup repository.
+# An empty volume that is mounted at /mnt/backup or /mnt/second inherits the owner of that directory, and can be a repository.
 RUN ln -s tamada /usr/local/bin/patronictl && ln -s tamada/runtime /opt/java \
-    && install -d -o postgres -g root -m 770 /var/lib/postgresql /run/tamada /srv/node /mnt/backup \
+    && install -d -o postgres -g root -m 770 /var/lib/postgresql /run/tamada /srv/node /mnt/backup /mnt/second \
     && install -d -o postgres -g root -m 775 /etc/patroni \
     && install -d -o postgres -m 3777 /run/postgresql /run/haproxy \
     && sed -i 's/^passwd:.*files/& extrausers/' /etc/nsswitch.conf \

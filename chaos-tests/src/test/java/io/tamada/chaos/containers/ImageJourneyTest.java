@@ -120,6 +120,8 @@ class ImageJourneyTest {
                 "SELECT 'a' < 'B' COLLATE \"en_US.utf8\", timestamptz '2020-01-01 12:00Z' AT TIME ZONE 'US/Eastern'";
         var result = node.run("psql", "-XAt", "-U", "postgres", "-c", query);
         assertThat(result.getStdout()).as(result.getStderr()).contains("t|2020-01-01 07:00:00");
+        String edit = "tamada config edit --yes -s 'postgresql.pg_hba=[local all all reject]' 2>&1";
+        assertThat(node.run("sh", "-c", edit).getStdout()).contains("pg_hba has no effect");
         String files = "$PGDATA/*.conf /usr/share/postgresql/*/postgresql.conf.sample";
         assertThat(node.run("sh", "-c", "grep -l 'only for initdb' " + files).getStdout().lines())
                 .singleElement()

@@ -1,5 +1,6 @@
 package io.tamada.cli.change;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.agent.run.ServerConfigCheck;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.UnknownKeys;
@@ -11,6 +12,7 @@ import io.tamada.features.api.FeatureProvider;
 import io.tamada.features.api.InstalledFeatures;
 import io.tamada.postgres.LocalParameters;
 import io.tamada.postgres.settings.InstanceSettings;
+import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.control.ConfigCheck;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -44,7 +46,16 @@ final class ConfigTrial {
                 errors.add(error);
             }
         }
-        return new TrialResult(errors, List.copyOf(notes), UnknownKeys.added(before, after));
+        List<String> warnings = new ArrayList<>(UnknownKeys.added(before, after));
+        if (agent != null && agent.postgresql().hba() != null && !hba(after).equals(hba(before))) {
+            warnings.add(
+                    "postgresql.pg_hba has no effect on this member, because its configuration file has rules that override it. In a container, those rules are fixed.");
+        }
+        return new TrialResult(errors, List.copyOf(notes), warnings);
+    }
+
+    private static JsonNode hba(String json) {
+        return ApiJson.parse(json).at("/postgresql/pg_hba");
     }
 
     private static @Nullable String errorOf(

@@ -49,7 +49,7 @@ public final class JoinCommand extends DcsCommand {
                     file.toString(),
                     "no tamada.node section or no restapi.certfile",
                     "a file that `tamada setup` has written for a new cluster or with --join; to add"
-                            + " a member to another cluster, copy this file and change its name and addresses");
+                            + " a member to another cluster, copy this file and change its name and addresses, or start another container with the same variables");
         }
         JoinLine line =
                 new JoinLine(settings, NodeService.of(PathCheck.absolute(file)), !askPasswords);

@@ -75,7 +75,7 @@ public final class AddressProgram {
                     Channels.newOutputStream(channel));
         } catch (IOException failure) {
             throw new IOException(
-                    "the agent may not change addresses: run systemctl start tamada-address.socket, or start the agent as root",
+                    "the agent may not change addresses: run systemctl start tamada-address.socket, or start the agent as root; the container image does not support a virtual IP address",
                     failure);
         }
     }
