@@ -185,7 +185,8 @@ final class HaproxyConfigTest {
         ProxySlots slots = ProxySlots.of(THREE, 8);
 
         assertThat(HaproxyConfig.renderWithoutLog(settings, slots)).containsOnlyOnce("noreuseport");
-        assertThat(HaproxyConfig.renderPooledWithoutLog(settings, slots)).containsOnlyOnce("noreuseport");
+        assertThat(HaproxyConfig.renderPooledWithoutLog(settings, slots))
+                .containsOnlyOnce("noreuseport");
     }
 
     @Test

@@ -32,7 +32,16 @@ class MigrationTest {
                         ClusterPlan.threeNodes()
                                 .withProgram(AgentProgram.patroni())
                                 .withTimes(20, 1, 3)
-                                .withDcs("synchronous_mode", "true"));
+                                .withDcs("synchronous_mode", "true")
+                                .withParameter("password_encryption", "scram-sha-256"));
+        // Before PostgreSQL 14, Patroni would store the passwords as MD5 hashes.
+        for (TestNode node : cluster.nodes()) {
+            node.editConfig(
+                    text ->
+                            text.replace(
+                                    "data-checksums",
+                                    "data-checksums, {auth-host: scram-sha-256}"));
+        }
         cluster.start();
         TestNode leader = cluster.awaitOnePrimaryAndStreaming(3, TestCluster.BOOTSTRAP);
         cluster.awaitSynchronousStandbys("sync", 1, BACK);

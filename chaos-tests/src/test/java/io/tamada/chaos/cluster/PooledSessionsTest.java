@@ -77,7 +77,10 @@ class PooledSessionsTest {
             SetupNodes.Result dump = nodes.attempt(". ./shop.env; " + line);
             assertThat(dump.output())
                     .as(line)
-                    .contains("terminating connection due to administrator command");
+                    .containsAnyOf(
+                            "terminating connection due to administrator command",
+                            // PgBouncer 1.26 cannot pass the empty search path of a dump on.
+                            "invalid server parameter");
             assertThat(dump.code()).isNotZero();
         }
         for (int round = 0; round < 5; round++) {

@@ -25,6 +25,11 @@ public final class TestBinaries {
 
     private TestBinaries() {}
 
+    /// Whether `--oldest` has selected the version.
+    public static boolean isOldest() {
+        return Integer.getInteger("tamada.postgres") != null;
+    }
+
     private static int newest() {
         try (Stream<Path> versions = Files.list(INSTALLED)) {
             return versions.map(version -> version.getFileName().toString())

@@ -1,8 +1,8 @@
 package io.tamada.chaos.containers;
 
-import io.tamada.chaos.cluster.Sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.chaos.cluster.Sql;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,7 +44,8 @@ class ComposeFaultsTest {
             compose.run("up", "--no-build", "--detach");
             compose.awaitFailoverReadiness();
             try (SteadyWriter writer =
-                    SteadyWriter.beginAs("shop", () -> List.of("127.0.0.1:" + compose.writes()), TIMEOUT)) {
+                    SteadyWriter.beginAs(
+                            "shop", () -> List.of("127.0.0.1:" + compose.writes()), TIMEOUT)) {
                 compose.inside(
                         compose.leader(),
                         "sh",

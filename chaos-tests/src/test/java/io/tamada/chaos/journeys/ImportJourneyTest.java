@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.chaos.Journey;
 import io.tamada.chaos.cluster.Launched;
 import io.tamada.chaos.cluster.MachineLab;
+import io.tamada.chaos.cluster.TestBinaries;
 import io.tamada.command.ShellWord;
 import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
@@ -23,8 +24,9 @@ class ImportJourneyTest {
 
     @Journey
     void anApplicationMovesInWithEveryRow() throws IOException {
-
-        journey.createMachines(2);
+        // An import needs PostgreSQL 14 or later.
+        journey.createMachines(
+                2, TestBinaries.isOldest() ? TestBinaries.ofVersion(15) : TestBinaries.POSTGRES);
         journey.step(
                 "start the source and the cluster",
                 () -> {
@@ -100,7 +102,7 @@ class ImportJourneyTest {
             as_postgres() { setpriv --reuid=postgres --regid=postgres --init-groups "$@"; }
             as_postgres initdb --no-sync --auth=trust --encoding=UTF8 --locale=C --pgdata=data
             echo 'host all all 192.0.2.0/24 scram-sha-256' >>data/pg_hba.conf
-            as_postgres pg_ctl start --pgdata=data --log=server.log --options="-c listen_addresses=192.0.2.254 -c wal_level=logical -k $PWD"
+            as_postgres pg_ctl start --pgdata=data --log=server.log --options="-c listen_addresses=192.0.2.254 -c wal_level=logical -c password_encryption=scram-sha-256 -k $PWD"
             as_postgres psql -Xq -h "$PWD" -c "CREATE ROLE app LOGIN REPLICATION PASSWORD 'only-for-tests'" -c 'CREATE DATABASE shop OWNER app'
             """);
         Files.writeString(journey.lab().place().resolve("source.url"), SOURCE + "\n");

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param libc such as `2.36`; null if the server knows no versioned collation of the C library.
 /// @param icu the version of ICU's root collation, such as `153.120`; null without ICU.
-/// @param architecture such as `aarch64`; null for an earlier release. Trigram indexes depend on it,
-///     because `char` is signed on some architectures only.
+/// @param architecture such as `aarch64`; null for an earlier release. Trigram indexes depend on
+///     it, because `char` is signed on some architectures only.
 public record CollationVersions(
         @Nullable String libc, @Nullable String icu, @Nullable String architecture) {
 
@@ -30,7 +30,9 @@ public record CollationVersions(
 
     /// Whether a library has different versions. A version that one side lacks is not compared.
     public boolean differsFrom(CollationVersions other) {
-        return differ(libc, other.libc) || differ(icu, other.icu) || differ(architecture, other.architecture);
+        return differ(libc, other.libc)
+                || differ(icu, other.icu)
+                || differ(architecture, other.architecture);
     }
 
     /// Whether the versions are known to be the same. Unknown versions neither match nor differ.

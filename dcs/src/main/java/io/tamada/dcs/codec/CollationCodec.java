@@ -18,14 +18,18 @@ final class CollationCodec {
             document.withObjectProperty("tamada")
                     .putObject(FIELD)
                     .put("libc", versions.libc())
-                    .put("icu", versions.icu()).put("architecture", versions.architecture())
+                    .put("icu", versions.icu())
+                    .put("architecture", versions.architecture())
                     .removeNulls();
         }
     }
 
     static CollationVersions read(ObjectNode document) {
         JsonNode versions = document.path("tamada").path(FIELD);
-        return new CollationVersions(version(versions.path("libc")), version(versions.path("icu")), version(versions.path("architecture")));
+        return new CollationVersions(
+                version(versions.path("libc")),
+                version(versions.path("icu")),
+                version(versions.path("architecture")));
     }
 
     private static @Nullable String version(JsonNode value) {

@@ -147,8 +147,8 @@ public final class InitdbRun {
         return TaskResult.DONE;
     }
 
-    /// The image adds a line to PostgreSQL's sample file, because `initdb` of the versions before 16
-    /// accepts no parameters.
+    /// The image adds a line to PostgreSQL's sample file, because `initdb` accepts parameters only
+    /// from version 16.
     private void removeLineForInitdb() throws IOException {
         Path file = instance.settings().dataDirectory().resolve("postgresql.conf");
         String text = DurableFiles.readOrNull(file);

@@ -1,6 +1,5 @@
 package io.tamada.features.upgrade;
 
-import java.util.TreeMap;
 import io.tamada.core.postgres.ControlData;
 import io.tamada.core.postgres.Upstream;
 import io.tamada.core.text.Quoting;
@@ -28,6 +27,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -123,11 +123,9 @@ final class PgUpgradeRun {
         if (!Files.readString(fresh.resolve("postgresql.conf")).contains(ALLOWED_PLUGINS)) {
             inherited.remove(ALLOWED_PLUGINS);
         }
-        inherited
-                .forEach(
-                        (name, value) ->
-                                parameters.append(
-                                        name + " = " + Quoting.parameterValue(value) + "\n"));
+        inherited.forEach(
+                (name, value) ->
+                        parameters.append(name + " = " + Quoting.parameterValue(value) + "\n"));
         DurableFiles.replace(fresh.resolve(PARAMETERS), parameters.toString());
         DurableFiles.replace(fresh.resolve(OWNER), source.owner());
         ExtensionOwners.record(site);
