@@ -78,11 +78,11 @@ class CompleteRunTest {
     })
     void onlyAPartThatHasFailedOrSkippedTestsIsRepeated(int code, String result) throws Exception {
         ShellResult first =
-                shell("WHEN=--journeys CODE=%d RESULT='%s' .ci/complete".formatted(code, result));
+                shell("WHEN=--components CODE=%d RESULT='%s' .ci/complete".formatted(code, result));
 
         assertThat(first.code()).isEqualTo(1);
-        assertThat(shell(".ci/complete --verify").output()).contains("for: journeys;");
+        assertThat(shell(".ci/complete --verify").output()).contains("for: components;");
         assertThat(shell(".ci/complete").output().lines().filter(it -> it.startsWith("ran ")))
-                .containsExactly("ran test --journeys");
+                .containsExactly("ran test --components --thorough");
     }
 }
