@@ -106,19 +106,19 @@ class DatabaseImportTest {
         lab.source.execute(
                 "flawed",
                 """
-                CREATE TABLE keyless (id int); CREATE UNLOGGED TABLE cache (id int PRIMARY KEY); CREATE TABLE shapes (body json); ALTER TABLE shapes REPLICA IDENTITY FULL;
-                CREATE POLICY theirs ON tags TO master USING (true); SELECT lo_create(0)
+                CREATE TABLE keyless AS SELECT repeat('x', 1000) FROM generate_series(1, 9000); CREATE UNLOGGED TABLE cache AS TABLE keyless;
+                CREATE TABLE shapes (body json); ALTER TABLE shapes REPLICA IDENTITY FULL;
+                CREATE VIEW mine AS SELECT tag FROM tags WHERE tag = current_user; SELECT lo_create(0)
                 """);
         var result = lab.nodes.attempt("tamada -c db1.yml db import flawed --from flawed.url");
         assertThat(result.code()).isEqualTo(2);
         assertThat(result.output())
                 .contains(
-                        "ALTER TABLE public.keyless REPLICA IDENTITY FULL;",
+                        "public.keyless; use --replica-identity-full",
                         "ALTER TABLE public.cache SET LOGGED;",
                         "equality operator for type json",
                         "FAIL  large objects",
-                        "FAIL  policy theirs on public.tags in flawed",
-                        "CREATE ROLE \"master\"");
+                        "FAIL  visible rows of view public.mine in flawed");
         lab.source.administer(
                 "flawed",
                 "CREATE ROLE other; CREATE TABLE hidden (); ALTER TABLE hidden OWNER TO other");
@@ -153,10 +153,7 @@ class DatabaseImportTest {
                 "undone", "ALTER TABLE \"Odd name\".\"a.b\" DROP CONSTRAINT \"a.b_pkey\"");
         lab.awaitStatus("undone", "lost their replica identity");
         lab.source.execute("undone", "UPDATE \"Odd name\".\"a.b\" SET cost = 1");
-        lab.assertRefused(
-                "import finish undone --yes --accept 'index \"Odd name\".\"a.b_pkey\" in undone' --accept 'table constraint \"a.b_pkey\" on \"Odd name\".\"a.b\" in undone'",
-                1,
-                "the copy has other values");
+        lab.assertRefused("import finish undone --yes", 1, "exists only in the copy");
         assertThat(lab.db("import cancel undone")).contains("has been cancelled");
         lab.assertNothingLeft("undone");
     }

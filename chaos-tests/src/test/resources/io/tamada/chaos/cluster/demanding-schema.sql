@@ -20,6 +20,9 @@ CREATE FUNCTION unprivileged_one() RETURNS int IMMUTABLE LANGUAGE plpgsql AS $$ 
 END $$;
 CREATE TABLE planned (n int PRIMARY KEY);
 CREATE INDEX ON planned ((n + unprivileged_one()));
+-- This function is not immutable, and is allowed in an index only because it is inlined.
+CREATE FUNCTION doubled(int) RETURNS int LANGUAGE sql AS 'SELECT 2 * $1';
+CREATE INDEX ON planned (doubled(n));
 INSERT INTO planned VALUES (1);
 ALTER EXTENSION hstore ADD TABLE queue;
 

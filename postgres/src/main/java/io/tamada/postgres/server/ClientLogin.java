@@ -30,6 +30,20 @@ public record ClientLogin(
 
     /// @param isReplication whether the session also accepts the commands for logical replication.
     public Connection open(Duration timeout, boolean isReplication) throws SQLException {
+        Connection connection = logIn(isReplication);
+        try {
+            connection.setNetworkTimeout(Runnable::run, (int) timeout.toMillis());
+            SessionSettings.complete(
+                    connection, connection.getMetaData().getDatabaseMajorVersion());
+            return connection;
+        } catch (SQLException failure) {
+            connection.close();
+            throw failure;
+        }
+    }
+
+    /// Only logs in, and sets nothing afterward.
+    public Connection logIn(boolean isReplication) throws SQLException {
         var properties = new Properties();
         role.options()
                 .forEach(
@@ -65,17 +79,7 @@ public record ClientLogin(
         if (isReplication) {
             properties.setProperty("replication", "database");
         }
-        Connection connection =
-                Sessions.open(server.host(), Integer.toString(server.port()), database, properties);
-        try {
-            connection.setNetworkTimeout(Runnable::run, (int) timeout.toMillis());
-            SessionSettings.complete(
-                    connection, connection.getMetaData().getDatabaseMajorVersion());
-            return connection;
-        } catch (SQLException failure) {
-            connection.close();
-            throw failure;
-        }
+        return Sessions.open(server.host(), Integer.toString(server.port()), database, properties);
     }
 
     /// Returns the connection string for a program that uses libpq. It writes the password file.

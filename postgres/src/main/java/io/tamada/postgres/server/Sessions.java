@@ -52,6 +52,9 @@ public final class Sessions {
         /// An ordinary session that logs in as a client does: with TLS if it is offered, with the
         /// code that users run at each login, and with the whole timeout for the login.
         LOGIN_CHECK,
+        /// An ordinary session that starts with `public` as its search path. The scripts of some
+        /// extensions, such as those of PostGIS, read that value and store it in the database.
+        EXTENSION_SCRIPTS,
         /// Speaks the replication protocol's commands.
         REPLICATION
     }
@@ -222,6 +225,10 @@ public final class Sessions {
                 && role.name().equals(settings.roles().superuser().name())) {
             properties.setProperty(
                     "options", properties.getProperty("options") + SessionSettings.UNTRACKED);
+        }
+        if (kind == SessionKind.EXTENSION_SCRIPTS) {
+            properties.setProperty(
+                    "options", properties.getProperty("options") + " -c search_path=public");
         }
         if (endpoint == LoginPath.OWN) {
             properties.setProperty("localSocketAddress", AgentHbaLine.ADDRESS);

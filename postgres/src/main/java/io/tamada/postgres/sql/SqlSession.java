@@ -26,6 +26,8 @@ import java.util.concurrent.FutureTask;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
 import org.postgresql.PGStatement;
+import org.postgresql.copy.CopyIn;
+import org.postgresql.copy.CopyOut;
 import org.postgresql.util.PasswordUtil;
 
 /// A connection in autocommit mode, for one thread at a time.
@@ -63,6 +65,30 @@ public final class SqlSession implements AutoCloseable {
             throws SqlFailure {
         return new SqlSession(
                 () -> sessions.local(role, Sessions.SessionKind.ORDINARY, timeout, database));
+    }
+
+    /// Connects to one database of the member's own server, to install extensions.
+    public static SqlSession forExtensions(
+            Sessions sessions,
+            InstanceSettings.DatabaseRole superuser,
+            Duration timeout,
+            String database)
+            throws SqlFailure {
+        var session =
+                new SqlSession(
+                        () ->
+                                sessions.local(
+                                        superuser,
+                                        Sessions.SessionKind.EXTENSION_SCRIPTS,
+                                        timeout,
+                                        database));
+        try {
+            session.execute("SET search_path = pg_catalog");
+            return session;
+        } catch (SqlFailure failure) {
+            session.close();
+            throw failure;
+        }
     }
 
     /// Connects to the member's own server without running login triggers or preloaded libraries.
@@ -111,6 +137,11 @@ public final class SqlSession implements AutoCloseable {
     /// Connects as an ordinary client.
     public static SqlSession of(ClientLogin login, Duration timeout) throws SqlFailure {
         return new SqlSession(() -> login.open(timeout, /* isReplication= */ false));
+    }
+
+    /// Connects as an ordinary client, and runs no statement that a pooler could pass on to others.
+    public static SqlSession unchanged(ClientLogin login) throws SqlFailure {
+        return new SqlSession(() -> login.logIn(/* isReplication= */ false));
     }
 
     /// Opens a session that also accepts the commands for logical replication.
@@ -222,6 +253,31 @@ public final class SqlSession implements AutoCloseable {
                 interruption.addSuppressed(failure);
             }
             throw interruption;
+        }
+    }
+
+    /// Passes rows to another session, one at a time. After a failure, both sessions are unusable.
+    ///
+    /// @param output a `COPY ... TO STDOUT` for this session.
+    /// @param input a `COPY ... FROM STDIN` for the other one.
+    public void copyRows(String output, SqlSession target, String input) throws SqlFailure {
+        try {
+            CopyIn in = target.connection.unwrap(PGConnection.class).getCopyAPI().copyIn(input);
+            CopyOut out = connection.unwrap(PGConnection.class).getCopyAPI().copyOut(output);
+            for (byte[] row = out.readFromCopy(); row != null; row = out.readFromCopy()) {
+                in.writeToCopy(row, 0, row.length);
+            }
+            var _ = in.endCopy();
+        } catch (SQLException failure) {
+            // A statement would wait forever for the end of a copy that is still active.
+            for (Connection broken : List.of(connection, target.connection)) {
+                try {
+                    broken.abort(Runnable::run);
+                } catch (SQLException other) {
+                    failure.addSuppressed(other);
+                }
+            }
+            throw new SqlFailure(failure);
         }
     }
 

@@ -27,6 +27,13 @@ public record LocalInstance(
                 postgres::inspectDirectory);
     }
 
+    /// Connects to the server as the superuser, to install extensions.
+    public SqlSession connectForExtensions(String database, Duration responseTimeout)
+            throws SqlFailure {
+        return SqlSession.forExtensions(
+                sessions, settings.roles().superuser(), responseTimeout, database);
+    }
+
     /// Connects to the server as the superuser.
     public SqlSession connect(String database, Duration responseTimeout) throws SqlFailure {
         return SqlSession.local(sessions, settings.roles().superuser(), responseTimeout, database);

@@ -73,6 +73,11 @@ final class AgentPrimarySite implements PrimarySite {
     }
 
     @Override
+    public SqlRunner connectForExtensions(String database) throws SqlFailure {
+        return SqlRunner.of(context.server().connectForExtensions(database, STATEMENT_TIMEOUT));
+    }
+
+    @Override
     public KeyVault vault() {
         return KeyVault.ofAgent(context);
     }

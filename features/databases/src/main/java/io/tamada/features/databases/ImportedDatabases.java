@@ -56,6 +56,7 @@ public record ImportedDatabases(PrimarySite site, ChangeRunner reader, ChangeRun
                             return Optional.of(
                                     new ImportTarget(
                                             database.owner(),
+                                            database.reader(),
                                             login.current(),
                                             Objects.requireNonNullElse(password, ""),
                                             database.ready()));

@@ -120,12 +120,12 @@ record CatalogRule(
     }
 
     /// Returns the rules for the objects that an import copies, without their owners and
-    /// privileges.
+    /// privileges. The import compares separately which policies apply to whom.
     static List<CatalogRule> ofImport(int major) {
         // The additional columns of version 11 repeat others or contain statistics, and later
         // versions have more kinds of those.
         String omitted =
-                ".*owner|.*acl|reltablespace"
+                ".*owner|.*acl|reltablespace|relforcerowsecurity"
                         + (major < 12
                                 ? "|consrc|protransform|relam|stxndistinct|stxdependencies|stxkind"
                                 : "");
@@ -135,6 +135,11 @@ record CatalogRule(
                                 !rule.catalog()
                                         .matches(
                                                 "pg_(default_acl|publication.*|user_mapping|event_trigger|extension|seclabel|database)"))
+                .map(
+                        rule ->
+                                rule.catalog().equals("pg_policy")
+                                        ? policies("x.polroles = '{0}'")
+                                        : rule)
                 .map(rule -> rule.without(omitted))
                 .toList();
     }
@@ -250,6 +255,18 @@ record CatalogRule(
                 .with("'privileges', " + changes);
     }
 
+    /// @param roles describes the roles to which a policy applies.
+    private static CatalogRule policies(String roles) {
+        return of("pg_policy")
+                .without("polqual|polwithcheck|polroles")
+                .with(
+                        "'roles', %s, 'USING expression', %s, 'WITH CHECK expression', %s"
+                                .formatted(
+                                        roles,
+                                        query("x.polqual", "x.polrelid"),
+                                        query("x.polwithcheck", "x.polrelid")));
+    }
+
     private static List<CatalogRule> ofRelations(int major) {
         return List.of(
                 of("pg_class")
@@ -316,13 +333,7 @@ record CatalogRule(
                         .only("x.rulename <> '_RETURN'")
                         .without("ev_qual|ev_action")
                         .with("'rule statement', " + RestatedDefinition.RULE.formatted("x.oid")),
-                of("pg_policy")
-                        .without("polqual|polwithcheck|polroles")
-                        .with(
-                                "'roles', ARRAY(SELECT unnest(x.polroles)::regrole::text ORDER BY 1), 'USING expression', %s, 'WITH CHECK expression', %s"
-                                        .formatted(
-                                                query("x.polqual", "x.polrelid"),
-                                                query("x.polwithcheck", "x.polrelid"))),
+                policies("ARRAY(SELECT unnest(x.polroles)::regrole::text ORDER BY 1)"),
                 of("pg_statistic_ext")
                         .without("stxkeys|stxexprs|stxstattarget")
                         .with(

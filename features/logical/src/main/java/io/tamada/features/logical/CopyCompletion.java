@@ -1,5 +1,6 @@
 package io.tamada.features.logical;
 
+import io.tamada.command.ShellWord;
 import io.tamada.features.api.Diagnosis;
 import io.tamada.postgres.sql.SqlFailure;
 import java.io.IOException;
@@ -38,6 +39,12 @@ public final class CopyCompletion {
     /// @throws IOException if the copy differs.
     public boolean prepare(DatabasePair withLongTimeout)
             throws IOException, SqlFailure, InterruptedException {
+        // This shows before the writes stop whether the tables can be copied. Views may read them.
+        List<String> large =
+                pair.scope().isForeign()
+                        ? new SmallTableCopy(withLongTimeout)
+                                .rehearse(new RowComparison(withLongTimeout).unpublished())
+                        : List.of();
         var views = new MaterializedViews(withLongTimeout);
         if (hasRows && views.exist()) {
             // The first round keeps the time short in which the source refuses a refresh.
@@ -49,7 +56,7 @@ public final class CopyCompletion {
             CopyDifference.requireNone(views.compare());
         }
         compared = compare(withLongTimeout);
-        requireRest(withLongTimeout, compared);
+        requireRest(withLongTimeout, pair.scope().isForeign() ? large : compared.unpublished());
         return true;
     }
 
@@ -62,15 +69,19 @@ public final class CopyCompletion {
                 fingerprint, restoration, new RowComparison(sessions).unpublished());
     }
 
-    private static void requireRest(DatabasePair sessions, ComparedState state)
+    private static void requireRest(DatabasePair sessions, List<String> tables)
             throws IOException, SqlFailure, InterruptedException {
-        CopyDifference.requireNone(new RowComparison(sessions).of(state.unpublished()));
+        CopyDifference.requireNone(new RowComparison(sessions).of(tables));
         // Creating a large object is not DDL, so it was not blocked.
         Diagnosis.DoctorFinding lost =
                 CopyObstacle.LARGE_OBJECTS.find(
                         sessions.source(), sessions.name(), sessions.accepted());
         if (lost != null) {
-            throw new IOException(lost.line());
+            throw new IOException(
+                    sessions.scope().isForeign()
+                            ? "The source has large objects now, which logical replication does not copy. Cancel the import and use --method dump, or do without them with --accept %s."
+                                    .formatted(ShellWord.of(sessions.nameOf("large objects")))
+                            : lost.line());
         }
     }
 
@@ -90,7 +101,11 @@ public final class CopyCompletion {
         if (compared == null || !compared.fingerprint().equals(definitions.fingerprint(pair))) {
             compared = compare(pair);
         }
-        requireRest(pair, compared);
+        requireRest(
+                pair,
+                pair.scope().isForeign()
+                        ? new SmallTableCopy(pair).finish(compared.unpublished())
+                        : compared.unpublished());
         var sequences = new SequenceCopy(pair);
         sequences.copy();
         // The clients of a foreign source stay connected, and can still take numbers there.

@@ -6,6 +6,8 @@ import io.tamada.postgres.sql.SqlSession;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Records how far a copy has come, in tables that both sides have.
 ///
@@ -33,6 +35,17 @@ public record CopyProgress(String schema) {
     String removal(String beginning) {
         return "DELETE FROM %s.progress WHERE starts_with(step, %s)"
                 .formatted(schema, SqlSession.literal(beginning));
+    }
+
+    public void forget(SqlSession target, String beginning) throws SqlFailure {
+        target.execute(removal(beginning));
+    }
+
+    /// Replaces all recorded steps in one transaction.
+    public void replaceAll(SqlSession target, List<String> steps) throws SqlFailure {
+        target.execute(
+                Stream.concat(Stream.of(removal("")), steps.stream().map(this::insertion))
+                        .collect(Collectors.joining("; ")));
     }
 
     String insertion(String step) {

@@ -18,7 +18,9 @@ import java.util.Map;
 public final class CopyRelaxation {
 
     /// Selects the signature and the OID of each function that the server calls while it stores a
-    /// row or refreshes a view, and that takes the caller's search path.
+    /// row or refreshes a view, and that takes the caller's search path. A function that is
+    /// not immutable can be in an index only while it is inlined, which a search path would
+    /// prevent.
     private static final String PATH_DEPENDENT =
             """
             WITH RECURSIVE views AS (
@@ -37,7 +39,9 @@ public final class CopyRelaxation {
                     WHEN 'pg_constraint' THEN objid IN (SELECT oid FROM pg_constraint WHERE contypid <> 0)
                     WHEN 'pg_attrdef' THEN objid IN (SELECT d.oid FROM pg_attrdef AS d JOIN pg_attribute AS a ON (attrelid, attnum) = (adrelid, adnum) WHERE to_jsonb(a) ->> 'attgenerated' <> '')
                     END
-            GROUP BY p.oid, proowner, pronamespace
+            GROUP BY p.oid, proowner, pronamespace, prolang, provolatile
+            HAVING provolatile = 'i' OR prolang <> (SELECT oid FROM pg_language WHERE lanname = 'sql')
+                OR NOT bool_or(classid IN ('pg_class'::regclass, 'pg_attrdef'::regclass))
             """;
 
     /// These constraints may reject existing rows, because they are not validated or call

@@ -104,11 +104,14 @@ final class RelationReader {
                                 OwnerSettings.searchPath(source, row.text(1), row.text(2)));
     }
 
+    static String checksumQuery(String relation, String columns) {
+        return "SELECT pg_catalog.concat(pg_catalog.count(*), ' ', coalesce(pg_catalog.sum(pg_catalog.hashtextextended(ROW(%s)::pg_catalog.text COLLATE pg_catalog.\"C\", 0)), 0)) FROM ONLY %s"
+                .formatted(columns, relation);
+    }
+
     /// This may roll back the transaction of the session.
     RowChecksum checksum(SqlSession session) throws SqlFailure, InterruptedException {
-        String query =
-                "SELECT pg_catalog.concat(pg_catalog.count(*), ' ', coalesce(pg_catalog.sum(pg_catalog.hashtextextended(ROW(%s)::pg_catalog.text COLLATE pg_catalog.\"C\", 0)), 0)) FROM ONLY %s %s"
-                        .formatted(columns, relation, filter);
+        String query = checksumQuery(relation, columns) + " " + filter;
         String[] parts = Objects.requireNonNull(read(session, query)).split(" ", -1);
         return new RowChecksum(Long.parseLong(parts[0]), parts[1]);
     }

@@ -151,6 +151,17 @@ public final class ScratchTarget implements CopyServer, ToolAccess, AutoCloseabl
         return toolConnectionOf(superuser, database);
     }
 
+    /// Opens a superuser's session that starts with the search path that extensions expect.
+    public SqlSession connectForExtensions(String database, Duration timeout) throws SqlFailure {
+        return SqlSession.overSocket(
+                sockets,
+                PORT,
+                database,
+                superuser,
+                SessionSettings.of(0) + " -c search_path=public",
+                timeout);
+    }
+
     /// Opens a session of another role than the superuser.
     public SqlSession logIn(String role, String database, Duration timeout) throws SqlFailure {
         return SqlSession.overSocket(sockets, PORT, database, role, SessionSettings.of(0), timeout);

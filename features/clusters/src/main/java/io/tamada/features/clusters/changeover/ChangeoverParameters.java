@@ -9,6 +9,7 @@ import io.tamada.features.clusters.inventory.DedicatedCluster;
 import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 
 /// Derives the changes of the dynamic configuration that prepare both clusters for logical
 /// replication.
@@ -96,7 +97,13 @@ record ChangeoverParameters(ClusterConfig old, int members, int databases) {
     /// Returns the patch that gives the new cluster the settings of the old one, and its workers.
     ///
     /// @param keepsMemory whether the plans are the same, so that the memory settings still apply.
-    ObjectNode forNewCluster(String source, DedicatedCluster cluster, boolean keepsMemory) {
+    /// @param meaning the settings that change the meaning of statements, and that the old servers
+    ///     may have from outside of the dynamic configuration.
+    ObjectNode forNewCluster(
+            String source,
+            DedicatedCluster cluster,
+            boolean keepsMemory,
+            Map<String, String> meaning) {
         JsonNode original = ApiJson.parse(old.json());
         ObjectNode copied = CopiedConfig.of(old, cluster);
         // The new cluster names itself as the target, so that tamada db changes nothing in it.
@@ -121,6 +128,16 @@ record ChangeoverParameters(ClusterConfig old, int members, int databases) {
                 parameters.put(parameter, old.postgres().parameters().get(parameter));
             }
         }
+        meaning.forEach(
+                (name, value) ->
+                        parameters.put(
+                                parameters
+                                        .propertyStream()
+                                        .map(Map.Entry::getKey)
+                                        .filter(name::equalsIgnoreCase)
+                                        .findFirst()
+                                        .orElse(name),
+                                value));
         raiseSlots(parameters);
         parameters.put("max_worker_processes", workerProcesses());
         parameters.put(

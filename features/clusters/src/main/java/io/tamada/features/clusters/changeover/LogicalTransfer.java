@@ -19,6 +19,7 @@ import io.tamada.features.logical.DatabasePair;
 import io.tamada.features.logical.DdlBlock;
 import io.tamada.features.logical.DefinitionComparison;
 import io.tamada.features.logical.MaterializedViews;
+import io.tamada.features.logical.MeaningSettings;
 import io.tamada.features.logical.RoleCopy;
 import io.tamada.features.logical.RowComparison;
 import io.tamada.features.logical.RowReplication;
@@ -147,7 +148,13 @@ final class LogicalTransfer implements ChangeoverSite.ChangeoverTransfer, AutoCl
             return StepMove.fail("The record of the cluster is gone.");
         }
         boolean keepsMemory = before != null && before.plan().equals(after.plan());
-        ObjectNode patch = parameters().forNewCluster(old.name(), after, keepsMemory);
+        ObjectNode patch =
+                parameters()
+                        .forNewCluster(
+                                old.name(),
+                                after,
+                                keepsMemory,
+                                MeaningSettings.differingServers(old.primary(), target.primary()));
         return StepMove.execute(
                 "Changing the dynamic configuration.", () -> node.patchConfig(patch));
     }
@@ -312,6 +319,8 @@ final class LogicalTransfer implements ChangeoverSite.ChangeoverTransfer, AutoCl
     @Override
     public boolean prepare() throws IOException, SqlFailure, InterruptedException {
         requireSameRoles();
+        CopyDifference.requireNone(
+                MeaningSettings.compareServers(old.primary(), target.primary(), accepted));
         List<String> databases = new ArrayList<>(databases());
         databases.add(ChangeoverCluster.TEMPLATE);
         for (String database : databases) {

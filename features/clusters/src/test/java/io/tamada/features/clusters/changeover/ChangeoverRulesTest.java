@@ -171,13 +171,16 @@ class ChangeoverRulesTest {
                         List.of(),
                         "",
                         null);
-        JsonNode same = parameters.forNewCluster("old", cluster, true).at("/postgresql/parameters");
+        JsonNode same =
+                parameters
+                        .forNewCluster("old", cluster, true, Map.of())
+                        .at("/postgresql/parameters");
         assertThat(same.path("work_mem").asText()).isEqualTo("77MB");
         assertThat(same.path("jit").asText()).isEqualTo("off");
         assertThat(same.has("archive_command")).isFalse();
         assertThat(
                         parameters
-                                .forNewCluster("old", cluster, false)
+                                .forNewCluster("old", cluster, false, Map.of())
                                 .at("/postgresql/parameters/work_mem")
                                 .isMissingNode())
                 .isTrue();

@@ -45,7 +45,12 @@ public record ChangeSession(
     }
 
     void changeInside(String database, InsideWork work) throws SqlFailure {
-        try (SqlRunner inside = access().connect(database);
+        changeInside(access().connect(database), work);
+    }
+
+    /// Closes the session afterward.
+    void changeInside(SqlRunner inside, InsideWork work) throws SqlFailure {
+        try (inside;
                 var _ = new BlockingSessions(site, inside, BlockingSessions.INTERVAL_INSIDE)) {
             work.run(inside);
         }

@@ -27,13 +27,25 @@ record DatabaseAccess(PrimarySite site, SqlRunner sql) {
 
     /// A database that accepts no connections is opened only for the login.
     SqlRunner connect(String database) throws SqlFailure {
+        return connect(database, site::connect);
+    }
+
+    SqlRunner connectForExtensions(String database) throws SqlFailure {
+        return connect(database, site::connectForExtensions);
+    }
+
+    private interface SessionOpener {
+        SqlRunner open(String database) throws SqlFailure;
+    }
+
+    private SqlRunner connect(String database, SessionOpener opener) throws SqlFailure {
         if (!sql.finds(
                 "SELECT FROM pg_database WHERE datname = ? AND NOT datallowconn", database)) {
-            return site.connect(database);
+            return opener.open(database);
         }
         sql.transaction(alteration(database, "ALLOW_CONNECTIONS true"));
         try {
-            return site.connect(database);
+            return opener.open(database);
         } finally {
             sql.transaction(alteration(database, "ALLOW_CONNECTIONS false"));
         }

@@ -262,7 +262,9 @@ public final class DatabaseCreator {
         if (!extensions.isEmpty()) {
             List<String> statements =
                     extensions.stream().map(ExtensionScripts::installation).toList();
-            session.changeInside(database, inside -> inside.transaction(statements));
+            session.changeInside(
+                    session.access().connectForExtensions(database),
+                    inside -> inside.transaction(statements));
         }
     }
 }

@@ -10,6 +10,7 @@ import io.tamada.features.databases.model.CatalogSite;
 import io.tamada.features.databases.model.ManagedDatabase;
 import io.tamada.features.databases.model.PendingDrop;
 import io.tamada.features.logical.RowReplication;
+import io.tamada.features.logical.StandInRoles;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.rest.api.ProblemException;
 import java.time.Duration;
@@ -259,6 +260,9 @@ public final class DatabaseRemover {
             roles.drop(database, database.owner());
         }
         session.catalog().remove(database, roles.statements());
+        if (database.importName() != null) {
+            sql.execute(StandInRoles.REMOVAL);
+        }
         session.terminateSessions(sessions);
         if (!database.isImporting() || database.drop() != null) {
             session.event(

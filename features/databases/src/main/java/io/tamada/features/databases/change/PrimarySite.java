@@ -28,6 +28,11 @@ public interface PrimarySite {
 
     SqlRunner connect(String database) throws SqlFailure;
 
+    /// Opens a session that starts with the search path that the scripts of extensions expect.
+    default SqlRunner connectForExtensions(String database) throws SqlFailure {
+        return connect(database);
+    }
+
     KeyVault vault();
 
     /// Runs a query on each standby that is reachable, and returns the rows by member.

@@ -3,6 +3,7 @@ package io.tamada.features.databases.command;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.ReadableUnits;
+import io.tamada.command.ShellWord;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.mapping.SettingsMapping;
 import io.tamada.core.member.Member;
@@ -21,6 +22,7 @@ import io.tamada.postgres.sql.SqlSession;
 import io.tamada.rest.api.RevealsPassword;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -47,6 +49,12 @@ import picocli.CommandLine.Option;
         footerHeading = "%nExamples:%n",
         footer = {"  tamada db export shop", "  tamada db export shop --to shop.sql.gz"})
 final class ExportCommand extends DbSubcommand.SingleDatabaseCommand {
+
+    private static final String POLICY_ROLES =
+            """
+            SELECT pg_catalog.string_agg(pg_catalog.format('CREATE ROLE %I%s;', rolname, CASE WHEN r.oid = datdba THEN ' ROLE CURRENT_USER' END), ' ' ORDER BY rolname)
+            FROM pg_catalog.pg_roles AS r, pg_catalog.pg_database
+            WHERE datname = pg_catalog.current_database() AND r.oid >= 16384 AND r.oid IN (SELECT pg_catalog.unnest(polroles) FROM pg_catalog.pg_policy)""";
 
     @Option(
             names = "--to",
@@ -93,6 +101,12 @@ final class ExportCommand extends DbSubcommand.SingleDatabaseCommand {
                     partial,
                     target.toString(),
                     binaries == null ? "" : binaries + "/");
+            String roles =
+                    roleStatements(
+                            connection,
+                            environment,
+                            directory,
+                            binaries == null ? "" : binaries + "/");
             try (FileChannel written = FileChannel.open(partial, StandardOpenOption.WRITE)) {
                 written.force(true);
             }
@@ -101,8 +115,54 @@ final class ExportCommand extends DbSubcommand.SingleDatabaseCommand {
             printLine(
                     "The database %s has been exported to %s (%s)."
                             .formatted(name, target, ReadableUnits.bytes(Files.size(target))));
+            printLine("To restore it, set TARGET_URL to an empty database on any server, and run:");
+            if (!roles.isEmpty()) {
+                printLine(
+                        "  psql --no-psqlrc --dbname=\"$TARGET_URL\" --command="
+                                + ShellWord.of(roles));
+            }
+            printLine("  " + restoration(target.toString()));
         } catch (IOException failure) {
             throw new CommandException(1, FileFailure.text(failure));
+        }
+    }
+
+    private static boolean isPlain(String target) {
+        return target.matches("(?is).*[.]sql([.]gz)?");
+    }
+
+    private static String restoration(String target) {
+        String psql = "psql --no-psqlrc --quiet --set=ON_ERROR_STOP=1 --dbname=\"$TARGET_URL\"";
+        if (!isPlain(target)) {
+            return "pg_restore --no-owner --no-tablespaces --exit-on-error --dbname=\"$TARGET_URL\" "
+                    + ShellWord.of(target);
+        }
+        return target.matches("(?is).*[.]gz")
+                ? "gzip -dc %s | %s".formatted(ShellWord.of(target), psql)
+                : "%s --file=%s".formatted(psql, ShellWord.of(target));
+    }
+
+    /// Returns the statements that create the roles which policies name. Whoever restores the dump
+    /// becomes its owner, and needs the owner's policies.
+    private static String roleStatements(
+            String connection, Map<String, String> environment, Path directory, String binaries)
+            throws IOException, CommandException {
+        Path result = Files.createTempFile(directory, ".roles", ".partial");
+        try {
+            require(
+                    List.of(
+                            binaries + "psql",
+                            "--no-psqlrc",
+                            "--no-password",
+                            "--tuples-only",
+                            "--no-align",
+                            "--output=" + result,
+                            "--command=" + POLICY_ROLES,
+                            connection),
+                    environment);
+            return new String(Files.readAllBytes(result), StandardCharsets.UTF_8).strip();
+        } finally {
+            Files.deleteIfExists(result);
         }
     }
 
@@ -157,13 +217,14 @@ final class ExportCommand extends DbSubcommand.SingleDatabaseCommand {
             String target,
             String binaries)
             throws IOException, CommandException {
-        boolean isPlain = target.matches("(?is).*[.]sql([.]gz)?");
+        boolean isPlain = isPlain(target);
         List<String> line =
                 new ArrayList<>(
                         List.of(
                                 binaries + "pg_dump",
                                 "--no-owner",
                                 "--no-privileges",
+                                "--no-tablespaces",
                                 "--no-password",
                                 "--no-sync",
                                 "--file=" + partial,
@@ -174,6 +235,7 @@ final class ExportCommand extends DbSubcommand.SingleDatabaseCommand {
         }
         require(line, environment);
         if (!isPlain) {
+            ArchiveOwners.remove(partial);
             require(
                     List.of(binaries + "pg_restore", "--file=/dev/null", partial.toString()),
                     environment);

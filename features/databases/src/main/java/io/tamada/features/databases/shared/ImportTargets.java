@@ -14,9 +14,11 @@ public interface ImportTargets {
 
     /// A database that belongs to an import.
     ///
+    /// @param reader the role as which the read-only logins act.
     /// @param login a role that acts as the owner.
     /// @param isOpen whether applications can get the variables.
-    record ImportTarget(String owner, String login, String password, boolean isOpen) {
+    record ImportTarget(
+            String owner, String reader, String login, String password, boolean isOpen) {
         @Override
         public String toString() {
             return login;

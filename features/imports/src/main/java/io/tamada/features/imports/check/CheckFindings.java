@@ -57,12 +57,4 @@ record CheckFindings(Diagnosis diagnosis, String database, AcceptedDifferences a
             diagnosis.warn(about, problem + ": " + names(objects), remedy);
         }
     }
-
-    void warnOfRowSecurity(List<String> tables) {
-        warnFor(
-                tables,
-                "row-level security",
-                "the logins that write here act as the owner, whom the policies of these tables do not restrict",
-                "if an application relies on the policies, run ALTER TABLE ... FORCE ROW LEVEL SECURITY before it connects");
-    }
 }

@@ -6,14 +6,19 @@ import io.tamada.features.api.LocalInstance;
 import io.tamada.features.databases.shared.ImportTargets;
 import io.tamada.features.imports.dump.ImportTools;
 import io.tamada.features.imports.dump.PlainScript;
+import io.tamada.features.imports.dump.ScriptContents;
 import io.tamada.features.imports.dump.UploadedDump;
 import io.tamada.features.imports.model.DatabaseLocale;
+import io.tamada.features.imports.model.FunctionPaths;
 import io.tamada.features.imports.model.ImportAssessment;
 import io.tamada.features.imports.model.ImportMethod;
 import io.tamada.features.imports.model.ImportPlan;
 import io.tamada.features.imports.model.ImportRequest;
+import io.tamada.features.imports.model.ImportRoles;
+import io.tamada.features.imports.model.ProviderObjects;
 import io.tamada.features.imports.model.SourceExtension;
 import io.tamada.features.imports.model.SourceLogin;
+import io.tamada.features.imports.server.ApplicationSettings;
 import io.tamada.features.imports.server.ForeignServer;
 import io.tamada.features.logical.AcceptedDifferences;
 import io.tamada.platform.files.DurableFiles;
@@ -29,6 +34,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +54,9 @@ public record ImportCheck(
 
     /// A compressed dump is this many times smaller than its tables, as a cautious estimate.
     private static final int COMPRESSION_RATIO = 2;
+
+    private static final String SERVER_ITSELF =
+            "use the address of the server itself, and not that of a pooler";
 
     /// @param plan null unless the import is possible.
     public record CheckOutcome(ImportAssessment assessment, @Nullable ImportPlan plan) {}
@@ -113,7 +122,10 @@ public record ImportCheck(
                 locale,
                 Map.of(),
                 "public",
-                "UTC");
+                "UTC",
+                ImportRoles.NONE,
+                FunctionPaths.ALL,
+                Map.of());
     }
 
     private @Nullable ImportPlan ofFile(CheckFindings findings, TargetSurvey target)
@@ -123,7 +135,21 @@ public record ImportCheck(
             throw new IOException(
                     "the leader has no such upload, probably because the leader has changed; repeat the command");
         }
-        upload.unpack(tools);
+        try {
+            upload.unpack(tools, warning -> findings.diagnosis().warn("dump", warning, ""));
+            String selected = upload.selectDatabase(request.sourceDatabase(), request.name());
+            if (selected != null) {
+                findings.diagnosis()
+                        .ok(
+                                "dump",
+                                "the file is the output of pg_dumpall, of which the database %s is imported (--source-database)"
+                                        .formatted(selected));
+            }
+        } catch (IOException failure) {
+            findings.diagnosis()
+                    .fail("dump", FileFailure.text(failure).replaceFirst("[.]$", ""), "");
+            return null;
+        }
         Path script = upload.path();
         if (upload.format() != UploadedDump.DumpFormat.PLAIN) {
             script = tools.work().resolve("archive.sql");
@@ -146,14 +172,10 @@ public record ImportCheck(
             }
         }
         var definitions = new PlainScript(tools.work().resolve("definitions.sql"));
-        PlainScript.ScriptContents contents =
+        ScriptContents contents =
                 new PlainScript(script).examine(definitions.file(), request.excluded());
         if (contents.problem() != null) {
-            findings.diagnosis()
-                    .fail(
-                            "dump",
-                            contents.problem(),
-                            "use a complete, unchanged file from pg_dump");
+            findings.diagnosis().fail("dump", contents.problem(), "");
             return null;
         }
         findings.diagnosis()
@@ -168,8 +190,13 @@ public record ImportCheck(
                 "objects",
                 "these are not copied",
                 "if they are needed, create them after the import");
-        findings.warnOfRowSecurity(
-                contents.hasRowSecurity() ? List.of("those without FORCE") : List.of());
+        if (contents.hasWindowsLines() && upload.format() == UploadedDump.DumpFormat.PLAIN) {
+            findings.diagnosis()
+                    .warn(
+                            "dump",
+                            "some lines end with CR LF and others do not, so texts of several lines keep their carriage returns",
+                            "if those are not part of the values, convert the file with dos2unix");
+        }
         List<String> omitted =
                 Stream.concat(Stream.of(ProviderObjects.HEROKU_SCHEMA), request.excluded().stream())
                         .toList();
@@ -180,12 +207,36 @@ public record ImportCheck(
                         omitted,
                         target.extensions(contents.extensions(), omitted),
                         target.locale(contents.locale()));
-        plan = plan.withSearchPath(searchPath("public", plan)).withTables(contents.tables());
+        ImportRoles roles = new RoleSurvey(findings, request).ofFile(contents);
+        Map<String, String> settings =
+                new TreeMap<>(
+                        contents.settingsOf(Objects.requireNonNullElse(roles.application(), "")));
+        new ApplicationSettings(plan, tools).keepOfDump(settings);
+        findings.warnFor(
+                Stream.of("datestyle", "default_text_search_config", "search_path", "timezone")
+                        .filter(it -> !settings.containsKey(it))
+                        .toList(),
+                "settings",
+                "a file lacks the settings of its server, so the database gets this cluster's",
+                "if the source had other values, set them with ALTER DATABASE after the import");
+        plan =
+                plan.withRoles(roles)
+                        .withSettings(target.settings(settings))
+                        .withFunctionPaths(
+                                contents.emptiesSearchPath()
+                                        ? FunctionPaths.ALL
+                                        : FunctionPaths.NONE)
+                        .withSearchPath(
+                                searchPath(
+                                        contents.emptiesSearchPath()
+                                                ? settings.getOrDefault("search_path", "")
+                                                : "",
+                                        plan))
+                        .withTables(contents.tables());
         target.space(DurableFiles.size(upload.path()), 0);
-        if (!findings.hasFailure()) {
-            new ImportRehearsal(findings, plan, tools).run(definitions, target.local(), null);
-        }
-        return plan;
+        return findings.hasFailure()
+                ? plan
+                : new ImportRehearsal(findings, plan, tools).run(definitions, target.local(), null);
     }
 
     private static String searchPath(String ofLogin, ImportPlan plan) {
@@ -202,6 +253,15 @@ public record ImportCheck(
         var foreign = ForeignServer.of(login, name, tools.work());
         SqlSession connected;
         try {
+            if (foreign.isPooled()) {
+                findings.diagnosis()
+                        .fail(
+                                "source",
+                                "%s is a pooler that shares its sessions or ignores their options, so an import would change the sessions of the applications"
+                                        .formatted(login.address()),
+                                SERVER_ITSELF);
+                return null;
+            }
             connected = SqlSession.of(foreign.login(), Duration.ofMinutes(5));
         } catch (SqlFailure failure) {
             findings.diagnosis()
@@ -221,7 +281,7 @@ public record ImportCheck(
                 return null;
             }
             source.encryption();
-            List<String> omitted = source.omittedSchemas(request.excluded());
+            List<String> omitted = source.omittedSchemas(request.excluded(), request.included());
             ImportPlan plan =
                     plan(
                             ImportMethod.DUMP,
@@ -229,9 +289,12 @@ public record ImportCheck(
                             omitted,
                             target.extensions(source.extensions(), omitted),
                             target.locale(DatabaseLocale.of(session)));
-            Map<String, String> settings = source.settings(tools);
+            plan =
+                    plan.withRoles(
+                            new RoleSurvey(findings, request).ofServer(session, plan.scope()));
+            Map<String, String> settings = source.settings(plan, tools);
             Map<String, String> copied = target.settings(settings);
-            String zone = settings.getOrDefault("TimeZone", "UTC");
+            String zone = settings.getOrDefault("timezone", "UTC");
             plan = source.measured(plan);
             long bytes = plan.sourceBytes();
             plan =
@@ -259,14 +322,15 @@ public record ImportCheck(
                                                 "--file=" + definitions.file()),
                                         foreign.dumpArguments(plan).stream())
                                 .toList());
-                new ImportRehearsal(findings, plan, tools)
-                        .run(definitions, target.local(), foreign);
+                plan =
+                        new ImportRehearsal(findings, plan, tools)
+                                .run(definitions, target.local(), foreign);
                 findings.warnFor(
                         findings.accepted().unmatched().stream()
                                 .filter(
                                         it ->
                                                 !it.matches(
-                                                        "(rows of|value of|locale|disk space|large objects) .*"))
+                                                        "(rows of|value of|locale|disk space|large objects|setting) .*"))
                                 .toList(),
                         "--accept",
                         "the check has found no difference with these names",
@@ -278,7 +342,7 @@ public record ImportCheck(
 
     private static String loginHint(SqlFailure failure) {
         if (String.valueOf(failure.getMessage()).contains("startup parameter")) {
-            return "use the address of the server itself, and not that of a pooler";
+            return SERVER_ITSELF;
         }
         return switch (failure.state()) {
             case "28P01", "08004" -> "check the user, the password and sslmode in the URL";
@@ -319,7 +383,11 @@ public record ImportCheck(
             plan = plan.withMethod(ImportMethod.LOGICAL);
             if (obstacles.isEmpty()) {
                 target.requireWorker();
-                replication.examine(plan, target.local());
+                plan =
+                        replication.examine(
+                                plan,
+                                target.local(),
+                                Boolean.TRUE.equals(request.replicaIdentityFull()));
                 diagnosis.ok(
                         "method",
                         "logical replication; the source accepts writes until you finish the import");

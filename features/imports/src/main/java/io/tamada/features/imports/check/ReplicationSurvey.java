@@ -7,11 +7,15 @@ import io.tamada.features.imports.server.ForeignServer;
 import io.tamada.features.logical.CopiedTables;
 import io.tamada.features.logical.CopyObstacle;
 import io.tamada.features.logical.CopyScope;
+import io.tamada.features.logical.SmallTableCopy;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlRow;
 import io.tamada.postgres.sql.SqlSession;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 
 /// Examines whether logical replication is possible, and safe for the source.
 ///
@@ -23,6 +27,7 @@ record ReplicationSurvey(CheckFindings findings, ForeignServer server, SqlSessio
     private static final int OLDEST_TARGET = 15;
 
     private static final int FIRST_WITH_GENERATED_COLUMNS = 12;
+    private static final int FIRST_THAT_CHECKS_GENERATED_COLUMNS = 18;
     private static final String NO_EQUALITY_OPERATOR = "42883";
     private static final String OR_DUMP = ", or use --method dump";
 
@@ -65,30 +70,16 @@ record ReplicationSurvey(CheckFindings findings, ForeignServer server, SqlSessio
         return found.findings();
     }
 
+    /// Returns the plan with the tables whose replica identity the import changes.
+    ///
     /// @param local a session in this cluster.
-    void examine(ImportPlan plan, SqlSession local) throws SqlFailure {
-        String tables = CopiedTables.in(plan.scope());
-        String keyless =
-                "SELECT name, format('ALTER TABLE %%s REPLICA IDENTITY FULL;', name) FROM (%s) AS t WHERE NOT has_identity AND NOT is_member AND relpersistence = 'p' ORDER BY 1"
-                        .formatted(tables);
+    /// @param setsFullIdentity whether the operator allows that change.
+    ImportPlan examine(ImportPlan draft, SqlSession local, boolean setsFullIdentity)
+            throws SqlFailure {
+        String tables = CopiedTables.in(draft.scope());
         int before = findings.diagnosis().count(Diagnosis.Grade.FAIL);
-        findings.failFor(
-                unaccepted(keyless),
-                "keys",
-                "these tables have no primary key and no replica identity, so their changes cannot be replicated",
-                "add primary keys" + OR_DUMP + ", or run in the source: %s");
-        findings.failFor(
-                unaccepted(
-                        "SELECT name, format('ALTER TABLE %%s SET LOGGED;', name) FROM (%s) AS t WHERE relpersistence = 'u' AND NOT is_member ORDER BY 1"
-                                .formatted(tables)),
-                "unlogged tables",
-                "the changes of these tables cannot be replicated",
-                "use "
-                        + findings.option("rows of table NAME")
-                        + " for each"
-                        + OR_DUMP
-                        + ", or run in the source: %s");
-        incomparableRows(tables);
+        ImportPlan plan = draft.withFormerIdentities(unreplicated(tables, setsFullIdentity));
+        incomparableRows(tables, List.copyOf(plan.formerIdentities().keySet()));
         obstacle(
                 plan,
                 CopyObstacle.REPLICA_TRIGGERS,
@@ -131,11 +122,14 @@ record ReplicationSurvey(CheckFindings findings, ForeignServer server, SqlSessio
             }
         }
         String money = "SELECT 1234.5::money::text";
+        String monetary = plan.settings().get("lc_monetary");
         if (source.value(
                                 "SELECT attname FROM (%s) AS t JOIN pg_attribute ON attrelid = t.oid WHERE atttypid IN ('money'::regtype, 'money[]'::regtype)"
                                         .formatted(tables))
                         != null
-                && !Objects.equals(source.value(money), local.value(money))) {
+                && !(monetary == null
+                        ? Objects.equals(source.value(money), local.value(money))
+                        : monetary.equals(source.value("SHOW lc_monetary")))) {
             findings.diagnosis()
                     .fail(
                             "lc_monetary",
@@ -146,10 +140,69 @@ record ReplicationSurvey(CheckFindings findings, ForeignServer server, SqlSessio
             findings.diagnosis().ok("keys", "logical replication can follow all tables");
         }
         retention(plan);
+        return plan;
+    }
+
+    /// Examines the tables that logical replication cannot follow as they are.
+    private Map<String, String> unreplicated(String tables, boolean setsFullIdentity)
+            throws SqlFailure {
+        List<String> small = new ArrayList<>();
+        List<SqlRow> unlogged = new ArrayList<>();
+        List<SqlRow> keyless = new ArrayList<>();
+        long bytes = 0;
+        for (SqlRow table :
+                unaccepted(
+                        """
+                SELECT name, format('ALTER TABLE %%s %%s;', name, CASE relpersistence WHEN 'u' THEN 'SET LOGGED' ELSE 'REPLICA IDENTITY FULL' END),
+                  pg_table_size(oid), relpersistence = 'u', CASE relreplident WHEN 'n' THEN 'NOTHING' ELSE 'DEFAULT' END
+                FROM (%s) AS t WHERE (NOT has_identity OR relpersistence = 'u') AND NOT is_member ORDER BY 3, 1"""
+                                .formatted(tables))) {
+            bytes += table.number(3);
+            if (bytes <= SmallTableCopy.MAX_BYTES) {
+                small.add(table.text(1));
+            } else {
+                (table.isTrue(4) ? unlogged : keyless).add(table);
+            }
+        }
+        if (!small.isEmpty()) {
+            findings.diagnosis()
+                    .ok(
+                            "keys",
+                            "these small tables have no key or are unlogged, and are copied while the import finishes: "
+                                    + CheckFindings.names(small));
+        }
+        String tooLarge =
+                "exceed the %s that can be copied while the import finishes"
+                        .formatted(ReadableUnits.bytes(SmallTableCopy.MAX_BYTES));
+        findings.failFor(
+                unlogged,
+                "unlogged tables",
+                "these cannot be replicated, and " + tooLarge,
+                "use "
+                        + findings.option("rows of table NAME")
+                        + " for each"
+                        + OR_DUMP
+                        + ", or run in the source: %s");
+        if (!setsFullIdentity) {
+            findings.failFor(
+                    keyless,
+                    "keys",
+                    "these tables have no primary key and no replica identity, and " + tooLarge,
+                    "use --replica-identity-full" + OR_DUMP + ", or add primary keys");
+            return Map.of();
+        }
+        Map<String, String> identities = new TreeMap<>();
+        keyless.forEach(table -> identities.put(table.text(1), table.text(5)));
+        findings.warnFor(
+                List.copyOf(identities.keySet()),
+                "keys",
+                "these tables have REPLICA IDENTITY FULL until the import ends, so each UPDATE and DELETE writes more WAL, and can read the whole table here",
+                "");
+        return identities;
     }
 
     private List<SqlRow> unaccepted(String query) throws SqlFailure {
-        return source.rows(query + " LIMIT 1000").stream()
+        return source.rows(query + " LIMIT 10000").stream()
                 .filter(row -> !findings.accepts("rows of table " + row.text(1)))
                 .toList();
     }
@@ -169,11 +222,21 @@ record ReplicationSurvey(CheckFindings findings, ForeignServer server, SqlSessio
     }
 
     /// Without a key, the subscriber finds a row by comparing all columns.
-    private void incomparableRows(String tables) throws SqlFailure {
+    private void incomparableRows(String tables, List<String> changed) throws SqlFailure {
         for (SqlRow table :
                 unaccepted(
-                        "SELECT name FROM (%s) AS t WHERE relreplident = 'f' AND NOT EXISTS (SELECT FROM pg_index WHERE indrelid = t.oid AND indisprimary AND indimmediate) ORDER BY 1"
-                                .formatted(tables))) {
+                        "SELECT name, EXISTS (SELECT FROM pg_attribute AS a WHERE attrelid = t.oid AND NOT attisdropped AND to_jsonb(a) ->> 'attgenerated' <> '') FROM (%s) AS t WHERE relpersistence = 'p' AND (relreplident = 'f' OR name = ANY (%s)) AND NOT EXISTS (SELECT FROM pg_index WHERE indrelid = t.oid AND indisprimary AND indimmediate) ORDER BY 1"
+                                .formatted(tables, CopyScope.array(changed)))) {
+            if (table.isTrue(2)
+                    && changed.contains(table.text(1))
+                    && CopiedTables.major(source) >= FIRST_THAT_CHECKS_GENERATED_COLUMNS) {
+                findings.diagnosis()
+                        .fail(
+                                "keys",
+                                "with REPLICA IDENTITY FULL, %s would reject UPDATE and DELETE, because it has a generated column"
+                                        .formatted(table.text(1)),
+                                "add a primary key" + OR_DUMP);
+            }
             try {
                 source.execute(
                         "PREPARE tamada_equality AS SELECT DISTINCT * FROM ONLY %s; DEALLOCATE tamada_equality"

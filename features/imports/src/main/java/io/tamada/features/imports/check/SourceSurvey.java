@@ -3,7 +3,9 @@ package io.tamada.features.imports.check;
 import io.tamada.features.api.Diagnosis;
 import io.tamada.features.imports.dump.ImportTools;
 import io.tamada.features.imports.model.ImportPlan;
+import io.tamada.features.imports.model.ProviderObjects;
 import io.tamada.features.imports.model.SourceExtension;
+import io.tamada.features.imports.server.ApplicationSettings;
 import io.tamada.features.imports.server.ForeignServer;
 import io.tamada.features.imports.server.WriteBlock;
 import io.tamada.features.logical.CopiedTables;
@@ -11,13 +13,10 @@ import io.tamada.features.logical.CopyScope;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlRow;
 import io.tamada.postgres.sql.SqlSession;
-import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -38,23 +37,6 @@ record SourceSurvey(CheckFindings findings, ForeignServer server, SqlSession sou
               AND NOT EXISTS (SELECT FROM pg_class WHERE relnamespace = n.oid AND pg_get_userbyid(relowner) !~ '%2$s') ORDER BY 1
             """
                     .formatted(ProviderObjects.HEROKU_SCHEMA, ProviderObjects.ROLES);
-
-    /// Selects the schemas that `"$user"` in a search path can stand for. The logins here have
-    /// other names.
-    private static final String USER_SCHEMAS =
-            "SELECT nspname FROM pg_namespace JOIN pg_roles AS r ON rolname = nspname WHERE rolcanlogin AND nspowner = r.oid AND rolname !~ '%s'"
-                    .formatted(ProviderObjects.ROLES);
-
-    /// The driver overrides some of these, so `psql` reads them. The others would break the new
-    /// database, or name objects of the source's cluster.
-    private static final String SETTINGS =
-            """
-            SELECT json_object_agg(name, CASE name WHEN 'search_path' THEN replace(setting, '"$user"', coalesce(to_regnamespace(quote_ident(session_user))::text,
-              (SELECT min(quote_ident(nspname)) FROM (%s) AS s HAVING count(*) = 1), '"$user"')) ELSE setting END)
-            FROM pg_settings WHERE name IN ('search_path', 'TimeZone')
-              OR source = 'database' AND context = 'user' AND name !~ '[.]|read_only$|tablespace|_libraries$|^(application_name|client_encoding|synchronous_commit)$'
-            """
-                    .formatted(USER_SCHEMAS);
 
     /// Returns whether the versions allow an import.
     boolean hasSuitableVersion(int target) throws SqlFailure {
@@ -112,18 +94,21 @@ record SourceSurvey(CheckFindings findings, ForeignServer server, SqlSession sou
         }
     }
 
-    List<String> omittedSchemas(List<String> excluded) throws SqlFailure {
-        List<String> providers = source.column(PROVIDER_SCHEMAS);
+    List<String> omittedSchemas(List<String> excluded, List<String> included) throws SqlFailure {
+        List<String> providers =
+                source.column(PROVIDER_SCHEMAS).stream()
+                        .filter(it -> !included.contains(it))
+                        .toList();
         findings.warnFor(
                 providers,
                 "schemas",
                 "these belong to the provider, and are left out with their rows",
-                "");
-        for (String schema : excluded) {
+                "if your objects depend on one of them, import it with --include-schema");
+        for (String schema : Stream.concat(excluded.stream(), included.stream()).toList()) {
             if (source.rows("SELECT FROM pg_namespace WHERE nspname = ?", schema).isEmpty()) {
                 findings.diagnosis()
                         .fail(
-                                "--exclude-schema",
+                                excluded.contains(schema) ? "--exclude-schema" : "--include-schema",
                                 "the source has no schema " + schema,
                                 "check its spelling");
             }
@@ -148,35 +133,9 @@ record SourceSurvey(CheckFindings findings, ForeignServer server, SqlSession sou
                 .toList();
     }
 
-    Map<String, String> settings(ImportTools tools)
+    Map<String, String> settings(ImportPlan plan, ImportTools tools)
             throws IOException, SqlFailure, InterruptedException {
-        Path result = tools.work().resolve("settings.json");
-        tools.require(
-                "psql",
-                List.of(
-                        "--no-psqlrc",
-                        "--no-password",
-                        "--tuples-only",
-                        "--no-align",
-                        "--output=" + result,
-                        "--command=" + SETTINGS,
-                        "--dbname=" + server.toolConnection("") + " client_encoding=UTF8"));
-        Map<String, String> settings = new TreeMap<>();
-        ApiJson.parse(Files.readString(result))
-                .properties()
-                .forEach(it -> settings.put(it.getKey(), it.getValue().asText()));
-        findings.warnFor(
-                source.column(
-                        """
-                SELECT DISTINCT option_name FROM pg_db_role_setting, pg_options_to_table(setconfig)
-                WHERE (setdatabase, setrole) = ((SELECT oid FROM pg_database WHERE datname = current_database()), 0)
-                  AND lower(option_name) <> ALL (SELECT lower(unnest(%s))) ORDER BY 1
-                """
-                                .formatted(CopyScope.array(List.copyOf(settings.keySet())))),
-                "settings",
-                "these settings of the database are not copied",
-                "if they are needed, set them with ALTER DATABASE after the import");
-        List<String> userSchemas = source.column(USER_SCHEMAS);
+        List<String> userSchemas = source.column(ApplicationSettings.USER_SCHEMAS);
         findings.warnFor(
                 userSchemas.size() > 1 ? userSchemas : List.of(),
                 "settings",
@@ -186,14 +145,15 @@ record SourceSurvey(CheckFindings findings, ForeignServer server, SqlSession sou
                 source.column(
                         """
                 SELECT DISTINCT format('%s of %s', option_name, setrole::regrole) FROM pg_db_role_setting, pg_options_to_table(setconfig)
-                WHERE setrole <> 0 AND (setdatabase = (SELECT oid FROM pg_database WHERE datname = current_database())
-                  OR setdatabase = 0 AND setrole IN (SELECT relowner FROM pg_class WHERE oid >= 16384)) ORDER BY 1
+                WHERE setrole <> 0 AND pg_get_userbyid(setrole) <> ? AND (setdatabase = (SELECT oid FROM pg_database WHERE datname = current_database())
+                  OR setdatabase = 0 AND setrole IN (SELECT relowner FROM pg_class WHERE oid >= 16384 UNION SELECT (aclexplode(relacl)).grantee FROM pg_class WHERE oid >= 16384 AND cardinality(relacl) > 0)) ORDER BY 1
                 """
-                                + CheckFindings.LIMIT),
+                                + CheckFindings.LIMIT,
+                        Objects.requireNonNull(plan.roles().application())),
                 "settings",
-                "these settings of roles are not copied",
-                "if an application needs them, set them with ALTER DATABASE after the import");
-        return settings;
+                "these settings of other roles than the application's are not copied",
+                "if they are needed, set them with ALTER ROLE after the import");
+        return new ApplicationSettings(plan, tools).ofSource(server, source);
     }
 
     ImportPlan measured(ImportPlan plan) throws SqlFailure {
@@ -266,24 +226,6 @@ record SourceSurvey(CheckFindings findings, ForeignServer server, SqlSession sou
 
     /// Names what no import copies.
     void leftOut(CopyScope scope) throws SqlFailure {
-        String relations = "FROM pg_class AS c WHERE " + scope.relations();
-        findings.diagnosis()
-                .ok(
-                        "roles",
-                        "all objects get the owner of the new database; roles, passwords and privileges are not copied");
-        findings.warnFor(
-                source.column(
-                        "SELECT DISTINCT coalesce(nullif(grantee, 0)::regrole::text, 'PUBLIC') FROM (SELECT relowner, (aclexplode(relacl)).grantee %s AND cardinality(relacl) > 0) AS t WHERE grantee <> relowner ORDER BY 1"
-                                        .formatted(relations)
-                                + CheckFindings.LIMIT),
-                "roles",
-                "these have privileges on tables in the source",
-                "give each application its own logins with tamada db attach");
-        findings.warnOfRowSecurity(
-                source.column(
-                        "SELECT c.oid::regclass::text %s AND relrowsecurity AND NOT relforcerowsecurity ORDER BY 1"
-                                        .formatted(relations)
-                                + CheckFindings.LIMIT));
         findings.warnFor(
                 source.column(
                         """

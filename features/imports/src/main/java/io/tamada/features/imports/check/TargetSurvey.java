@@ -1,11 +1,15 @@
 package io.tamada.features.imports.check;
 
 import io.tamada.command.ReadableUnits;
+import io.tamada.command.ShellWord;
 import io.tamada.features.databases.shared.ImportTargets;
 import io.tamada.features.imports.model.DatabaseLocale;
+import io.tamada.features.imports.model.ProviderObjects;
 import io.tamada.features.imports.model.SourceExtension;
+import io.tamada.features.imports.server.ApplicationSettings;
 import io.tamada.features.imports.server.ImportDisk;
 import io.tamada.features.logical.CopiedTables;
+import io.tamada.features.logical.MeaningSettings;
 import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlRow;
@@ -13,6 +17,7 @@ import io.tamada.postgres.sql.SqlSession;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -83,7 +88,15 @@ record TargetSurvey(
                     || (!lacking.isEmpty() && ProviderObjects.isExtension(name))) {
                 omitted.add(name);
             } else if (lacking.isEmpty()) {
-                installed.add(extension);
+                // A script need not name the schema of an extension that has a fixed one.
+                installed.add(
+                        new SourceExtension(
+                                name,
+                                local.row(
+                                                "SELECT coalesce((SELECT schema FROM pg_available_extensions JOIN pg_available_extension_versions USING (name) WHERE name = ? AND version = default_version), ?)",
+                                                name,
+                                                extension.schema())
+                                        .text(1)));
             } else {
                 findings.diagnosis()
                         .fail(
@@ -223,52 +236,89 @@ record TargetSurvey(
         }
     }
 
-    /// Returns those of the source's settings that the new database needs to behave alike.
+    /// Returns those of the source's settings that the new database needs to behave alike, without
+    /// the custom ones.
     Map<String, String> settings(Map<String, String> source) throws SqlFailure {
+        Map<String, String> usual = MeaningSettings.ofServer(local, List.copyOf(source.keySet()));
         Map<String, String> needed = new TreeMap<>();
-        for (Map.Entry<String, String> setting : source.entrySet()) {
-            // The session has other values than a client gets.
-            List<String> usual =
-                    local.column(
-                            """
-                    SELECT coalesce((SELECT f.setting FROM pg_file_settings AS f WHERE lower(f.name) = lower(s.name) AND applied), boot_val, '')
-                    FROM pg_settings AS s WHERE name = ? AND context = 'user'
-                    """,
-                            setting.getKey());
-            // A text search configuration can be among the objects of the database.
-            boolean needsTrial = !setting.getKey().equals("default_text_search_config");
-            String trial =
-                    "SELECT set_config(%s, %s, true)"
-                            .formatted(
-                                    SqlSession.literal(setting.getKey()),
-                                    SqlSession.literal(setting.getValue()));
-            List<String> lacking =
-                    usual.isEmpty()
-                            ? List.of(server.memberName().value())
-                            : needsTrial ? rejecting(trial) : List.of();
-            if (!lacking.isEmpty()) {
-                findings.diagnosis()
-                        .warn(
-                                "settings",
-                                "%s = %s is left out, because it is not valid on %s"
-                                        .formatted(
-                                                setting.getKey(),
-                                                setting.getValue(),
-                                                CheckFindings.names(lacking)),
-                                "if it is needed, install its locale or time zone on every node");
-            } else if (!usual.getFirst()
-                    .replace("Etc/", "")
-                    .equals(setting.getValue().replace("Etc/", ""))) {
-                needed.put(setting.getKey(), setting.getValue());
+        Set<String> copied = new TreeSet<>();
+        List<String> omitted = new ArrayList<>();
+        for (Map.Entry<String, String> setting :
+                MeaningSettings.differing(source, usual).entrySet()) {
+            String name = setting.getKey();
+            if (!ApplicationSettings.isCopyable(name, local)) {
+                omitted.add(name);
+            } else if (ApplicationSettings.isCustom(name)) {
+                copied.add(name);
+            } else if (isValid(name, setting.getValue())) {
+                copied.add(name);
+                needed.put(name, setting.getValue());
             }
         }
-        if (!needed.isEmpty()) {
+        if (!copied.isEmpty()) {
             findings.diagnosis()
                     .ok(
                             "settings",
-                            "the database gets the source's "
-                                    + CheckFindings.names(needed.keySet()));
+                            "the database gets the source's " + CheckFindings.names(copied));
+        }
+        findings.warnFor(
+                omitted,
+                "settings",
+                "these are not copied",
+                "if they are needed, set them with ALTER DATABASE after the import");
+        String style = needed.get("datestyle");
+        if (style != null
+                && !style.toLowerCase(Locale.ROOT)
+                        .endsWith(
+                                usual.getOrDefault("datestyle", "")
+                                        .toLowerCase(Locale.ROOT)
+                                        .replaceFirst(".*[ ,]", ""))) {
+            findings.diagnosis()
+                    .warn(
+                            "settings",
+                            "a driver that sets DateStyle when it connects, as JDBC does, gets this cluster's order of day and month instead of the database's",
+                            "if such an application sends dates as text, run tamada config edit -p "
+                                    + ShellWord.of("datestyle=" + style));
         }
         return needed;
+    }
+
+    /// Reports a setting that an ordinary role cannot have on every member.
+    private boolean isValid(String name, String value) throws SqlFailure {
+        List<String> lacking = List.of(server.memberName().value());
+        if (!local.rows("SELECT FROM pg_settings WHERE lower(name) = ? AND context = 'user'", name)
+                .isEmpty()) {
+            // A text search configuration can be among the objects of the database.
+            lacking =
+                    name.equals("default_text_search_config")
+                            ? List.of()
+                            : rejecting(
+                                    "SELECT set_config(%s, %s, true) IS NULL"
+                                            .formatted(
+                                                    SqlSession.literal(name),
+                                                    SqlSession.literal(value)));
+        }
+        if (lacking.isEmpty()) {
+            return true;
+        }
+        String text =
+                "%s = %s cannot be set for the database on %s"
+                        .formatted(name, value, CheckFindings.names(lacking));
+        String remedy =
+                name.matches("lc_.*|timezone.*")
+                        ? "install its locale or time zone on every node"
+                        : "set it with tamada config edit, if this version has it";
+        if (MeaningSettings.NAMES.contains(name)
+                && !ApplicationSettings.isTolerated(name, value, findings.accepts("locale"))
+                && !findings.accepts("setting " + name)) {
+            findings.diagnosis()
+                    .fail(
+                            "settings",
+                            text + ", and changes the meaning of statements",
+                            "%s, or use %s".formatted(remedy, findings.option("setting " + name)));
+        } else {
+            findings.diagnosis().warn("settings", text, "if it is needed, " + remedy);
+        }
+        return false;
     }
 }

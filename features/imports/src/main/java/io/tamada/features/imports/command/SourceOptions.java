@@ -27,7 +27,7 @@ final class SourceOptions {
             names = "--from",
             paramLabel = "SOURCE",
             description =
-                    "URL of the source, a file that contains the URL, or a dump in any format of pg_dump. Other users of this machine can see a password in an argument, so prefer a file, --from-env or PGPASSWORD.")
+                    "URL of the source, a file that contains the URL, a dump in any format of pg_dump, or a file of SQL. Other users of this machine can see a password in an argument, so prefer a file, --from-env or PGPASSWORD.")
     private @Nullable String from;
 
     @Option(
@@ -65,6 +65,40 @@ final class SourceOptions {
     private List<String> excludedSchemas = new ArrayList<>();
 
     @Option(
+            names = "--include-schema",
+            paramLabel = "SCHEMA",
+            description =
+                    "Schema of the provider to import with its rows, such as Supabase's auth. Can be repeated. Default: none.")
+    private @Nullable List<String> includedSchemas;
+
+    @Option(
+            names = "--app-role",
+            paramLabel = "ROLE",
+            description =
+                    "Role as which the application logs in to the source. The logins that write get its settings and its policies. Default: the role that the check names.")
+    private @Nullable String appRole;
+
+    @Option(
+            names = "--reader-role",
+            paramLabel = "ROLE",
+            description =
+                    "Role of the source whose policies and privileges the read-only logins get. Default: the only read-only login that a policy names, or none.")
+    private @Nullable String readerRole;
+
+    @Option(
+            names = "--replica-identity-full",
+            description =
+                    "Give large tables without a key REPLICA IDENTITY FULL in the source, and revert that at the end of the import. Default: such tables stop an import by logical replication.")
+    private boolean setsFullIdentity;
+
+    @Option(
+            names = "--source-database",
+            paramLabel = "DATABASE",
+            description =
+                    "Database to take out of the output of pg_dumpall. Default: the only one, or the one with the name of the new database.")
+    private @Nullable String sourceDatabase;
+
+    @Option(
             names = "--accept",
             paramLabel = "DIFFERENCE",
             description =
@@ -94,7 +128,12 @@ final class SourceOptions {
                         maxWal,
                         jobs,
                         accepted,
-                        excludedSchemas);
+                        excludedSchemas,
+                        includedSchemas,
+                        appRole,
+                        readerRole,
+                        setsFullIdentity ? Boolean.TRUE : null,
+                        sourceDatabase);
         return new PreparedRequest(request.checked(), url == null ? Path.of(from) : null);
     }
 

@@ -31,12 +31,27 @@ public record DumpEntry(String type, String schema, String name) {
                     Pattern.DOTALL);
 
     /// These objects belong to the cluster, need a superuser, or would act on other servers.
-    private static final String NEVER_COPIED =
-            "(DEFAULT )?ACL|PUBLICATION.*|SUBSCRIPTION.*|SECURITY LABEL|EVENT TRIGGER|EXTENSION|DATABASE.*|STATISTICS DATA";
+    private static final Pattern NEVER_COPIED =
+            Pattern.compile(
+                    "(DEFAULT )?ACL|PUBLICATION.*|SUBSCRIPTION.*|SECURITY LABEL|EVENT TRIGGER|EXTENSION|DATABASE.*|STATISTICS DATA");
+
+    /// What `pg_dump` writes before the first object. It drops objects, or sets options.
+    static final DumpEntry PREAMBLE = new DumpEntry("SETTINGS OF THE", "-", "dump");
+
+    private static final String LINE = "STATEMENT IN LINE";
+
+    /// Stands for a statement that has no comment of `pg_dump`.
+    static DumpEntry ofLine(long number) {
+        return new DumpEntry(LINE, "-", Long.toString(number));
+    }
+
+    boolean isLine() {
+        return type.equals(LINE);
+    }
 
     /// Parses the comment that precedes an object in a script. Returns null for any other line.
     static @Nullable DumpEntry ofHeader(String line) {
-        return of(HEADER.matcher(line), 2, 3, 1);
+        return line.startsWith("-- ") ? of(HEADER.matcher(line), 2, 3, 1) : null;
     }
 
     /// @param schemas the names of the schemas that contain a space, because a listing does not
@@ -79,14 +94,11 @@ public record DumpEntry(String type, String schema, String name) {
                 text ->
                         text.startsWith(CopyScope.IMPORT_PREFIX)
                                 || plan.omittedSchemas().contains(text);
-        return type.matches(NEVER_COPIED)
+        return equals(PREAMBLE)
+                || NEVER_COPIED.matcher(type).matches()
                 || isOmittedSchema.test(schema)
                 || switch (type) {
-                    case "SCHEMA" ->
-                            isOmittedSchema.test(name)
-                                    || name.equals("public")
-                                    || plan.extensions().stream()
-                                            .anyMatch(it -> it.schema().equals(name));
+                    case "SCHEMA" -> isOmittedSchema.test(name) || plan.providesSchema(name);
                     case "COMMENT" ->
                             name.matches(
                                             "(?s)(EXTENSION|DATABASE|PUBLICATION|SUBSCRIPTION|EVENT TRIGGER) .*")

@@ -6,6 +6,7 @@ import io.tamada.features.imports.model.ImportPlan;
 import io.tamada.features.logical.CopyDifference;
 import io.tamada.platform.process.Tool;
 import io.tamada.postgres.sql.SqlFailure;
+import io.tamada.postgres.sql.SqlSession;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -159,13 +160,22 @@ public record DumpRestore(ImportPlan plan, ImportTools tools, String connection)
                                     .formatted(psql))
                     : new IOException(tools.failureOf("psql"));
         }
-        Collections.addAll(arguments, "--set=ON_ERROR_STOP=" + hasRows, "--file=" + script.file());
+        // The last command fails if the script has left a transaction open, which psql would roll
+        // back silently.
+        Collections.addAll(
+                arguments,
+                "--set=ON_ERROR_STOP=" + hasRows,
+                "--command=SELECT pg_catalog.set_config('search_path', %s, false)"
+                        .formatted(SqlSession.literal(plan.searchPath())),
+                "--file=" + script.file(),
+                "--command=DISCARD ALL");
         boolean hasSucceeded = tools.run(psql, arguments);
         NavigableMap<Long, String> errors = new TreeMap<>();
         try (BufferedReader lines = ImportTools.lines(tools.log())) {
             lines.lines()
                     .map(SCRIPT_ERROR::matcher)
                     .filter(Matcher::matches)
+                    .filter(error -> !error.group(2).startsWith("current transaction is aborted"))
                     .limit(MAX_REJECTIONS)
                     .forEach(
                             error ->
@@ -174,9 +184,13 @@ public record DumpRestore(ImportPlan plan, ImportTools tools, String connection)
                                             error.group(2)
                                                     .replaceFirst(" at character \\d+$", "")));
         }
-        if (!hasSucceeded
+        if (!hasSucceeded && Tool.lastLines(tools.log(), 0).contains("DISCARD ALL")) {
+            throw new ImportFailure("The file begins a transaction, and does not commit it.");
+        } else if (!hasSucceeded
                 && (errors.isEmpty()
-                        || !hasRows
+                        || (!hasRows
+                                && !Tool.lastLines(tools.log(), 0)
+                                        .contains("current transaction is aborted"))
                         || errors.lastEntry().getValue().startsWith("connection to server"))) {
             throw new IOException(tools.failureOf("psql"));
         }

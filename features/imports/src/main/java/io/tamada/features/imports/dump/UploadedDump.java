@@ -1,20 +1,18 @@
 package io.tamada.features.imports.dump;
 
 import io.tamada.platform.files.DurableFiles;
-import io.tamada.platform.process.Tool;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.rest.api.ProblemException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.HexFormat;
-import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// A dump that a command has sent to the leader: one file, or the files of the directory format.
 ///
@@ -26,19 +24,6 @@ public record UploadedDump(Path work) {
 
     public static final String DIRECTORY_FILE =
             "toc[.]dat|blobs(_\\d{1,10})?[.]toc|(blob_)?\\d{1,10}[.]dat([.](gz|lz4|zst))?";
-
-    private static final int TAR_MAGIC_OFFSET = 257;
-
-    /// A program that decompresses a file in place, and the first bytes of such a file.
-    private record Decompressor(String magic, String program, String suffix) {}
-
-    private static final List<Decompressor> DECOMPRESSORS =
-            List.of(
-                    new Decompressor("1f8b", "gzip", ".gz"),
-                    new Decompressor("28b52ffd", "zstd", ".zst"),
-                    new Decompressor("04224d18", "lz4", ".lz4"),
-                    new Decompressor("fd377a585a00", "xz", ".xz"),
-                    new Decompressor("425a68", "bzip2", ".bz2"));
 
     public enum DumpFormat {
         PLAIN,
@@ -57,7 +42,7 @@ public record UploadedDump(Path work) {
 
     /// Returns what `pg_restore` or `psql` reads.
     public Path path() {
-        Path file = directory().resolve(SINGLE_FILE);
+        Path file = Files.exists(extracted()) ? extracted() : directory().resolve(SINGLE_FILE);
         return Files.exists(file) ? file : directory();
     }
 
@@ -87,26 +72,15 @@ public record UploadedDump(Path work) {
         }
     }
 
-    /// Decompresses the dump, and writes it to disk.
-    public void unpack(ImportTools tools) throws IOException, SqlFailure, InterruptedException {
-        Path file = path();
-        String first = Files.isDirectory(file) ? "" : HexFormat.of().formatHex(beginning(file));
-        for (Decompressor kind : DECOMPRESSORS) {
-            if (first.startsWith(kind.magic())) {
-                Path packed = Files.move(file, file.resolveSibling(SINGLE_FILE + kind.suffix()));
-                // Without the option -m, lz4 would write to its standard output.
-                if (!tools.run(
-                        kind.program(),
-                        List.of(kind.program().equals("lz4") ? "-dm" : "-d", packed.toString()))) {
-                    throw new IOException(
-                            "%s cannot decompress the file on the leader: %s"
-                                    .formatted(
-                                            kind.program(),
-                                            Tool.lastLines(tools.log(), 0)
-                                                    .replace(packed.toString(), "the file")));
-                }
-                Files.deleteIfExists(packed);
-            }
+    /// Brings the dump into a form that `pg_restore` or `psql` reads, and writes it to disk.
+    ///
+    /// @param warnings receives each conversion that can have changed a value.
+    public void unpack(ImportTools tools, Consumer<String> warnings)
+            throws IOException, SqlFailure, InterruptedException {
+        Files.deleteIfExists(extracted());
+        new PackedDump(directory().resolve(SINGLE_FILE), tools).unpack();
+        if (format() == DumpFormat.PLAIN) {
+            new WindowsText(path(), warnings).normalize();
         }
         try (Stream<Path> files = Files.list(directory())) {
             for (Path each : (Iterable<Path>) files::iterator) {
@@ -133,10 +107,24 @@ public record UploadedDump(Path work) {
         }
     }
 
-    private static byte[] beginning(Path file) throws IOException {
-        try (InputStream in = Files.newInputStream(file)) {
-            return in.readNBytes(TAR_MAGIC_OFFSET + 5);
+    /// Takes one database out of the output of `pg_dumpall`. Must follow [#unpack].
+    ///
+    /// @param wanted null to take the database with the new name, or else the only one.
+    /// @return the name of the database, or null if the file has another format.
+    public @Nullable String selectDatabase(@Nullable String wanted, String newName)
+            throws IOException {
+        var cluster = new ClusterDump(path());
+        if (format() == DumpFormat.PLAIN && cluster.exists()) {
+            return cluster.extract(wanted, newName, extracted());
+        } else if (wanted != null) {
+            throw new IOException(
+                    "--source-database applies only to the output of pg_dumpall; omit it");
         }
+        return null;
+    }
+
+    private Path extracted() {
+        return work.resolve("database.sql");
     }
 
     /// Must follow [#unpack].
@@ -144,9 +132,9 @@ public record UploadedDump(Path work) {
         if (Files.isDirectory(path())) {
             return DumpFormat.DIRECTORY;
         }
-        String first = new String(beginning(path()), StandardCharsets.ISO_8859_1);
-        return first.startsWith("PGDMP")
+        byte[] first = PackedDump.beginning(path());
+        return new String(first, StandardCharsets.ISO_8859_1).startsWith("PGDMP")
                 ? DumpFormat.CUSTOM
-                : first.startsWith("ustar", TAR_MAGIC_OFFSET) ? DumpFormat.TAR : DumpFormat.PLAIN;
+                : PackedDump.isTar(first) ? DumpFormat.TAR : DumpFormat.PLAIN;
     }
 }

@@ -26,6 +26,8 @@ import java.util.stream.Stream;
 /// @param settings those that the new database gets.
 /// @param searchPath the search path that the source's login has.
 /// @param timeZone that of the source, in which materialized views are refreshed.
+/// @param formerIdentities the tables that have `REPLICA IDENTITY FULL` for the time of the import,
+///     each with `DEFAULT` or `NOTHING`.
 @RecordBuilder
 public record ImportPlan(
         String name,
@@ -44,8 +46,18 @@ public record ImportPlan(
         DatabaseLocale locale,
         Map<String, String> settings,
         String searchPath,
-        String timeZone)
+        String timeZone,
+        ImportRoles roles,
+        FunctionPaths functionPaths,
+        Map<String, String> formerIdentities)
         implements ImportPlanBuilder.With {
+
+    /// The plans of earlier releases lack the last three components.
+    public ImportPlan {
+        roles = Objects.requireNonNullElse(roles, ImportRoles.NONE);
+        functionPaths = Objects.requireNonNullElse(functionPaths, FunctionPaths.ALL);
+        formerIdentities = Objects.requireNonNullElse(formerIdentities, Map.of());
+    }
 
     public static final String KIND = "import-database";
 
@@ -103,6 +115,20 @@ public record ImportPlan(
                 timeZone);
     }
 
+    /// Whether the new database has this schema before the restore.
+    public boolean providesSchema(String schema) {
+        return schema.equals("public")
+                || extensions.stream().anyMatch(it -> it.schema().equals(schema));
+    }
+
+    /// Returns the statement that gives a table its former replica identity.
+    public String identityReversal(String table) {
+        return "ALTER TABLE IF EXISTS ONLY %s REPLICA IDENTITY %s"
+                .formatted(
+                        table,
+                        "NOTHING".equals(formerIdentities.get(table)) ? "NOTHING" : "DEFAULT");
+    }
+
     /// Returns the name by which `--accept` refers to an object.
     public String differenceOf(String object) {
         return object + " in " + database;
@@ -132,7 +158,10 @@ public record ImportPlan(
     public String slotRemoval() {
         return replicates()
                 ? "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE slot_name = '%1$s'; DROP PUBLICATION IF EXISTS %1$s;"
-                        .formatted(name)
+                                .formatted(name)
+                        + formerIdentities.keySet().stream()
+                                .map(it -> " " + identityReversal(it) + ";")
+                                .collect(Collectors.joining())
                 : "";
     }
 

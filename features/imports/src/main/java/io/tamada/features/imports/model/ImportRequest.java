@@ -3,6 +3,7 @@ package io.tamada.features.imports.model;
 import io.tamada.features.databases.shared.DatabaseNames;
 import io.tamada.platform.settings.SettingType;
 import io.tamada.rest.api.ProblemException;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,13 @@ import org.jspecify.annotations.Nullable;
 /// @param accept the differences that do not stop the import, by the names that the check gives
 ///     them.
 /// @param excludeSchemas the schemas to leave out.
+/// @param includeSchemas the schemas of the provider to import.
+/// @param appRole the role as which the application logs in to the source. By default, the check
+///     determines it.
+/// @param readerRole the role of the source for which the read-only logins stand.
+/// @param replicaIdentityFull whether large tables without a key get `REPLICA IDENTITY FULL` in the
+///     source for the time of the import.
+/// @param sourceDatabase the database to take out of the output of `pg_dumpall`.
 public record ImportRequest(
         String name,
         @Nullable SourceLogin source,
@@ -26,7 +34,12 @@ public record ImportRequest(
         @Nullable String maxWal,
         @Nullable Integer jobs,
         @Nullable List<String> accept,
-        @Nullable List<String> excludeSchemas) {
+        @Nullable List<String> excludeSchemas,
+        @Nullable List<String> includeSchemas,
+        @Nullable String appRole,
+        @Nullable String readerRole,
+        @Nullable Boolean replicaIdentityFull,
+        @Nullable String sourceDatabase) {
 
     static final int MAX_JOBS = 32;
 
@@ -42,6 +55,19 @@ public record ImportRequest(
 
     public List<String> excluded() {
         return checkedNames("exclude_schemas", excludeSchemas);
+    }
+
+    public List<String> included() {
+        return checkedNames("include_schemas", includeSchemas);
+    }
+
+    private static void checkName(String field, @Nullable String name) {
+        if (name != null
+                && (name.isEmpty() || name.length() > MAX_NAME_LENGTH || name.contains("\0"))) {
+            throw ProblemException.invalidRequest(
+                    "%s: expected a name with 1 to %d characters"
+                            .formatted(field, MAX_NAME_LENGTH));
+        }
     }
 
     public static List<String> checkedNames(String field, @Nullable List<String> names) {
@@ -84,7 +110,16 @@ public record ImportRequest(
         var _ = accepted();
         var _ = excluded();
         var _ = maxWalBytes();
-        if ((source == null) == (upload == null)) {
+        checkName("app_role", appRole);
+        checkName("reader_role", readerRole);
+        checkName("source_database", sourceDatabase);
+        if (!Collections.disjoint(included(), excluded())) {
+            throw ProblemException.invalidRequest(
+                    "include_schemas: found a schema that is also excluded, expected it in only one of the two lists");
+        } else if (source != null && sourceDatabase != null) {
+            throw ProblemException.invalidRequest(
+                    "source_database: found a server as the source, expected the output of pg_dumpall; the URL names the database of a server");
+        } else if ((source == null) == (upload == null)) {
             throw ProblemException.invalidRequest("source: expected either a source or an upload");
         } else if (method != null && (method == ImportMethod.FILE) != (upload != null)) {
             throw ProblemException.invalidRequest(

@@ -9,15 +9,20 @@ import io.tamada.features.imports.run.ImportSite.SourceObjects;
 import io.tamada.features.imports.server.ForeignServer;
 import io.tamada.features.imports.server.ImportSlot;
 import io.tamada.features.imports.server.LocalTarget;
+import io.tamada.features.imports.server.SourceChanges;
 import io.tamada.features.imports.server.WriteBlock;
+import io.tamada.features.logical.CopiedTables;
 import io.tamada.features.logical.CopyProgress;
+import io.tamada.features.logical.StandInRoles;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlSession;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /// Runs the steps of an import on this member.
 public record AgentImportSite(ImportResources resources) implements ImportSite {
@@ -25,6 +30,10 @@ public record AgentImportSite(ImportResources resources) implements ImportSite {
     /// The database or its tables do not exist, or it accepts no connections yet.
     private static final Set<String> INCOMPLETE =
             Set.of("3D000", "55000", "3F000", "42P01", "42501");
+
+    /// A cleanup that has to wait for a transaction in the source is repeated after this time, and
+    /// does not count as a failure.
+    private static final Duration CLEANUP_INTERVAL = Duration.ofSeconds(10);
 
     private interface ImportWork {
         void run() throws IOException, SqlFailure, InterruptedException;
@@ -52,7 +61,7 @@ public record AgentImportSite(ImportResources resources) implements ImportSite {
             if (progress.has(owner, ImportCutover.SEALED)) {
                 return CopyStage.SEALED;
             } else if (!progress.has(owner, InitialCopy.COPIED + LocalTarget.history(owner))) {
-                return CopyStage.EMPTY;
+                return isInherited(owner) ? CopyStage.INHERITED : CopyStage.EMPTY;
             }
             return progress.has(owner, CopyVerification.VERIFIED)
                     ? CopyStage.VERIFIED
@@ -63,6 +72,51 @@ public record AgentImportSite(ImportResources resources) implements ImportSite {
             }
             throw failure;
         }
+    }
+
+    /// A promotion empties the unlogged tables, and a major upgrade may not keep the subscription.
+    /// Logical replication copies small unlogged tables at its end.
+    private boolean isInherited(SqlSession owner) throws SqlFailure {
+        return !plan().scope()
+                        .progress()
+                        .startingWith(owner, InitialCopy.COPIED + CopiedTables.major(owner) + "-")
+                        .isEmpty()
+                && owner.value(
+                                "SELECT 1 FROM pg_class WHERE relpersistence = 'u' AND %s LIMIT 1"
+                                        .formatted(
+                                                plan().replicates()
+                                                                && plan().accepted().stream()
+                                                                        .noneMatch(
+                                                                                it ->
+                                                                                        it.contains(
+                                                                                                "rows of table"))
+                                                        ? "false"
+                                                        : "true"))
+                        == null;
+    }
+
+    /// Gives up an inherited copy that has not passed its verification, so that it is made again.
+    ///
+    /// @throws ImportFailure if the copy is no such one.
+    private void discardInherited(ImportFailure failure) throws IOException, SqlFailure {
+        CopyProgress progress = plan().scope().progress();
+        try (SqlSession owner = resources.target().owner()) {
+            if (!progress.has(owner, InitialCopy.RESUMED)
+                    || progress.has(owner, CopyVerification.VERIFIED)) {
+                throw failure;
+            }
+            LoggerFactory.getLogger(AgentImportSite.class)
+                    .warn(
+                            "The copy of {} from the earlier primary is not usable. {}",
+                            plan().database(),
+                            failure.getMessage());
+            progress.forget(owner, InitialCopy.COPIED);
+        }
+    }
+
+    @Override
+    public void resume() throws IOException, SqlFailure, InterruptedException {
+        new InitialCopy(resources).resume();
     }
 
     @Override
@@ -86,12 +140,24 @@ public record AgentImportSite(ImportResources resources) implements ImportSite {
 
     @Override
     public @Nullable String lag() throws IOException, SqlFailure {
-        return new CopyVerification(resources).lag();
+        try {
+            return new CopyVerification(resources).lag();
+        } catch (ImportFailure failure) {
+            discardInherited(failure);
+            return "The copy of the earlier primary cannot follow the source.";
+        }
     }
 
     @Override
     public void verify() throws IOException, SqlFailure, InterruptedException {
-        once(new CopyVerification(resources)::run);
+        once(
+                () -> {
+                    try {
+                        new CopyVerification(resources).run();
+                    } catch (ImportFailure failure) {
+                        discardInherited(failure);
+                    }
+                });
     }
 
     @Override
@@ -165,7 +231,9 @@ public record AgentImportSite(ImportResources resources) implements ImportSite {
     @Override
     public void removeMarks() throws SqlFailure {
         try (SqlSession superuser = inside()) {
-            superuser.execute("DROP SCHEMA IF EXISTS %s CASCADE".formatted(plan().name()));
+            superuser.execute(
+                    "DROP SCHEMA IF EXISTS %s CASCADE; %s"
+                            .formatted(plan().name(), StandInRoles.REMOVAL));
         }
     }
 
@@ -200,6 +268,8 @@ public record AgentImportSite(ImportResources resources) implements ImportSite {
     public void removeSlot() throws IOException, SqlFailure, InterruptedException {
         try (SqlSession source = resources.source().connect()) {
             new ImportSlot(plan(), source).remove();
+        } catch (SourceChanges.SourceInUse _) {
+            Thread.sleep(CLEANUP_INTERVAL);
         }
     }
 
@@ -207,6 +277,8 @@ public record AgentImportSite(ImportResources resources) implements ImportSite {
     public void cleanSource() throws IOException, SqlFailure, InterruptedException {
         try (SqlSession source = resources.source().connect()) {
             new ImportSlot(plan(), source).removeAll();
+        } catch (SourceChanges.SourceInUse _) {
+            Thread.sleep(CLEANUP_INTERVAL);
         }
     }
 

@@ -84,6 +84,7 @@ record CopyVerification(ImportResources resources) {
                                 : "The source may have been written to during the import. Stop the applications, and start it again. ";
                 ImportFailure.requireNone(
                         cause, DefinitionComparison.ofImport(pair).ofDatabase(pair, ""));
+                ImportFailure.requireNone("", resources.applicationDifferences(pair));
                 ImportFailure.requireNone(cause, rows.of(rows.unpublished()));
                 ImportFailure.requireNone(cause, largeObjects(pair));
                 ImportFailure.requireNone("", views.refresh());

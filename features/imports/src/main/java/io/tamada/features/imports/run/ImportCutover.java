@@ -15,6 +15,7 @@ import io.tamada.features.logical.DatabasePair;
 import io.tamada.features.logical.DefinitionComparison;
 import io.tamada.features.logical.RowComparison;
 import io.tamada.features.logical.SequenceCopy;
+import io.tamada.features.logical.SmallTableCopy;
 import io.tamada.platform.runtime.Deadline;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlSession;
@@ -76,6 +77,10 @@ record ImportCutover(ImportResources resources) {
             requireNoSubscription(pair.source());
             CopyDifference.requireNone(DefinitionComparison.ofImport(slow).ofDatabase(slow, ""));
             resources.activity().note(ImportActivity.ImportProblem.DEFINITIONS, null);
+            CopyDifference.requireNone(resources.applicationDifferences(slow));
+            try (SqlSession superuser = resources.target().superuser()) {
+                superuser.execute(SmallTableCopy.permission(resources.plan().scope()));
+            }
             block.prepare();
             rows.forgetKeyless();
             String signature = rows.signature();

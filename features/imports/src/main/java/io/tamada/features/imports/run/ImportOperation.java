@@ -103,7 +103,7 @@ public record ImportOperation(ClusterAccess cluster, Function<ImportPlan, Import
                         FINISH_TIMEOUT),
                 OperationStep.of(OPEN, "", "Open the database", STEP_TIMEOUT)
                         .withIrreversible(true),
-                OperationStep.of(CLEAN, "", "Clean up", STEP_TIMEOUT));
+                OperationStep.of(CLEAN, "", "Clean up", DatabasePair.LONG_TIMEOUT));
     }
 
     @Override
@@ -191,6 +191,11 @@ public record ImportOperation(ClusterAccess cluster, Function<ImportPlan, Import
                             ? "Copying the database."
                             : "Copying the database again, because a promotion may have lost changes.",
                     site::copy);
+        } else if (stage == CopyStage.INHERITED) {
+            site.refuseFinish(
+                    "The rows are being compared again, because this cluster has a new primary.");
+            return StepMove.execute(
+                    "Continuing with the copy of the earlier primary.", site::resume);
         } else if (stage.compareTo(goal) >= 0) {
             return StepMove.done(
                     goal == CopyStage.COPIED
@@ -218,7 +223,7 @@ public record ImportOperation(ClusterAccess cluster, Function<ImportPlan, Import
             case OPEN -> StepMove.done("Applications can use the database.");
             case SEALED ->
                     StepMove.execute("Opening the database.", () -> site.open(operation.actor()));
-            case EMPTY, COPIED, VERIFIED -> {
+            case EMPTY, INHERITED, COPIED, VERIFIED -> {
                 StepMove undoing = undo(plan, site);
                 yield undoing.isDone()
                         ? StepMove.of(
@@ -237,7 +242,9 @@ public record ImportOperation(ClusterAccess cluster, Function<ImportPlan, Import
         }
         try {
             if (plan.replicates() && site.sourceObjects() == SourceObjects.SLOT) {
-                return StepMove.execute("Removing the slot and the publication.", site::removeSlot);
+                return StepMove.execute(
+                        "Removing the slot, the publication and a table from the source. A running dump of the source delays that.",
+                        site::removeSlot);
             }
         } catch (IOException | SqlFailure failure) {
             return awaitSource(plan, failure, plan.slotRemoval());
@@ -253,7 +260,8 @@ public record ImportOperation(ClusterAccess cluster, Function<ImportPlan, Import
         try {
             if (hasLogin && plan.locksSource() && site.sourceObjects() != SourceObjects.NONE) {
                 return StepMove.execute(
-                        "Removing the objects of the import from the source.", site::cleanSource);
+                        "Removing the objects of the import from the source. A long transaction there delays that.",
+                        site::cleanSource);
             }
         } catch (IOException | SqlFailure failure) {
             pending = awaitSource(plan, failure, plan.cleanup());

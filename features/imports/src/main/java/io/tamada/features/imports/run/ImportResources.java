@@ -10,9 +10,13 @@ import io.tamada.features.imports.model.ImportFailure;
 import io.tamada.features.imports.model.ImportMethod;
 import io.tamada.features.imports.model.ImportPlan;
 import io.tamada.features.imports.model.SourceLogin;
+import io.tamada.features.imports.server.ApplicationSettings;
 import io.tamada.features.imports.server.ForeignServer;
 import io.tamada.features.imports.server.ImportDisk;
 import io.tamada.features.imports.server.LocalTarget;
+import io.tamada.features.imports.server.RoleMapping;
+import io.tamada.features.imports.server.VisibleRows;
+import io.tamada.features.logical.CopyDifference;
 import io.tamada.features.logical.DatabasePair;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.postgres.settings.InstanceSettings;
@@ -24,6 +28,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What the agent provides to one import.
@@ -116,6 +121,29 @@ public record ImportResources(FeatureContext context, ImportPlan plan, ImportAct
                 plan.differences(accepted),
                 timeout,
                 plan.scope());
+    }
+
+    /// @param source null for a dump file.
+    RoleMapping roleMapping(SqlSession owner, @Nullable SqlSession source) throws IOException {
+        ImportTarget database = requireDatabase();
+        return new RoleMapping(plan, database.owner(), database.reader(), owner, source);
+    }
+
+    /// Returns what the application would see differently in the copy.
+    List<CopyDifference> applicationDifferences(DatabasePair pair)
+            throws IOException, SqlFailure, InterruptedException {
+        // An earlier release has started this import, and has not copied the application's
+        // settings.
+        if (plan.roles().application() == null) {
+            return List.of();
+        }
+        RoleMapping mapping = roleMapping(pair.target(), pair.source());
+        return Stream.concat(
+                        new ApplicationSettings(plan, tools())
+                                .compare(source(), target(), pair).stream(),
+                        new VisibleRows(mapping, pair.accepted())
+                                .differences(mapping.tablesToForce()).stream())
+                .toList();
     }
 
     /// Throws if the import has to stop.

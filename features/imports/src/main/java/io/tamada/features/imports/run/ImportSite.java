@@ -8,10 +8,12 @@ import org.jspecify.annotations.Nullable;
 /// anywhere, and repeated.
 public interface ImportSite {
 
-    /// How far the new database has come. A promotion before the seal makes it `EMPTY` again.
+    /// How far the new database has come. A promotion before the seal sets it back.
     enum CopyStage {
         /// The database is missing, incomplete, or not known to have all rows.
         EMPTY,
+        /// An earlier primary has completed the copy, whose latest rows may be missing here.
+        INHERITED,
         COPIED,
         VERIFIED,
         /// The source rejects writes, and the database has its last commit.
@@ -35,6 +37,9 @@ public interface ImportSite {
 
     /// Drops an earlier copy and an earlier slot, and copies the database.
     void copy() throws IOException, SqlFailure, InterruptedException;
+
+    /// Takes over an inherited copy. If its verification then fails, it becomes `EMPTY`.
+    void resume() throws IOException, SqlFailure, InterruptedException;
 
     /// Examines the replication, and returns what the target still lacks, or null.
     ///

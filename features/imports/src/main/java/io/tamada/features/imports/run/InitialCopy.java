@@ -9,6 +9,7 @@ import io.tamada.features.imports.model.ImportFailure;
 import io.tamada.features.imports.model.ImportMethod;
 import io.tamada.features.imports.model.ImportPlan;
 import io.tamada.features.imports.model.ImportState;
+import io.tamada.features.imports.server.ApplicationSettings;
 import io.tamada.features.imports.server.ForeignServer;
 import io.tamada.features.imports.server.ImportDisk;
 import io.tamada.features.imports.server.ImportSlot;
@@ -21,6 +22,7 @@ import io.tamada.features.logical.CopyProgress;
 import io.tamada.features.logical.DatabasePair;
 import io.tamada.features.logical.DefinitionComparison;
 import io.tamada.features.logical.RowReplication;
+import io.tamada.features.logical.StandInRoles;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.postgres.server.SessionSettings;
 import io.tamada.postgres.sql.SqlFailure;
@@ -44,6 +46,9 @@ final class InitialCopy {
 
     /// The new database has this step, with the number of the block under which a dump was made.
     static final String BLOCK = "dumped under block ";
+
+    /// The new database has this step if it was copied on an earlier primary.
+    static final String RESUMED = "resumed";
 
     /// A dump is not compressed if the disk has room for this many copies of the source.
     private static final int AMPLE_SPACE = 4;
@@ -76,16 +81,47 @@ final class InitialCopy {
         CopyProgress progress = plan.scope().progress();
         // This session does not survive a crash, which may lose commits of the restore.
         try (SqlSession witness = target.owner();
-                SqlSession superuser = target.superuser()) {
+                SqlSession superuser = target.superuserForExtensions()) {
             String history = LocalTarget.history(witness);
             new TargetSchema(plan).prepare(superuser, resources.requireDatabase().owner());
             witness.execute(progress.definition());
+            StandInRoles.create(superuser, plan.roles().named(), plan.name());
             if (plan.method() == ImportMethod.FILE) {
                 restoreFile(target, superuser);
+                var settings = new ApplicationSettings(plan, resources.tools());
+                settings.apply(settings.ofDump(), witness, superuser);
+                resources.roleMapping(witness, null).apply();
             } else {
                 copyServer(target, witness, superuser);
             }
             progress.record(witness, COPIED + history);
+        }
+    }
+
+    /// Continues with a copy that an earlier primary has completed. It may lack the last changes
+    /// that the slot has sent, so all its tables have to be compared again.
+    void resume() throws IOException, SqlFailure, InterruptedException {
+        activity.enter(ImportState.PREPARING);
+        LocalTarget target = resources.target();
+        CopyProgress progress = plan.scope().progress();
+        try (SqlSession owner = target.owner();
+                SqlSession superuser = target.superuser()) {
+            if (plan.replicates()) {
+                ForeignServer source = resources.source();
+                superuser.execute(
+                        "ALTER SUBSCRIPTION %s CONNECTION %s"
+                                .formatted(
+                                        plan.name(),
+                                        SqlSession.literal(
+                                                source.toolConnection(SessionSettings.of(0)))));
+                try (SqlSession session = source.connect()) {
+                    new ImportSlot(plan, session).release();
+                }
+            }
+            List<String> steps =
+                    new ArrayList<>(List.of(COPIED + LocalTarget.history(owner), RESUMED));
+            progress.startingWith(owner, BLOCK).forEach(number -> steps.add(BLOCK + number));
+            progress.replaceAll(owner, steps);
         }
     }
 
@@ -152,8 +188,14 @@ final class InitialCopy {
         Map<DumpEntry, String> rejections = restore(target, superuser).ofArchive(dump, plan.jobs());
         DurableFiles.deleteTree(dump);
         requireAccepted(rejections);
-        new TargetSchema(plan).applySettings(witness);
+        try (SqlSession session = source.connect(plan.database(), DatabasePair.LONG_TIMEOUT)) {
+            var settings = new ApplicationSettings(plan, resources.tools());
+            settings.apply(settings.ofSource(source, session), witness, superuser);
+            resources.roleMapping(witness, session).apply();
+        }
         if (plan.replicates()) {
+            new TargetSchema(plan)
+                    .prepareReplication(superuser, resources.requireDatabase().owner());
             RowReplication.attach(
                     superuser, plan.name(), source.toolConnection(SessionSettings.of(0)));
         }

@@ -29,6 +29,8 @@ public record ForeignServer(ClientLogin login, Path work) implements CopyServer 
 
     public static final Duration TIMEOUT = Duration.ofSeconds(30);
 
+    private static final int POOLER_PROBES = 5;
+
     /// Selects the large objects that the login cannot read, with the statement that solves that.
     public static final String UNREADABLE_LARGE_OBJECTS =
             """
@@ -97,6 +99,30 @@ public record ForeignServer(ClientLogin login, Path work) implements CopyServer 
                     "The source %s cannot be reached: %s."
                             .formatted(login.server(), reason(failure)),
                     failure);
+        }
+    }
+
+    /// Whether a pooler would let the statements of one session affect other clients, or has
+    /// ignored the settings of the login. This changes no session.
+    public boolean isPooled() throws SqlFailure {
+        String process = "SELECT pg_catalog.pg_backend_pid()";
+        try (SqlSession one = SqlSession.unchanged(login)) {
+            if (!"pg_catalog".equals(one.value("SHOW search_path"))
+                    && !login.role()
+                            .options()
+                            .getOrDefault("options", "")
+                            .contains("search_path")) {
+                return true;
+            }
+            try (SqlSession other = SqlSession.unchanged(login)) {
+                String first = one.row(process).text(1);
+                for (int round = 0; round < POOLER_PROBES; round++) {
+                    if (!first.equals(one.value(process)) || first.equals(other.value(process))) {
+                        return true;
+                    }
+                }
+                return false;
+            }
         }
     }
 

@@ -5,6 +5,7 @@ import io.tamada.features.imports.model.ImportPlan;
 import io.tamada.features.logical.AcceptedDifferences;
 import io.tamada.features.logical.CopiedTables;
 import io.tamada.features.logical.CopyProgress;
+import io.tamada.features.logical.CopyScope;
 import io.tamada.platform.runtime.Deadline;
 import io.tamada.postgres.sql.SqlCursor;
 import io.tamada.postgres.sql.SqlFailure;
@@ -31,11 +32,21 @@ public record ImportSlot(ImportPlan plan, SqlSession source) {
 
     /// Publishes the tables. A table without a replica identity would reject `UPDATE` and `DELETE`
     /// from then on, so it is never among them.
-    public void publish() throws SqlFailure, InterruptedException {
+    public void publish() throws IOException, SqlFailure, InterruptedException {
         CopyProgress progress = plan.scope().progress();
-        source.execute(
-                "%s; CREATE PUBLICATION %s FOR TABLE ONLY %s"
-                        .formatted(progress.definition(), plan.name(), progress.marks()));
+        var changes = new SourceChanges(plan, source);
+        changes.run(
+                "%1$s; DROP TABLE %2$s.progress; CREATE PUBLICATION %2$s FOR TABLE ONLY %3$s; %4$s"
+                        .formatted(
+                                progress.definition(),
+                                plan.name(),
+                                progress.marks(),
+                                changes.sharing(
+                                        "TABLE " + progress.marks(),
+                                        "PUBLICATION " + plan.name())));
+        for (String table : changedTables("NOT has_identity")) {
+            changes.alter(table, "ALTER TABLE ONLY %s REPLICA IDENTITY FULL".formatted(table));
+        }
         AcceptedDifferences accepted = plan.differences(List.of());
         try (var cursor =
                 new SqlCursor(
@@ -53,27 +64,39 @@ public record ImportSlot(ImportPlan plan, SqlSession source) {
                                                                 "rows of table " + table)))
                                 .toList();
                 if (!tables.isEmpty()) {
-                    var _ =
-                            source.runInterruptibly(
-                                    "ALTER PUBLICATION %s ADD TABLE ONLY %s"
-                                            .formatted(
-                                                    plan.name(), String.join(", ONLY ", tables)));
+                    changes.run(
+                            "ALTER PUBLICATION %s ADD TABLE ONLY %s"
+                                    .formatted(plan.name(), String.join(", ONLY ", tables)));
                 }
             }
         }
     }
 
+    /// Returns those of the tables whose replica identity the import changes that meet a condition.
+    private List<String> changedTables(String condition) throws SqlFailure {
+        return plan.formerIdentities().isEmpty()
+                ? List.of()
+                : source.column(
+                        "SELECT name FROM (%s) AS t WHERE name = ANY (%s) AND %s"
+                                .formatted(
+                                        CopiedTables.in(plan.scope()),
+                                        CopyScope.array(
+                                                List.copyOf(plan.formerIdentities().keySet())),
+                                        condition));
+    }
+
     /// Takes the tables out of the publication that have lost their replica identity, and returns
     /// their names.
-    public List<String> withdrawKeyless() throws SqlFailure {
+    public List<String> withdrawKeyless() throws SqlFailure, InterruptedException {
         List<String> tables =
                 source.column(
                         "SELECT name FROM (%s) AS t WHERE NOT has_identity AND oid IN (SELECT prrelid FROM pg_publication_rel JOIN pg_publication AS p ON p.oid = prpubid WHERE pubname = '%s')"
                                 .formatted(CopiedTables.in(plan.scope()), plan.name()));
         for (String table : tables) {
-            source.execute(
-                    "SET LOCAL lock_timeout = '5s'; ALTER PUBLICATION %s DROP TABLE ONLY %s"
-                            .formatted(plan.name(), table));
+            new SourceChanges(plan, source)
+                    .run(
+                            "SET LOCAL lock_timeout = '5s'; ALTER PUBLICATION %s DROP TABLE ONLY %s"
+                                    .formatted(plan.name(), table));
         }
         return tables;
     }
@@ -116,13 +139,21 @@ public record ImportSlot(ImportPlan plan, SqlSession source) {
         return usage;
     }
 
-    /// Whether the slot or the publication exists.
+    /// Whether the source has anything that [#remove] removes.
     public boolean exists() throws SqlFailure {
         return !source.rows(
-                        "SELECT FROM pg_replication_slots WHERE slot_name = ? UNION ALL SELECT FROM pg_publication WHERE pubname = ?",
+                        "SELECT FROM pg_replication_slots WHERE slot_name = ? UNION ALL SELECT FROM pg_publication WHERE pubname = ? UNION ALL SELECT WHERE to_regclass(?) IS NOT NULL",
                         plan.name(),
-                        plan.name())
+                        plan.name(),
+                        plan.scope().progress().marks())
                 .isEmpty();
+    }
+
+    /// Ends the connection of an earlier primary, which could keep the slot until its timeout.
+    public void release() throws SqlFailure {
+        source.execute(
+                "SELECT pg_terminate_backend(active_pid) FROM pg_replication_slots WHERE slot_name = '%s'"
+                        .formatted(plan.name()));
     }
 
     /// Drops the slot, even while the subscription keeps connecting to it.
@@ -149,18 +180,27 @@ public record ImportSlot(ImportPlan plan, SqlSession source) {
         block.open(block.current());
         remove();
         block.remove();
-        source.execute(plan.schemaRemoval() + " RESET lock_timeout");
+        new SourceChanges(plan, source)
+                .drop("DROP SCHEMA IF EXISTS %s CASCADE".formatted(plan.name()));
     }
 
     /// Ends the other sessions of the import, which an agent that was killed can have left behind,
-    /// and removes the slot and the publication.
-    public void remove() throws SqlFailure, InterruptedException {
+    /// and removes what the replication has needed.
+    public void remove() throws IOException, SqlFailure, InterruptedException {
         source.execute(
                 "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = '%s' AND usename = session_user AND pid <> pg_backend_pid()"
                         .formatted(plan.name()));
         if (plan.replicates()) {
             drop();
-            source.execute("DROP PUBLICATION IF EXISTS " + plan.name());
+            var changes = new SourceChanges(plan, source);
+            changes.drop("DROP PUBLICATION IF EXISTS " + plan.name());
+            // The marks go last, so that they show whether anything is left.
+            for (String table : changedTables("relreplident = 'f'")) {
+                changes.alter(table, plan.identityReversal(table));
+            }
+            changes.drop(
+                    "DROP TABLE IF EXISTS %s, %s.progress"
+                            .formatted(plan.scope().progress().marks(), plan.name()));
         }
     }
 }

@@ -75,11 +75,21 @@ public record LocalTarget(LocalInstance server, ClientLogin login) implements Co
         return server.connect(login.database(), Duration.ofMinutes(10));
     }
 
+    public SqlSession superuserForExtensions() throws SqlFailure {
+        return server.connectForExtensions(login.database(), Duration.ofMinutes(10));
+    }
+
+    /// Returns a connection string with which a program gets the settings of an application.
+    public String applicationConnection(Path work) throws IOException {
+        return login.forTool(work.resolve("target.pgpass"), "");
+    }
+
     /// The commits of a restore need not wait, because a crash makes the import copy again.
     public String toolConnection(Path work) throws IOException {
         return login.forTool(
                 work.resolve("target.pgpass"),
-                SessionSettings.of(0) + " -c lc_monetary=C -c synchronous_commit=off");
+                SessionSettings.of(0)
+                        + " -c lc_monetary=C -c synchronous_commit=off -c search_path=public");
     }
 
     /// Names the history of the server's WAL. After a promotion, rows may be missing that the slot

@@ -5,12 +5,13 @@ import static io.tamada.postgres.sql.SqlSession.literal;
 
 import io.tamada.command.ShellWord;
 import io.tamada.features.imports.model.ImportFailure;
+import io.tamada.features.imports.model.ImportMethod;
 import io.tamada.features.imports.model.ImportPlan;
 import io.tamada.features.imports.model.SourceExtension;
 import io.tamada.features.logical.RowReplication;
+import io.tamada.features.logical.SmallTableCopy;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlSession;
-import java.util.Map;
 
 /// Prepares the new database for a restore, and completes it afterward. The superuser's statements
 /// contain text of the source only as quoted names and values, and read none of its tables.
@@ -26,6 +27,21 @@ public record TargetSchema(ImportPlan plan) {
                 .formatted(plan.name(), literal(plan.searchPath()), condition);
     }
 
+    /// Selects the functions that get a search path during the restore.
+    private String restoredFunctions() {
+        return switch (plan.functionPaths()) {
+            case ALL -> "true";
+            case EXCEPT_INLINED ->
+                    "(provolatile = 'i' OR prolang <> (SELECT oid FROM pg_language WHERE lanname = 'sql'))";
+            case NONE -> "false";
+        };
+    }
+
+    /// Gives the other functions their search path for the replication, once the indexes exist.
+    public void prepareReplication(SqlSession superuser, String owner) throws SqlFailure {
+        superuser.execute(searchPaths("pg_get_userbyid(proowner) = " + literal(owner)));
+    }
+
     /// Installs the extensions while the database has no code of the source yet.
     public void prepare(SqlSession superuser, String owner)
             throws SqlFailure, ImportFailure, InterruptedException {
@@ -38,10 +54,15 @@ public record TargetSchema(ImportPlan plan) {
                 }
                 var _ =
                         superuser.runInterruptibly(
-                                "CREATE EXTENSION IF NOT EXISTS %s SCHEMA %s"
+                                "CREATE EXTENSION IF NOT EXISTS %s SCHEMA %s %s"
                                         .formatted(
                                                 identifier(extension.name()),
-                                                identifier(extension.schema())));
+                                                identifier(extension.schema()),
+                                                plan.method() == ImportMethod.FILE
+                                                        ? "CASCADE"
+                                                        : ""));
+                // A script can leave a search path in which the source's code will be.
+                superuser.execute("SET search_path = pg_catalog");
             } catch (SqlFailure failure) {
                 if (failure.state().matches("|08...|57...")) {
                     throw failure;
@@ -69,7 +90,8 @@ public record TargetSchema(ImportPlan plan) {
         }
         superuser.execute(
                 searchPaths(
-                        "oid >= 16384 AND NOT prosecdef AND pronamespace <> 'pg_catalog'::regnamespace"));
+                        "oid >= 16384 AND NOT prosecdef AND pronamespace <> 'pg_catalog'::regnamespace AND "
+                                + restoredFunctions()));
         // The source's functions run as the owner of the subscription, who could make it connect to
         // any server.
         String body =
@@ -83,7 +105,8 @@ public record TargetSchema(ImportPlan plan) {
                 END"""
                         .formatted(
                                 searchPaths(
-                                        "oid IN (SELECT objid FROM pg_event_trigger_ddl_commands())"));
+                                        "oid IN (SELECT objid FROM pg_event_trigger_ddl_commands()) AND "
+                                                + restoredFunctions()));
         superuser.execute(
                 """
                 CREATE FUNCTION pg_catalog.%1$s() RETURNS event_trigger LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS %2$s;
@@ -105,10 +128,13 @@ public record TargetSchema(ImportPlan plan) {
         }
         superuser.execute(
                 """
-                DROP FUNCTION IF EXISTS pg_catalog.%1$s() CASCADE;
+                DROP FUNCTION IF EXISTS pg_catalog.%1$s(), %2$s CASCADE;
                 UPDATE pg_proc SET proconfig = nullif(ARRAY(SELECT c FROM unnest(proconfig) AS c WHERE c !~ '%1$s$'), '{}') WHERE proconfig::text ~ '%1$s'
                 """
-                        .formatted(plan.name()));
+                        .formatted(plan.name(), SmallTableCopy.function(plan.scope())));
+        for (String table : plan.formerIdentities().keySet()) {
+            owner.execute(plan.identityReversal(table));
+        }
         // Without the privileges of the source, a read-only login could write through these
         // functions.
         owner.execute(
@@ -118,19 +144,5 @@ public record TargetSchema(ImportPlan plan) {
                     EXECUTE format('REVOKE EXECUTE ON ROUTINE %s FROM PUBLIC', routine);
                   END LOOP;
                 END $$""");
-    }
-
-    /// `FROM CURRENT` keeps a list as it is. Each value is in effect only within one request,
-    /// because the driver refuses some.
-    public void applySettings(SqlSession owner) throws SqlFailure {
-        for (Map.Entry<String, String> setting : plan.settings().entrySet()) {
-            owner.execute(
-                    "SELECT pg_catalog.set_config(%s, %s, true); ALTER DATABASE %s SET %s FROM CURRENT"
-                            .formatted(
-                                    literal(setting.getKey()),
-                                    literal(setting.getValue()),
-                                    identifier(plan.database()),
-                                    identifier(setting.getKey())));
-        }
     }
 }

@@ -21,17 +21,11 @@ import java.util.Locale;
 /// @param source a session in the source.
 public record WriteBlock(ImportPlan plan, SqlSession source) {
 
-    /// The writers of a table wait at most this long for the creation or the removal of its
-    /// trigger.
-    private static final String LOCK_TIMEOUT = "SET LOCAL lock_timeout = '500ms'";
-
     /// A transaction that was writing when the block began gets this time to commit, and then this
     /// time to exit.
     private static final Duration WRITER_TIMEOUT = Duration.ofSeconds(1);
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
-    private static final int ATTEMPTS = 3;
-    private static final String LOCK_NOT_AVAILABLE = "55P03";
 
     /// Selects the tables that get a trigger.
     public static String tables(CopyScope scope) {
@@ -45,19 +39,36 @@ public record WriteBlock(ImportPlan plan, SqlSession source) {
 
     /// Creates the triggers that are missing. They do not reject anything yet.
     public void prepare() throws IOException, SqlFailure, InterruptedException {
-        String body =
-                "BEGIN IF last_value <> 0 FROM %s.block THEN RAISE read_only_sql_transaction USING MESSAGE = 'this database has been moved to another server, and accepts no writes', HINT = %s; END IF; RETURN NULL; END"
+        var changes = new SourceChanges(plan, source);
+        changes.run(
+                "CREATE SCHEMA IF NOT EXISTS %1$s; CREATE SEQUENCE IF NOT EXISTS %1$s.block MINVALUE 0; %2$s"
                         .formatted(
+                                plan.name(),
+                                changes.sharing("SEQUENCE %s.block".formatted(plan.name()))));
+        // In a database that was restored from a dump, the sequence has another OID, and no effect.
+        String body =
+                """
+                BEGIN
+                  IF last_value <> 0 AND tableoid = %s AND current_setting('%s', true) IS DISTINCT FROM '%s' FROM %3$s.block THEN
+                    RAISE read_only_sql_transaction USING MESSAGE = 'this database has been moved to another server, and accepts no writes', HINT = %4$s;
+                  END IF;
+                  RETURN NULL;
+                END"""
+                        .formatted(
+                                source.row(
+                                                "SELECT '%s.block'::regclass::oid"
+                                                        .formatted(plan.name()))
+                                        .text(1),
+                                SourceChanges.MARK,
                                 plan.name(),
                                 SqlSession.literal(
                                         "To accept writes here again, run: " + plan.reopening()));
-        source.execute(
-                """
-                CREATE SCHEMA IF NOT EXISTS %1$s;
-                CREATE SEQUENCE IF NOT EXISTS %1$s.block MINVALUE 0;
-                CREATE OR REPLACE FUNCTION %1$s.reject() RETURNS trigger LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS %2$s
-                """
-                        .formatted(plan.name(), SqlSession.literal(body)));
+        changes.run(
+                "CREATE OR REPLACE FUNCTION %s.reject() RETURNS trigger LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS %s; %s"
+                        .formatted(
+                                plan.name(),
+                                SqlSession.literal(body),
+                                changes.sharing("FUNCTION %s.reject()".formatted(plan.name()))));
         forEach(
                 "SELECT oid::regclass::text FROM (%s) AS t WHERE oid NOT IN (%s)"
                         .formatted(tables(plan.scope()), blockedTables()),
@@ -76,35 +87,14 @@ public record WriteBlock(ImportPlan plan, SqlSession source) {
         try (var cursor = new SqlCursor(source, tables)) {
             for (var rows = cursor.fetch(); !rows.isEmpty(); rows = cursor.fetch()) {
                 for (SqlRow row : rows) {
-                    alter(
-                            row.text(1),
-                            String.format(Locale.ROOT, statement, row.text(1), plan.name()));
+                    new SourceChanges(plan, source)
+                            .alter(
+                                    row.text(1),
+                                    String.format(
+                                            Locale.ROOT, statement, row.text(1), plan.name()));
                 }
             }
         }
-    }
-
-    private void alter(String table, String statement)
-            throws IOException, SqlFailure, InterruptedException {
-        for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
-            try {
-                // The first lock ends an autovacuum, and does not make the writers wait meanwhile.
-                var _ =
-                        source.runInterruptibly(
-                                "BEGIN; SET LOCAL lock_timeout = '3s'; LOCK TABLE ONLY %s IN SHARE UPDATE EXCLUSIVE MODE; %s; %s; COMMIT"
-                                        .formatted(table, LOCK_TIMEOUT, statement));
-                return;
-            } catch (SqlFailure failure) {
-                source.execute("ROLLBACK");
-                if (!failure.state().equals(LOCK_NOT_AVAILABLE)) {
-                    throw failure;
-                }
-                Thread.sleep(WRITER_TIMEOUT);
-            }
-        }
-        throw new IOException(
-                "A long transaction in the source uses the table %s. Wait until it has ended."
-                        .formatted(table));
     }
 
     /// Returns the number of the block that is in effect, or 0 if the source accepts writes.

@@ -93,13 +93,12 @@ class PlainScriptTest {
                                 + "CREATE EVENT TRIGGER watch;\n"
                                 + entry("TABLE t", "ACL", "public")
                                 + "GRANT ALL ON t TO other;\n");
-        PlainScript.ScriptContents contents =
-                script.examine(directory.resolve("definitions.sql"), List.of());
+        ScriptContents contents = script.examine(directory.resolve("definitions.sql"), List.of());
         assertThat(contents.extensions())
                 .containsExactly(new SourceExtension("uuid-ossp", "extensions"));
         assertThat(contents.locale())
                 .isEqualTo(new DatabaseLocale("LATIN1", "de_DE", "de_DE", "i", "de", ""));
-        assertThat(contents.leftOut()).containsExactly("event trigger watch");
+        assertThat(contents.leftOut()).containsExactly("CREATE EVENT TRIGGER watch");
         script.reduceTo(
                 SamplePlans.of(ImportMethod.FILE)
                         .withAccepted(List.of("policy public.t p in shop")));
@@ -148,8 +147,8 @@ class PlainScriptTest {
             value = {
                 "-- PostgreSQL database dump | truncated",
                 "\\! true | line 2 has a meta-command",
-                "-- PostgreSQL database cluster dump | pg_dumpall",
-                "COPY t FROM stdin; | before the first object"
+                "CREATE TABLE \"t (); | truncated",
+                "COPY t FROM stdin; | truncated"
             })
     void refusesWhatIsNoCompleteDump(String line, String problem) throws IOException {
         assertThat(
@@ -184,7 +183,8 @@ class PlainScriptTest {
                         "toc.dat",
                         0,
                         "PGDMP\0\0../source.pgpass".getBytes(StandardCharsets.US_ASCII));
-        assertThatThrownBy(() -> upload.unpack(new ImportTools(Path::of, directory, _ -> {})))
+        assertThatThrownBy(
+                        () -> upload.unpack(new ImportTools(Path::of, directory, _ -> {}), _ -> {}))
                 .hasMessageContaining("outside of the dump");
     }
 }

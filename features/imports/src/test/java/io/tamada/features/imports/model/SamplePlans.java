@@ -26,6 +26,9 @@ public final class SamplePlans {
                 new DatabaseLocale("UTF8", "C", "C", "c", "", ""),
                 Map.of(),
                 "public",
-                "UTC");
+                "UTC",
+                ImportRoles.NONE,
+                FunctionPaths.ALL,
+                Map.of());
     }
 }

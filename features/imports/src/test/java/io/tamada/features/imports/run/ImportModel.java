@@ -26,6 +26,7 @@ final class ImportModel implements OperationModel {
     /// The new database.
     ///
     /// @param timeline that on which the database was copied.
+    /// @param isSubscribed false if the copy has lost changes, because it never catches up then.
     private record ImportedCopy(
             CopyStage stage, int timeline, int rows, boolean isSubscribed, boolean hasMarks) {
         ImportedCopy at(CopyStage next) {
@@ -44,6 +45,7 @@ final class ImportModel implements OperationModel {
     boolean hasSchema;
     boolean isBlocked;
     boolean hasLogin;
+    int copies;
 
     /// Whether the operator's command is running, and repeats its request.
     boolean wantsFinish = true;
@@ -81,10 +83,12 @@ final class ImportModel implements OperationModel {
 
     CopyStage stage() {
         ImportedCopy copy = copy();
-        return copy == null
-                        || (copy.stage().compareTo(CopyStage.SEALED) < 0
-                                && copy.timeline() != cluster.data().timeline())
-                ? CopyStage.EMPTY
+        if (copy == null || copy.stage() == CopyStage.EMPTY) {
+            return CopyStage.EMPTY;
+        }
+        return copy.stage().compareTo(CopyStage.SEALED) < 0
+                        && copy.timeline() != cluster.data().timeline()
+                ? CopyStage.INHERITED
                 : copy.stage();
     }
 
@@ -102,7 +106,14 @@ final class ImportModel implements OperationModel {
     void loseLatestCommits() {
         cluster.switchOver(cluster.standbys().getFirst().name);
         if (target() != null && target() != CopyStage.OPEN) {
-            change(it -> it.at(CopyStage.EMPTY).withRows(it.rows() - 1, false));
+            // A file has all its rows before the record of its completion.
+            change(
+                    it ->
+                            it.at(
+                                            plan.replicates() && it.stage() != CopyStage.EMPTY
+                                                    ? CopyStage.VERIFIED
+                                                    : CopyStage.EMPTY)
+                                    .withRows(it.rows() - 1, false));
         }
     }
 
@@ -188,6 +199,7 @@ final class ImportModel implements OperationModel {
 
         @Override
         public void copy() throws IOException {
+            copies++;
             discardTarget();
             cluster.passCrashPoint();
             store(new ImportedCopy(CopyStage.EMPTY, cluster.data().timeline(), 0, false, true));
@@ -214,7 +226,25 @@ final class ImportModel implements OperationModel {
 
         @Override
         public void verify() {
-            change(it -> it.at(CopyStage.VERIFIED));
+            replicate();
+            change(
+                    it ->
+                            it.at(
+                                    plan.replicates() && !it.isSubscribed()
+                                            ? CopyStage.EMPTY
+                                            : CopyStage.VERIFIED));
+        }
+
+        @Override
+        public void resume() {
+            change(
+                    it ->
+                            new ImportedCopy(
+                                    CopyStage.COPIED,
+                                    cluster.data().timeline(),
+                                    it.rows(),
+                                    it.isSubscribed(),
+                                    it.hasMarks()));
         }
 
         @Override

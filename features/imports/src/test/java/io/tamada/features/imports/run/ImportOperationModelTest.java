@@ -81,6 +81,17 @@ class ImportOperationModelTest extends OperationContract<ImportModel> {
     }
 
     @Test
+    void aSwitchoverKeepsTheCopy() throws InterruptedException {
+        ModelRun<ImportModel> run = start();
+        var _ = run.runUntil(_ -> run.model().stage() == ImportSite.CopyStage.VERIFIED);
+        ModelCluster cluster = run.model().cluster();
+        cluster.switchOver(cluster.standbys().getFirst().name);
+        assertThat(run.finish().state()).isEqualTo(OperationState.SUCCEEDED);
+        assertThat(run.model().copies).isOne();
+        assertApplied(run);
+    }
+
+    @Test
     void aCancellationWaitsForAnUnreachableSourceWithoutKeepingTheCopy()
             throws InterruptedException {
         Assumptions.assumeTrue(method != ImportMethod.FILE);

@@ -1,16 +1,16 @@
-package io.tamada.features.imports.check;
+package io.tamada.features.imports.model;
 
 import java.util.regex.Pattern;
 
 /// Recognizes what the providers of hosted PostgreSQL add to a database.
-final class ProviderObjects {
+public final class ProviderObjects {
 
     /// Matches the roles with which the providers administer their servers.
-    static final String ROLES =
+    public static final String ROLES =
             "^(rdsadmin|supabase_[a-z_]*admin|pgbouncer|cloudsqladmin|alloydbadmin|azuresu|azure_superuser|cloud_admin|heroku_admin|_aiven)$";
 
     /// Heroku's schema belongs to an ordinary name of a superuser.
-    static final String HEROKU_SCHEMA = "_heroku";
+    public static final String HEROKU_SCHEMA = "_heroku";
 
     private static final Pattern EXTENSIONS =
             Pattern.compile(
@@ -18,7 +18,7 @@ final class ProviderObjects {
 
     private ProviderObjects() {}
 
-    static boolean isExtension(String name) {
+    public static boolean isExtension(String name) {
         return EXTENSIONS.matcher(name).matches();
     }
 }

@@ -1,0 +1,186 @@
+package io.tamada.features.imports.dump;
+
+import io.tamada.features.imports.dump.ScriptReader.ScriptPiece;
+import io.tamada.features.imports.model.DatabaseLocale;
+import io.tamada.features.imports.model.SourceExtension;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// Collects what a script contains, piece by piece.
+public final class ScriptContents {
+
+    private static final int MAX_NAMES = 200;
+
+    /// What `ALTER DATABASE` or `ALTER ROLE` sets.
+    ///
+    /// @param role empty for a setting of the database.
+    record StoredSetting(String role, boolean isInDatabase, String name, String value) {}
+
+    private final Set<String> missingSchemas;
+    private final List<SourceExtension> extensions = new ArrayList<>();
+    private final Set<String> leftOut = new LinkedHashSet<>();
+    private final Set<String> policyRoles = new TreeSet<>();
+    private final Set<String> tableOwners = new TreeSet<>();
+    private final Set<String> databases = new TreeSet<>();
+    private final List<StoredSetting> settings = new ArrayList<>();
+    private @Nullable DatabaseLocale locale;
+    private @Nullable String problem;
+    private String schema = "public";
+    private boolean hasAdditions;
+    private boolean hasRowSecurity;
+    private boolean emptiesSearchPath;
+    private boolean hasWindowsLines;
+    private int beginnings;
+    private int ends;
+    private int tables;
+
+    /// @param excluded the schemas that the operator leaves out, which must exist.
+    ScriptContents(List<String> excluded) {
+        this.missingSchemas = new HashSet<>(excluded);
+    }
+
+    private static <T> void keep(Collection<T> found, @Nullable T value) {
+        if (value != null && found.size() < MAX_NAMES) {
+            found.add(value);
+        }
+    }
+
+    void add(ScriptPiece piece) {
+        switch (piece.kind()) {
+            case COMMENT -> addComment(piece.text());
+            case META_COMMAND -> addCommand(piece);
+            case STATEMENT -> addStatement(new ScriptStatement(piece.text()));
+            case ROWS -> {}
+        }
+    }
+
+    private void addComment(String text) {
+        beginnings += text.equals(PlainScript.FIRST_COMMENT) ? 1 : 0;
+        ends += text.equals(PlainScript.LAST_COMMENT) ? 1 : 0;
+        DumpEntry entry = DumpEntry.ofHeader(text);
+        if (entry != null) {
+            missingSchemas.remove(entry.type().equals("SCHEMA") ? entry.name() : entry.schema());
+            keep(leftOut, entry.type().equals("SECURITY LABEL") ? entry.label() : null);
+        }
+    }
+
+    private void addCommand(ScriptPiece piece) {
+        String database = ClusterDump.databaseOf(piece.text());
+        keep(databases, database == null || ClusterDump.isBuiltIn(database) ? null : database);
+        if (problem == null && !PlainScript.isHarmlessCommand(piece.text())) {
+            problem =
+                    "line %d has a meta-command of psql, which could run programs or read files on the leader; remove it, or replace it with the statements that it stands for"
+                            .formatted(piece.firstLine());
+        }
+    }
+
+    private void addStatement(ScriptStatement statement) {
+        hasAdditions = hasAdditions || statement.isAddition();
+        if (statement.isData()) {
+            return;
+        }
+        tables += statement.createsTable() ? 1 : 0;
+        hasRowSecurity |= statement.enablesRowSecurity();
+        emptiesSearchPath |= statement.emptiesSearchPath();
+        String first = statement.firstSchema();
+        if (first != null) {
+            schema = first.matches("|\\$user|pg_catalog|default") ? "public" : first;
+        }
+        SourceExtension extension = statement.extension(schema);
+        if (extension != null
+                && extensions.stream().noneMatch(it -> it.name().equals(extension.name()))) {
+            keep(extensions, extension);
+        }
+        keep(leftOut, statement.leftOut());
+        keep(tableOwners, statement.tableOwner());
+        keep(settings, statement.storedSetting());
+        statement.rolesOfPolicy().forEach(role -> keep(policyRoles, role));
+        locale = locale == null ? statement.locale() : locale;
+    }
+
+    void end(ScriptReader reader) {
+        hasWindowsLines = reader.hasWindowsLines();
+        if (beginnings == 0 && !hasAdditions) {
+            problem = "the file is neither the output of pg_dump nor SQL that creates objects";
+        } else if (problem != null) {
+            return;
+        } else if (ends < beginnings) {
+            problem =
+                    "the file is truncated, because it lacks the last comment that pg_dump writes; use the complete file";
+        } else if (reader.isTruncated()) {
+            problem =
+                    "the file is truncated or is not for PostgreSQL, because it ends inside of quotes or rows";
+        } else if (databases.size() > 1) {
+            problem =
+                    "the file connects to several databases, and an import fills one: "
+                            + String.join(", ", databases);
+        } else if (!missingSchemas.isEmpty()) {
+            problem = "--exclude-schema names a schema that no comment of pg_dump in the file has";
+        }
+    }
+
+    /// Returns why the script cannot be imported, or null if it can.
+    public @Nullable String problem() {
+        return problem;
+    }
+
+    public List<SourceExtension> extensions() {
+        return List.copyOf(extensions);
+    }
+
+    /// Returns null unless the script creates its database.
+    public @Nullable DatabaseLocale locale() {
+        return locale;
+    }
+
+    /// Returns the first objects that no import copies, apart from roles and privileges.
+    public List<String> leftOut() {
+        return List.copyOf(leftOut);
+    }
+
+    public List<String> policyRoles() {
+        return List.copyOf(policyRoles);
+    }
+
+    public List<String> tableOwners() {
+        return List.copyOf(tableOwners);
+    }
+
+    /// Returns the settings that a role gets in the database, by their names in lowercase.
+    public Map<String, String> settingsOf(String role) {
+        Map<String, String> effective = new TreeMap<>();
+        settings.stream()
+                .filter(it -> it.role().isEmpty() || it.role().equals(role))
+                .sorted(
+                        Comparator.comparing(StoredSetting::role)
+                                .thenComparing(StoredSetting::isInDatabase))
+                .forEach(it -> effective.put(it.name(), it.value()));
+        return effective;
+    }
+
+    public int tables() {
+        return tables;
+    }
+
+    public boolean hasRowSecurity() {
+        return hasRowSecurity;
+    }
+
+    /// Whether the script runs without a search path, as those of `pg_dump` do.
+    public boolean emptiesSearchPath() {
+        return emptiesSearchPath;
+    }
+
+    public boolean hasWindowsLines() {
+        return hasWindowsLines;
+    }
+}
