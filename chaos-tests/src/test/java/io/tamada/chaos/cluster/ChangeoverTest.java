@@ -119,8 +119,13 @@ class ChangeoverTest {
     void noPooledTransactionFailsAndTheOldClusterIsClosed() throws IOException {
         var _ = TestBinaries.ofVersion(17);
         startWithApplication(15, 1);
+        superuserSql("ALTER SYSTEM SET DateStyle = German");
+        superuserSql("ALTER SYSTEM SET IntervalStyle = iso_8601");
+        superuserSql("SELECT pg_reload_conf()");
         operate(CHANGEOVER);
         assertRuns(17);
+        assertThat(application.sql("SELECT extract(month FROM '03.04.2027'::date), '1 day'::interval"))
+                .isEqualTo("4|P1D");
         assertThat(application.output()).doesNotContain("failed");
         assertThat(writeDirectly(nodes.postgres).output()).contains("is not permitted to log in");
     }

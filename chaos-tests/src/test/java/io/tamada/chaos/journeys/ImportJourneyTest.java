@@ -73,6 +73,9 @@ class ImportJourneyTest {
                 () -> {
                     assertThat(journey.tamada("db import finish shop --yes"))
                             .contains("DATABASE_URL=");
+                    assertThat(Files.readString(journey.lab().place().resolve("n2/agent.log")))
+                            .contains("Continuing with the copy")
+                            .doesNotContain("Copying the database again");
                     journey.lab()
                             .await(
                                     "the source to refuse writes",
