@@ -124,7 +124,9 @@ class ChangeoverTest {
         superuserSql("SELECT pg_reload_conf()");
         operate(CHANGEOVER);
         assertRuns(17);
-        assertThat(application.sql("SELECT extract(month FROM '03.04.2027'::date), '1 day'::interval"))
+        assertThat(
+                        application.sql(
+                                "SELECT extract(month FROM '03.04.2027'::date), '1 day'::interval"))
                 .isEqualTo("4|P1D");
         assertThat(application.output()).doesNotContain("failed");
         assertThat(writeDirectly(nodes.postgres).output()).contains("is not permitted to log in");

@@ -305,7 +305,10 @@ class ImportedApplicationTest {
                 "CREATE EXTENSION postgis; CREATE EXTENSION fuzzystrmatch; CREATE EXTENSION postgis_topology; CREATE EXTENSION postgis_tiger_geocoder; CREATE TABLE place (at geometry);");
         lab.db("import mapped --from mapped.sql");
         lab.db("create drawn --extension postgis_topology");
-        for (String database : List.of("mapped", "drawn")) {
+        // Unlike this file, a dump creates the schema tiger_data.
+        lab.db("export mapped --to mapped.dump");
+        lab.db("import dumped --from mapped.dump");
+        for (String database : List.of("mapped", "drawn", "dumped")) {
             assertThat(psql(database, "SELECT current_schema")).isEqualTo("public");
         }
     }

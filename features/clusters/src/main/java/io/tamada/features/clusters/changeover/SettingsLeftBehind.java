@@ -6,6 +6,7 @@ import io.tamada.config.NewCluster;
 import io.tamada.features.api.Diagnosis;
 import io.tamada.features.clusters.host.NodeAccess;
 import io.tamada.features.logical.CopyObstacle;
+import io.tamada.features.logical.MeaningSettings;
 import io.tamada.postgres.config.ManagedArchiveCommand;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlSession;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -139,6 +141,7 @@ final class SettingsLeftBehind {
                 inFiles.addAll(server.column(IN_FILES));
             }
         }
+        inFiles.removeIf(name -> MeaningSettings.NAMES.contains(name.toLowerCase(Locale.ROOT)));
         List<String> databases;
         try (SqlSession primary = old.connect()) {
             databases = ChangeoverCluster.databases(primary);

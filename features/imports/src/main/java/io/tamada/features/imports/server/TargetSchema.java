@@ -4,6 +4,7 @@ import static io.tamada.postgres.sql.SqlSession.identifier;
 import static io.tamada.postgres.sql.SqlSession.literal;
 
 import io.tamada.command.ShellWord;
+import io.tamada.features.imports.model.FunctionPaths;
 import io.tamada.features.imports.model.ImportFailure;
 import io.tamada.features.imports.model.ImportMethod;
 import io.tamada.features.imports.model.ImportPlan;
@@ -12,6 +13,7 @@ import io.tamada.features.logical.RowReplication;
 import io.tamada.features.logical.SmallTableCopy;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlSession;
+import java.util.List;
 
 /// Prepares the new database for a restore, and completes it afterward. The superuser's statements
 /// contain text of the source only as quoted names and values, and read none of its tables.
@@ -45,6 +47,7 @@ public record TargetSchema(ImportPlan plan) {
     /// Installs the extensions while the database has no code of the source yet.
     public void prepare(SqlSession superuser, String owner)
             throws SqlFailure, ImportFailure, InterruptedException {
+        List<String> before = superuser.column("SELECT nspname FROM pg_namespace");
         for (SourceExtension extension : plan.extensions()) {
             try {
                 if (!extension.schema().equals("pg_catalog")) {
@@ -77,6 +80,7 @@ public record TargetSchema(ImportPlan plan) {
                                                         "extension " + extension.name()))));
             }
         }
+        releaseSchemas(superuser, owner, before);
         // The worker of a preloaded extension could run the rows of its tables as a superuser.
         for (String grant :
                 superuser.column(
@@ -115,6 +119,25 @@ public record TargetSchema(ImportPlan plan) {
                 ALTER EVENT TRIGGER %1$s_subscription ENABLE ALWAYS
                 """
                         .formatted(plan.name(), literal(body)));
+    }
+
+    /// The script of an extension can create an empty schema that is not a member of the extension,
+    /// such as `tiger_data`. The output of `pg_dump` creates that schema too.
+    private void releaseSchemas(SqlSession superuser, String owner, List<String> before)
+            throws SqlFailure {
+        for (String schema :
+                superuser.column(
+                        """
+                SELECT nspname FROM pg_namespace AS n WHERE nspname !~ '^pg_' AND NOT EXISTS (SELECT FROM pg_depend
+                  WHERE (classid, objid, deptype) = (n.tableoid, n.oid, 'e') OR (refclassid, refobjid) = (n.tableoid, n.oid))""")) {
+            if (!before.contains(schema) && !plan.providesSchema(schema)) {
+                superuser.execute(
+                        plan.functionPaths() == FunctionPaths.NONE
+                                ? "ALTER SCHEMA %s OWNER TO %s"
+                                        .formatted(identifier(schema), identifier(owner))
+                                : "DROP SCHEMA " + identifier(schema));
+            }
+        }
     }
 
     /// Ends the replication, and removes what [#prepare] has added. This can be repeated.
