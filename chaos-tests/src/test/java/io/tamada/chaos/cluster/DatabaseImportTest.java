@@ -277,6 +277,7 @@ class DatabaseImportTest {
                 -- PostgreSQL database dump
                 -- Data for Name: t; Type: TABLE DATA; Schema: public; Owner: app
                 %s
+                ;
                 -- PostgreSQL database dump complete
                 """
                         .formatted(

@@ -163,7 +163,7 @@ class MigrationTest {
                     "--candidate",
                     tamada.name(),
                     "--force",
-                    "--master",
+                    "--leader",
                     leader.name());
             assertThat(cluster.awaitOnePrimaryAndStreaming(3, BACK)).isSameAs(tamada);
         }
@@ -308,7 +308,7 @@ class MigrationTest {
                     cluster.patronictl(
                             "switchover",
                             cluster.scope(),
-                            "--master",
+                            "--leader",
                             leader.name(),
                             "--candidate",
                             next.name(),
