@@ -86,8 +86,9 @@ class ImportedApplicationTest {
                 "tenants",
                 "ALTER ROLE web IN DATABASE tenants SET intervalstyle = iso_8601; ALTER ROLE master IN DATABASE tenants SET bytea_output = 'escape'");
         String start = "import tenants --from '%s'".formatted(url);
-        lab.assertRefused(
-                start, 2, "therefore also the view public.totals, which has seen all rows");
+        lab.assertRefused(start, 2, "--accept 'setting bytea_output in tenants'");
+        start += " --accept 'setting bytea_output in tenants'";
+        lab.assertRefused(start, 2, "the view public.totals sees all rows in the source");
         lab.source.execute("tenants", "DROP VIEW totals");
         lab.assertRefused(start + " --app-role app", 2, "FAIL  role web in tenants");
         lab.assertRefused(start + " --app-role nobody", 2, "has no role nobody");
@@ -124,18 +125,66 @@ class ImportedApplicationTest {
                 .contains("permission denied");
 
         // The printed commands restore the export on a server that has none of our roles.
-        lab.source.administer("postgres", "CREATE DATABASE returned OWNER master");
+        lab.source.administer("postgres", "CREATE DATABASE returned");
         String target =
-                "TARGET_URL='%s'; ".formatted(lab.source.url("returned", HostedServer.PASSWORD));
+                "TARGET_URL=postgresql://rdsadmin@127.0.0.1:%d/returned; "
+                        .formatted(lab.source.port);
         lab.db("export tenants")
                 .lines()
                 .filter(it -> it.startsWith("  "))
                 .forEach(it -> lab.nodes.run(target + it));
         assertThat(lab.source.administer("returned", "SELECT count(*) FROM pg_policy"))
                 .isEqualTo("4");
+        assertThat(lab.source.administer("returned", "SHOW IntervalStyle")).isEqualTo("iso_8601");
         assertThat(lab.nodes.run("pg_restore --file=- tenants.dump").output())
                 .contains("CREATE TABLE")
                 .doesNotContain("OWNER TO");
+    }
+
+    @Test
+    void theCheckFindsWhatOtherRolesWouldSeeDifferently() throws Exception {
+        String url =
+                lab.source.createDatabase(
+                        "switched",
+                        """
+                CREATE TABLE note (id int PRIMARY KEY, tenant text CHECK (tenant <> current_setting('shop.closed', true)));
+                CREATE TABLE sale (id int PRIMARY KEY);
+                INSERT INTO note VALUES (1, 'a'), (2, 'b');
+                ALTER TABLE note ENABLE ROW LEVEL SECURITY;
+                ALTER TABLE sale ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY;
+                CREATE POLICY few ON sale USING (id > 1);
+                CREATE MATERIALIZED VIEW sales AS TABLE sale;
+                CREATE FUNCTION highest() RETURNS int LANGUAGE sql AS 'SELECT max(id) FROM note';
+                CREATE FUNCTION following() RETURNS int LANGUAGE sql SECURITY DEFINER AS 'SELECT highest() + 1';
+                CREATE FUNCTION unnest(text[]) RETURNS SETOF text LANGUAGE plpgsql AS 'BEGIN RAISE ''called''; END'
+                """);
+        lab.source.administer(
+                "switched",
+                """
+                CREATE ROLE tenant; CREATE ROLE api LOGIN NOINHERIT IN ROLE tenant; ALTER ROLE api SET role = tenant;
+                CREATE SCHEMA AUTHORIZATION analyst; GRANT ALL ON note, sale TO tenant; GRANT SELECT ON note TO analyst;
+                CREATE POLICY own ON note TO tenant, analyst USING (tenant = current_setting('shop.tenant'));
+                ALTER ROLE analyst IN DATABASE switched SET shop.tenant = 'b'; ALTER ROLE master IN DATABASE switched SET shop.closed = 'a'
+                """);
+        String start = "db import switched --from '%s'".formatted(url);
+        assertThat(lab.nodes.attempt("tamada -c db1.yml " + start).output())
+                .contains(
+                        "stand for api",
+                        "FAIL  setting shop.closed in switched: the login of the import",
+                        "FAIL  setting shop.tenant in switched: the definitions read it");
+        start +=
+                " --accept 'setting shop.closed in switched' --accept 'setting shop.tenant in switched'";
+        assertThat(lab.nodes.attempt("tamada -c db1.yml " + start).output())
+                .contains(
+                        "the function public.following() sees all rows in the source",
+                        "the policies restrict the materialized view public.sales");
+        lab.source.execute("switched", "DROP FUNCTION following; DROP MATERIALIZED VIEW sales");
+        lab.nodes.tamada(1, start + " --method dump --yes");
+        assertThat(
+                        psql(
+                                "switched",
+                                "SELECT tenant, current_schema, current_setting('shop.closed', true) FROM note"))
+                .isEqualTo("a|public|");
     }
 
     @Test
@@ -203,7 +252,9 @@ class ImportedApplicationTest {
         start += " --replica-identity-full --include-schema auth";
         String identities = "SELECT count(*) FROM pg_class WHERE relreplident = 'f'";
         lab.db(start);
+        lab.source.execute("running", "ALTER TABLE large RENAME TO renamed");
         lab.db("import cancel running");
+        lab.source.execute("running", "ALTER TABLE renamed RENAME TO large");
         lab.assertNothingLeft("running");
         assertThat(lab.source.administer("running", identities)).isEqualTo("0");
 

@@ -73,7 +73,11 @@ class ImportJourneyTest {
                 () -> {
                     assertThat(journey.tamada("db import finish shop --yes"))
                             .contains("DATABASE_URL=");
-                    assertThat(Files.readString(journey.lab().place().resolve("n2/main.tamada/node/patroni.log")))
+                    assertThat(
+                                    Files.readString(
+                                            journey.lab()
+                                                    .place()
+                                                    .resolve("n2/main.tamada/node/patroni.log")))
                             .contains("Continuing with the copy")
                             .doesNotContain("Copying the database again");
                     journey.lab()

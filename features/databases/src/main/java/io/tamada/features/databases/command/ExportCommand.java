@@ -22,10 +22,10 @@ import io.tamada.postgres.sql.SqlSession;
 import io.tamada.rest.api.RevealsPassword;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,11 +50,24 @@ import picocli.CommandLine.Option;
         footer = {"  tamada db export shop", "  tamada db export shop --to shop.sql.gz"})
 final class ExportCommand extends DbSubcommand.SingleDatabaseCommand {
 
-    private static final String POLICY_ROLES =
+    /// Selects a script for `psql` with what a dump omits: the roles that policies name, and the
+    /// settings of the database. Whoever restores the dump needs the policies of the owner. Custom
+    /// settings come last, because they need a superuser.
+    private static final String PREPARATION =
             """
-            SELECT pg_catalog.string_agg(pg_catalog.format('CREATE ROLE %I%s;', rolname, CASE WHEN r.oid = datdba THEN ' ROLE CURRENT_USER' END), ' ' ORDER BY rolname)
-            FROM pg_catalog.pg_roles AS r, pg_catalog.pg_database
-            WHERE datname = pg_catalog.current_database() AND r.oid >= 16384 AND r.oid IN (SELECT pg_catalog.unnest(polroles) FROM pg_catalog.pg_policy)""";
+            SELECT line FROM (
+              SELECT 1, format('SELECT %L WHERE NOT EXISTS (SELECT FROM pg_roles WHERE rolname = %L) \\gexec', format('CREATE ROLE %I', rolname), rolname)
+                || CASE WHEN r.oid = datdba THEN format(E'\\nSELECT %L WHERE NOT pg_has_role(%L, ''USAGE'') \\\\gexec', format('GRANT %I TO CURRENT_USER', rolname), rolname) ELSE '' END
+              FROM pg_roles AS r, pg_database WHERE datname = current_database() AND r.oid >= 16384 AND r.oid IN (SELECT unnest(polroles) FROM pg_policy)
+              UNION ALL SELECT CASE WHEN option_name ~ '[.]' THEN 3 ELSE 2 END, CASE option_name
+                WHEN 'search_path' THEN format(E'SELECT set_config(''search_path'', %L, false) \\\\gset\\nALTER DATABASE :"DBNAME" SET search_path FROM CURRENT;', option_value)
+                ELSE format('ALTER DATABASE :"DBNAME" SET %I = %L;', option_name, option_value) END
+              FROM pg_db_role_setting JOIN pg_database AS d ON d.oid = setdatabase, pg_options_to_table(setconfig)
+              WHERE datname = current_database() AND setrole = 0 AND option_name !~ 'read_only|tablespace|_libraries|^role$') AS t (part, line)
+            ORDER BY part, line""";
+
+    private static final String PSQL =
+            "psql --no-psqlrc --quiet --set=ON_ERROR_STOP=1 --dbname=\"$TARGET_URL\"";
 
     @Option(
             names = "--to",
@@ -101,29 +114,36 @@ final class ExportCommand extends DbSubcommand.SingleDatabaseCommand {
                     partial,
                     target.toString(),
                     binaries == null ? "" : binaries + "/");
-            String roles =
-                    roleStatements(
+            Path preparation = Path.of(target + ".prepare.sql");
+            boolean needsPreparation =
+                    writePreparation(
                             connection,
                             environment,
-                            directory,
+                            preparation,
                             binaries == null ? "" : binaries + "/");
-            try (FileChannel written = FileChannel.open(partial, StandardOpenOption.WRITE)) {
-                written.force(true);
-            }
+            synchronize(partial);
             Files.move(partial, target);
             DurableFiles.syncDirectory(directory);
             printLine(
                     "The database %s has been exported to %s (%s)."
                             .formatted(name, target, ReadableUnits.bytes(Files.size(target))));
             printLine("To restore it, set TARGET_URL to an empty database on any server, and run:");
-            if (!roles.isEmpty()) {
-                printLine(
-                        "  psql --no-psqlrc --dbname=\"$TARGET_URL\" --command="
-                                + ShellWord.of(roles));
+            if (needsPreparation) {
+                printLine("  %s --file=%s".formatted(PSQL, ShellWord.of(preparation.toString())));
             }
             printLine("  " + restoration(target.toString()));
+            if (needsPreparation) {
+                printLine(
+                        "The first command gives that database the settings of this one, and creates the roles that its policies name. Roles need CREATEROLE there, and custom settings a superuser.");
+            }
         } catch (IOException failure) {
             throw new CommandException(1, FileFailure.text(failure));
+        }
+    }
+
+    private static void synchronize(Path path) throws IOException {
+        try (FileChannel written = FileChannel.open(path, StandardOpenOption.WRITE)) {
+            written.force(true);
         }
     }
 
@@ -132,22 +152,22 @@ final class ExportCommand extends DbSubcommand.SingleDatabaseCommand {
     }
 
     private static String restoration(String target) {
-        String psql = "psql --no-psqlrc --quiet --set=ON_ERROR_STOP=1 --dbname=\"$TARGET_URL\"";
         if (!isPlain(target)) {
-            return "pg_restore --no-owner --no-tablespaces --exit-on-error --dbname=\"$TARGET_URL\" "
+            // A materialized view can read a table whose policies restrict the owner.
+            return "pg_restore --no-owner --no-tablespaces --enable-row-security --exit-on-error --dbname=\"$TARGET_URL\" "
                     + ShellWord.of(target);
         }
         return target.matches("(?is).*[.]gz")
-                ? "gzip -dc %s | %s".formatted(ShellWord.of(target), psql)
-                : "%s --file=%s".formatted(psql, ShellWord.of(target));
+                ? "gzip -dc %s | %s".formatted(ShellWord.of(target), PSQL)
+                : "%s --file=%s".formatted(PSQL, ShellWord.of(target));
     }
 
-    /// Returns the statements that create the roles which policies name. Whoever restores the dump
-    /// becomes its owner, and needs the owner's policies.
-    private static String roleStatements(
-            String connection, Map<String, String> environment, Path directory, String binaries)
+    /// Returns whether the database needs the script. Only its owner can read the file, because a
+    /// setting can be a secret.
+    private static boolean writePreparation(
+            String connection, Map<String, String> environment, Path script, String binaries)
             throws IOException, CommandException {
-        Path result = Files.createTempFile(directory, ".roles", ".partial");
+        Path result = Files.createTempFile(script.getParent(), ".prepare", ".partial");
         try {
             require(
                     List.of(
@@ -157,10 +177,18 @@ final class ExportCommand extends DbSubcommand.SingleDatabaseCommand {
                             "--tuples-only",
                             "--no-align",
                             "--output=" + result,
-                            "--command=" + POLICY_ROLES,
+                            "--quiet",
+                            "--set=ON_ERROR_STOP=on",
+                            "--command=SET search_path = pg_catalog; SET standard_conforming_strings = on",
+                            "--command=" + PREPARATION,
                             connection),
                     environment);
-            return new String(Files.readAllBytes(result), StandardCharsets.UTF_8).strip();
+            if (Files.size(result) == 0) {
+                return false;
+            }
+            synchronize(result);
+            Files.move(result, script, StandardCopyOption.ATOMIC_MOVE);
+            return true;
         } finally {
             Files.deleteIfExists(result);
         }

@@ -2,6 +2,7 @@ package io.tamada.features.imports.check;
 
 import io.tamada.command.ReadableUnits;
 import io.tamada.features.api.Diagnosis;
+import io.tamada.features.imports.model.FormerIdentity;
 import io.tamada.features.imports.model.ImportPlan;
 import io.tamada.features.imports.server.ForeignServer;
 import io.tamada.features.logical.CopiedTables;
@@ -144,7 +145,7 @@ record ReplicationSurvey(CheckFindings findings, ForeignServer server, SqlSessio
     }
 
     /// Examines the tables that logical replication cannot follow as they are.
-    private Map<String, String> unreplicated(String tables, boolean setsFullIdentity)
+    private Map<String, FormerIdentity> unreplicated(String tables, boolean setsFullIdentity)
             throws SqlFailure {
         List<String> small = new ArrayList<>();
         List<SqlRow> unlogged = new ArrayList<>();
@@ -154,7 +155,7 @@ record ReplicationSurvey(CheckFindings findings, ForeignServer server, SqlSessio
                 unaccepted(
                         """
                 SELECT name, format('ALTER TABLE %%s %%s;', name, CASE relpersistence WHEN 'u' THEN 'SET LOGGED' ELSE 'REPLICA IDENTITY FULL' END),
-                  pg_table_size(oid), relpersistence = 'u', CASE relreplident WHEN 'n' THEN 'NOTHING' ELSE 'DEFAULT' END
+                  pg_table_size(oid), relpersistence = 'u', oid::bigint, relreplident = 'n'
                 FROM (%s) AS t WHERE (NOT has_identity OR relpersistence = 'u') AND NOT is_member ORDER BY 3, 1"""
                                 .formatted(tables))) {
             bytes += table.number(3);
@@ -191,8 +192,12 @@ record ReplicationSurvey(CheckFindings findings, ForeignServer server, SqlSessio
                     "use --replica-identity-full" + OR_DUMP + ", or add primary keys");
             return Map.of();
         }
-        Map<String, String> identities = new TreeMap<>();
-        keyless.forEach(table -> identities.put(table.text(1), table.text(5)));
+        Map<String, FormerIdentity> identities = new TreeMap<>();
+        keyless.forEach(
+                table ->
+                        identities.put(
+                                table.text(1),
+                                new FormerIdentity(table.number(5), table.isTrue(6))));
         findings.warnFor(
                 List.copyOf(identities.keySet()),
                 "keys",
@@ -250,7 +255,11 @@ record ReplicationSurvey(CheckFindings findings, ForeignServer server, SqlSessio
                                 "keys",
                                 "the rows of %s cannot be found without a key: %s"
                                         .formatted(table.text(1), ForeignServer.reason(failure)),
-                                "add a primary key" + OR_DUMP);
+                                "add a primary key"
+                                        + OR_DUMP
+                                        + (changed.contains(table.text(1))
+                                                ? ""
+                                                : ", or, if the table is small and no other publication has it, give it REPLICA IDENTITY DEFAULT"));
             }
         }
     }

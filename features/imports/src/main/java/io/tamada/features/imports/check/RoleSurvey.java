@@ -30,8 +30,8 @@ record RoleSurvey(CheckFindings findings, ImportRequest request) {
                 bool_or(%2$s AND relrowsecurity AND NOT pg_has_role(r.oid, relowner, 'USAGE') AND NOT rolbypassrls) AS is_restricted,
                 bool_or(%3$s) AS has_access,
                 EXISTS (SELECT FROM pg_policy, unnest(polroles) AS named WHERE CASE named WHEN 0 THEN false ELSE pg_has_role(r.oid, named, 'USAGE') END) AS is_named,
-                EXISTS (SELECT FROM pg_stat_activity WHERE usesysid = r.oid AND datname = current_database() AND application_name !~ '^(tamada|psql$|pg_dump|pgAdmin|DBeaver)') AS is_connected
-              FROM pg_roles AS r LEFT JOIN tables AS c ON true WHERE rolcanlogin AND (rolname !~ '%4$s' OR rolname = session_user) GROUP BY r.oid, rolname, rolsuper)
+                EXISTS (SELECT FROM pg_stat_activity WHERE usesysid = r.login AND datname = current_database() AND application_name !~ '^(tamada|psql$|pg_dump|pgAdmin|DBeaver)') AS is_connected
+              FROM %5$s AS r LEFT JOIN tables AS c ON true WHERE rolname !~ '%4$s' OR rolname = session_user GROUP BY r.oid, r.login, rolname, rolsuper)
             SELECT rolname, writable > 0, is_named FROM logins WHERE rolname = session_user OR has_access AND (NOT rolsuper OR owned > 0)
             ORDER BY writable > 0 DESC, is_connected AND (is_restricted OR 2 * writable >= (SELECT count(*) FROM tables)) DESC, is_restricted DESC,
               2 * granted > (SELECT count(*) FROM tables) DESC, owned DESC, writable DESC, rolname = session_user DESC, rolname LIMIT 200
@@ -51,7 +51,8 @@ record RoleSurvey(CheckFindings findings, ImportRequest request) {
                                 scope.relations(),
                                 RowSecurity.canWrite("r.oid"),
                                 RowSecurity.canUse("r.oid"),
-                                ProviderObjects.ROLES));
+                                ProviderObjects.ROLES,
+                                RowSecurity.LOGINS));
         List<String> readers =
                 logins.stream()
                         .filter(it -> !it.isTrue(2) && it.isTrue(3))
@@ -113,7 +114,7 @@ record RoleSurvey(CheckFindings findings, ImportRequest request) {
         return role;
     }
 
-    /// A dump shows neither who logs in, nor who is a member of which role.
+    /// A dump does not show who logs in, and only that of `pg_dumpall` has the memberships.
     ImportRoles ofFile(ScriptContents contents) {
         List<String> named = contents.policyRoles();
         List<String> candidates =
@@ -157,12 +158,35 @@ record RoleSurvey(CheckFindings findings, ImportRequest request) {
                         application,
                         request.readerRole(),
                         named,
-                        named.stream()
-                                .filter(Objects.requireNonNullElse(application, "")::equals)
-                                .toList(),
-                        named.stream().filter(it -> it.equals(request.readerRole())).toList(),
+                        contents.policyRolesOf(application),
+                        contents.policyRolesOf(request.readerRole()),
                         application != null && contents.tableOwners().contains(application));
         report(roles);
+        List<String> unknown =
+                contents.restrictedRoles().stream()
+                        .filter(candidates::contains)
+                        .filter(it -> !roles.ofApplication().contains(it))
+                        .toList();
+        if (application != null
+                && !unknown.isEmpty()
+                && !contents.hasRoles()
+                && !findings.accepts("roles of the policies")) {
+            findings.diagnosis()
+                    .fail(
+                            "roles",
+                            "the file does not show whether %s is a member of these roles, which policies restrict: %s"
+                                    .formatted(application, CheckFindings.names(unknown)),
+                            "import from the server or from the output of pg_dumpall, or use %s if it is not"
+                                    .formatted(findings.option("roles of the policies")));
+        }
+        if (roles.reader() != null) {
+            findings.diagnosis()
+                    .warn(
+                            "privileges",
+                            "those in a file are not copied, so the read-only logins get the policies of %s, but can read every table"
+                                    .formatted(roles.reader()),
+                            "import from the server, or run REVOKE after the import");
+        }
         return roles;
     }
 

@@ -1,5 +1,6 @@
 package io.tamada.features.imports.check;
 
+import io.tamada.command.ShellWord;
 import io.tamada.features.api.Diagnosis;
 import io.tamada.features.imports.dump.ImportTools;
 import io.tamada.features.imports.model.ImportPlan;
@@ -9,6 +10,7 @@ import io.tamada.features.imports.server.ApplicationSettings;
 import io.tamada.features.imports.server.ForeignServer;
 import io.tamada.features.imports.server.WriteBlock;
 import io.tamada.features.logical.CopiedTables;
+import io.tamada.features.logical.CopyDifference;
 import io.tamada.features.logical.CopyScope;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlRow;
@@ -135,12 +137,12 @@ record SourceSurvey(CheckFindings findings, ForeignServer server, SqlSession sou
 
     Map<String, String> settings(ImportPlan plan, ImportTools tools)
             throws IOException, SqlFailure, InterruptedException {
-        List<String> userSchemas = source.column(ApplicationSettings.USER_SCHEMAS);
+        String application = Objects.requireNonNull(plan.roles().application());
         findings.warnFor(
-                userSchemas.size() > 1 ? userSchemas : List.of(),
+                source.column(ApplicationSettings.USER_SCHEMAS + " AND rolname <> ?", application),
                 "settings",
                 "the logins here have other names, so \"$user\" does not put these schemas into their search paths",
-                "run ALTER ROLE ... SET search_path after the import");
+                "if one is the application's, name its role in --app-role; otherwise run ALTER ROLE ... SET search_path after the import");
         findings.warnFor(
                 source.column(
                         """
@@ -149,11 +151,21 @@ record SourceSurvey(CheckFindings findings, ForeignServer server, SqlSession sou
                   OR setdatabase = 0 AND setrole IN (SELECT relowner FROM pg_class WHERE oid >= 16384 UNION SELECT (aclexplode(relacl)).grantee FROM pg_class WHERE oid >= 16384 AND cardinality(relacl) > 0)) ORDER BY 1
                 """
                                 + CheckFindings.LIMIT,
-                        Objects.requireNonNull(plan.roles().application())),
+                        application),
                 "settings",
                 "these settings of other roles than the application's are not copied",
                 "if they are needed, set them with ALTER ROLE after the import");
-        return new ApplicationSettings(plan, tools).ofSource(server, source);
+        var settings = new ApplicationSettings(plan, tools);
+        for (CopyDifference obstacle : settings.obstacles(server, source)) {
+            if (!findings.accepted().has(obstacle.name())) {
+                findings.diagnosis()
+                        .fail(
+                                obstacle.name(),
+                                obstacle.text(),
+                                "to proceed, use --accept " + ShellWord.of(obstacle.name()));
+            }
+        }
+        return settings.ofSource(server, source);
     }
 
     ImportPlan measured(ImportPlan plan) throws SqlFailure {

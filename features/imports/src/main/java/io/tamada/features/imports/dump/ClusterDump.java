@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 record ClusterDump(Path file) {
 
     private static final int MAX_NAMES = 1000;
+    private static final int MAX_ROLE_STATEMENTS = 20_000;
 
     private static final Pattern CONNECT =
             Pattern.compile(
@@ -55,7 +56,8 @@ record ClusterDump(Path file) {
         return false;
     }
 
-    /// Writes the dump of one database, after the settings of the roles, and returns its name.
+    /// Writes the dump of one database, after the settings and the memberships of the roles, and
+    /// returns its name.
     ///
     /// @param wanted null to take the database with the new name, or else the only one.
     String extract(@Nullable String wanted, String newName, Path target) throws IOException {
@@ -76,9 +78,12 @@ record ClusterDump(Path file) {
                         databases.put(database, new ByteRange(start, piece.end()));
                     }
                     start = -1;
-                } else if (start < 0
-                        && parts.size() < MAX_NAMES
-                        && new ScriptStatement(piece.text()).storedSetting() != null) {
+                } else if (start < 0 && new ScriptStatement(piece.text()).describesRole()) {
+                    if (parts.size() == MAX_ROLE_STATEMENTS) {
+                        throw new IOException(
+                                "the output of pg_dumpall has more than %d statements about roles; import the output of pg_dump"
+                                        .formatted(MAX_ROLE_STATEMENTS));
+                    }
                     parts.add(new ByteRange(piece.start(), piece.end()));
                 }
             }

@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,6 +23,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// A file of SQL: a dump in the plain format, or a script that a project has published. What is
 /// left out of it is overwritten with spaces, so the script needs no second copy, and errors name
@@ -36,7 +38,7 @@ public record PlainScript(Path file) {
 
     private static final Pattern HARMLESS_COMMAND =
             Pattern.compile(
-                    "\\\\(c|connect|encoding|restrict|unrestrict|q?echo|timing|pset|(un)?set +(ON_ERROR_STOP|ECHO|QUIET|VERBOSITY))( .*)?");
+                    "\\\\(c|connect|encoding +(?i:UTF-?8|UNICODE)|restrict|unrestrict|q?echo|timing|pset|(un)?set +(ON_ERROR_STOP|ECHO|QUIET|VERBOSITY))( .*)?");
 
     /// The later statements of a script can need its rows, so a small one is rehearsed whole.
     private static final long MAX_REHEARSED_BYTES = 16 << 20;
@@ -129,25 +131,46 @@ public record PlainScript(Path file) {
     void reduceTo(ImportPlan plan) throws IOException {
         try (FileChannel channel =
                 FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+            List<ScriptPiece> stored = new ArrayList<>();
             forEachPiece(
                     (piece, object) -> {
-                        String shorter = new ScriptStatement(piece.text()).withoutAuthorization();
+                        var statement = new ScriptStatement(piece.text());
                         if (isOmitted(piece, object, plan)) {
                             blank(channel, piece);
-                        } else if (shorter != null
-                                && piece.end() - piece.start() < MAX_REHEARSED_BYTES
-                                && !shorter.contains("\n")
-                                && !shorter.contains("\uFFFD")) {
-                            // The same number of lines stays, and the statement ends in the last.
-                            String lines = "\n".repeat((int) piece.lineEnds());
-                            byte[] text = (lines + shorter).getBytes(StandardCharsets.UTF_8);
-                            var bytes = ByteBuffer.allocate((int) (piece.end() - piece.start()));
-                            Arrays.fill(bytes.array(), (byte) ' ');
-                            for (bytes.put(0, text); bytes.hasRemaining(); ) {
-                                var _ = channel.write(bytes, piece.start() + bytes.position());
+                        } else {
+                            shorten(channel, piece, statement.withoutAuthorization());
+                        }
+                        // The session cannot be replaced, so it gets what a new one would have.
+                        if (object.isLine() && statement.asSessionSetting() != null) {
+                            stored.add(piece);
+                        } else if (ClusterDump.databaseOf(piece.text()) != null) {
+                            for (ScriptPiece it : stored) {
+                                shorten(
+                                        channel,
+                                        it,
+                                        new ScriptStatement(it.text()).asSessionSetting());
                             }
+                            stored.clear();
                         }
                     });
+        }
+    }
+
+    /// Replaces a statement. The same number of lines stays, and the statement ends in the last.
+    private static void shorten(FileChannel channel, ScriptPiece piece, @Nullable String shorter)
+            throws IOException {
+        if (shorter == null
+                || piece.end() - piece.start() >= MAX_REHEARSED_BYTES
+                || shorter.contains("\n")
+                || shorter.contains("\uFFFD")) {
+            return;
+        }
+        String lines = "\n".repeat((int) piece.lineEnds());
+        var bytes = ByteBuffer.allocate((int) (piece.end() - piece.start()));
+        Arrays.fill(bytes.array(), (byte) ' ');
+        bytes.put(0, (lines + shorter).getBytes(StandardCharsets.UTF_8));
+        while (bytes.hasRemaining()) {
+            var _ = channel.write(bytes, piece.start() + bytes.position());
         }
     }
 

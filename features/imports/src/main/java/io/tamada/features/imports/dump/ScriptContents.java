@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -19,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 public final class ScriptContents {
 
     private static final int MAX_NAMES = 200;
+
+    /// The statements about roles and settings are kept in memory, up to this length together.
+    private static final int MAX_ROLE_TEXT = 2 << 20;
 
     /// What `ALTER DATABASE` or `ALTER ROLE` sets.
     ///
@@ -32,6 +36,11 @@ public final class ScriptContents {
     private final Set<String> tableOwners = new TreeSet<>();
     private final Set<String> databases = new TreeSet<>();
     private final List<StoredSetting> settings = new ArrayList<>();
+    private final Set<String> restrictedRoles = new TreeSet<>();
+    private final List<Map.Entry<String, String>> memberships = new ArrayList<>();
+    private final Set<String> nonInheriting = new HashSet<>();
+    private long roleText;
+    private boolean hasRoles;
     private @Nullable DatabaseLocale locale;
     private @Nullable String problem;
     private String schema = "public";
@@ -78,8 +87,16 @@ public final class ScriptContents {
         keep(databases, database == null || ClusterDump.isBuiltIn(database) ? null : database);
         if (problem == null && !PlainScript.isHarmlessCommand(piece.text())) {
             problem =
-                    "line %d has a meta-command of psql, which could run programs or read files on the leader; remove it, or replace it with the statements that it stands for"
-                            .formatted(piece.firstLine());
+                    "line %d has a meta-command of psql, and all of those are disabled, because some can run programs or read files on the leader; %s"
+                            .formatted(
+                                    piece.firstLine(),
+                                    switch (piece.text().split(" ", 2)[0]) {
+                                        case "\\encoding" -> "replace it with SET client_encoding";
+                                        case "\\set" ->
+                                                "remove it, and write the value where the variable is used";
+                                        default ->
+                                                "remove it, or replace it with the statements that it stands for";
+                                    });
         }
     }
 
@@ -102,9 +119,28 @@ public final class ScriptContents {
         }
         keep(leftOut, statement.leftOut());
         keep(tableOwners, statement.tableOwner());
-        keep(settings, statement.storedSetting());
-        statement.rolesOfPolicy().forEach(role -> keep(policyRoles, role));
+        for (String role : statement.rolesOfPolicy()) {
+            keep(policyRoles, role);
+            keep(restrictedRoles, statement.isRestrictivePolicy() ? role : null);
+        }
         locale = locale == null ? statement.locale() : locale;
+        if (statement.describesRole()) {
+            addRole(statement);
+        }
+    }
+
+    private void addRole(ScriptStatement statement) {
+        roleText += statement.text().length();
+        if (roleText > MAX_ROLE_TEXT) {
+            problem =
+                    "the statements about roles and settings exceed %d MB; import the output of pg_dump"
+                            .formatted(MAX_ROLE_TEXT >> 20);
+            return;
+        }
+        hasRoles |= statement.definesRole();
+        Optional.ofNullable(statement.storedSetting()).ifPresent(settings::add);
+        Optional.ofNullable(statement.membership()).ifPresent(memberships::add);
+        Optional.ofNullable(statement.nonInheritingRole()).ifPresent(nonInheriting::add);
     }
 
     void end(ScriptReader reader) {
@@ -149,6 +185,33 @@ public final class ScriptContents {
 
     public List<String> policyRoles() {
         return List.copyOf(policyRoles);
+    }
+
+    /// Returns the roles that restrictive policies name.
+    public List<String> restrictedRoles() {
+        return List.copyOf(restrictedRoles);
+    }
+
+    /// Whether the script has the roles of its cluster, with their memberships.
+    public boolean hasRoles() {
+        return hasRoles;
+    }
+
+    /// Returns the roles whose policies apply to a login, as far as the script shows that.
+    public List<String> policyRolesOf(@Nullable String login) {
+        if (login == null) {
+            return List.of();
+        }
+        Set<String> roles = new HashSet<>(Set.of(settingsOf(login).getOrDefault("role", login)));
+        for (int known = 0; known < roles.size(); ) {
+            known = roles.size();
+            for (Map.Entry<String, String> grant : memberships) {
+                if (roles.contains(grant.getKey()) && !nonInheriting.contains(grant.getKey())) {
+                    roles.add(grant.getValue());
+                }
+            }
+        }
+        return policyRoles.stream().filter(roles::contains).toList();
     }
 
     public List<String> tableOwners() {

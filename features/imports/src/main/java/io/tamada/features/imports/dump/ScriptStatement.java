@@ -2,6 +2,7 @@ package io.tamada.features.imports.dump;
 
 import io.tamada.features.imports.model.DatabaseLocale;
 import io.tamada.features.imports.model.SourceExtension;
+import io.tamada.features.logical.MeaningSettings;
 import io.tamada.postgres.sql.SqlSession;
 import java.util.HashMap;
 import java.util.List;
@@ -18,14 +19,23 @@ import org.jspecify.annotations.Nullable;
 record ScriptStatement(String text) {
 
     private static final String NAME = "(?:\"(?:[^\"]++|\"\")++\"|[^\\s\"';,()=]++)";
-    private static final String VALUE = "(?:'(?:[^']++|'')*+'|" + NAME + ")";
+    private static final String VALUE =
+            "(?:[eE]'(?:[^'\\\\]++|''|\\\\.)*+'|'(?:[^']++|'')*+'|" + NAME + ")";
+
+    private static final Pattern ESCAPE = Pattern.compile("(?s)\\\\(.)|'(')");
+
+    /// A column and a table can have the name `owner`.
+    private static final String NOT_A_NAME = "(?!POLICY |[^']*\\sRENAME\\s)";
+
     private static final Pattern VALUES = Pattern.compile(VALUE);
 
     /// These statements concern roles, privileges or the whole cluster, need a superuser, or have a
     /// setting that not every version knows.
     private static final Pattern UNWANTED =
             pattern(
-                    "ALTER [^']*[^',\\s] OWNER TO @|(GRANT|REVOKE|SECURITY LABEL|ALTER DEFAULT PRIVILEGES|REASSIGN OWNED) .*"
+                    "ALTER "
+                            + NOT_A_NAME
+                            + "[^']*[^',\\s] OWNER TO @|(GRANT|REVOKE|SECURITY LABEL|ALTER DEFAULT PRIVILEGES|REASSIGN OWNED) .*"
                             + "|(RE)?SET (LOCAL |SESSION )?(SESSION AUTHORIZATION|ROLE)\\b.*|SET (default_tablespace|transaction_timeout)\\b.*"
                             + "|(CREATE|ALTER|DROP|COMMENT ON) (ROLE|USER(?! MAPPING\\b)|GROUP|DATABASE|EXTENSION|PUBLICATION|SUBSCRIPTION|EVENT TRIGGER) .*"
                             + "|(CREATE (OR REPLACE )?(TRUSTED )?|COMMENT ON )(PROCEDURAL )?LANGUAGE ['\"]?plpgsql\\b.*");
@@ -59,7 +69,17 @@ record ScriptStatement(String text) {
             pattern(
                     "(?:CREATE|ALTER) POLICY @ ON (?:@)++(?: AS \\w+)?(?: FOR \\w+)? TO (@(?:\\s*,\\s*@){0,200}).*");
 
-    private static final Pattern TABLE_OWNER = pattern("ALTER TABLE [^']* OWNER TO (@)");
+    private static final Pattern TABLE_OWNER =
+            pattern("ALTER TABLE " + NOT_A_NAME + "[^']* OWNER TO (@)");
+
+    private static final Pattern RESTRICTIVE =
+            pattern("CREATE POLICY @ ON (?:@)++ AS RESTRICTIVE .*");
+    private static final Pattern ROLE =
+            pattern("ALTER ROLE (@) WITH (?:NO)?SUPERUSER (NO)?INHERIT .*");
+
+    private static final Pattern MEMBERSHIP =
+            pattern("GRANT (@) TO (@)(?!.*\\bINHERIT FALSE)(?: .*)?");
+
     private static final Pattern ROW_SECURITY =
             pattern("ALTER TABLE [^']* ENABLE ROW LEVEL SECURITY\\b.*");
     private static final Pattern TABLE = pattern("CREATE (UNLOGGED )?TABLE .*");
@@ -90,6 +110,22 @@ record ScriptStatement(String text) {
         return name.length() > 1 && "\"'".contains(quote)
                 ? name.substring(1, name.length() - 1).replace(quote + quote, quote)
                 : name.toLowerCase(Locale.ROOT);
+    }
+
+    /// Returns the text for which a constant or a name stands.
+    private static String textOf(String value) {
+        if (!value.matches("(?s)[eE]'.*")) {
+            return value.matches("(?s)['\"].*") ? unquoted(value) : value;
+        }
+        return ESCAPE.matcher(value.substring(2, value.length() - 1))
+                .replaceAll(
+                        found -> {
+                            String letter = found.group(1) == null ? "'" : found.group(1);
+                            return Matcher.quoteReplacement(
+                                    "bfnrt".contains(letter)
+                                            ? ("\\" + letter).translateEscapes()
+                                            : letter);
+                        });
     }
 
     private static List<String> values(String list) {
@@ -132,12 +168,22 @@ record ScriptStatement(String text) {
                 found.group(2) != null,
                 name,
                 values(found.group(4)).stream()
-                        .map(
-                                it ->
-                                        name.equals("search_path")
-                                                ? asSchema(unquoted(it))
-                                                : it.matches("(?s)['\"].*") ? unquoted(it) : it)
+                        .map(it -> name.equals("search_path") ? asSchema(unquoted(it)) : textOf(it))
                         .collect(Collectors.joining(", ")));
+    }
+
+    /// Returns the `SET` that has the effect of this `ALTER DATABASE` on a new session, or null
+    /// unless it changes the meaning of statements.
+    @Nullable String asSessionSetting() {
+        MatchResult found = match(STORED_SETTING);
+        ScriptContents.StoredSetting setting = storedSetting();
+        return found != null
+                        && setting != null
+                        && setting.role().isEmpty()
+                        && (setting.name().contains(".")
+                                || MeaningSettings.NAMES.contains(setting.name()))
+                ? "SET %s = %s;".formatted(found.group(3), found.group(4).strip())
+                : null;
     }
 
     private static String asSchema(String name) {
@@ -182,6 +228,32 @@ record ScriptStatement(String text) {
                                                 "(?i)public|current_user|current_role|session_user"))
                         .map(ScriptStatement::unquoted)
                         .toList();
+    }
+
+    boolean isRestrictivePolicy() {
+        return match(RESTRICTIVE) != null;
+    }
+
+    /// Returns the member and the role of a `GRANT` whose member inherits, or null.
+    Map.@Nullable Entry<String, String> membership() {
+        MatchResult found = match(MEMBERSHIP);
+        return found == null ? null : Map.entry(unquoted(found.group(2)), unquoted(found.group(1)));
+    }
+
+    /// Whether `pg_dumpall` gives a role its attributes with this statement.
+    boolean definesRole() {
+        return match(ROLE) != null;
+    }
+
+    /// Returns the role to which this statement gives `NOINHERIT`, or null.
+    @Nullable String nonInheritingRole() {
+        MatchResult found = match(ROLE);
+        return found == null || found.group(2) == null ? null : unquoted(found.group(1));
+    }
+
+    /// Whether this statement decides which settings and policies a role gets.
+    boolean describesRole() {
+        return storedSetting() != null || membership() != null || definesRole();
     }
 
     @Nullable String tableOwner() {

@@ -26,8 +26,7 @@ import java.util.stream.Stream;
 /// @param settings those that the new database gets.
 /// @param searchPath the search path that the source's login has.
 /// @param timeZone that of the source, in which materialized views are refreshed.
-/// @param formerIdentities the tables that have `REPLICA IDENTITY FULL` for the time of the import,
-///     each with `DEFAULT` or `NOTHING`.
+/// @param formerIdentities the tables that have `REPLICA IDENTITY FULL` for the time of the import.
 @RecordBuilder
 public record ImportPlan(
         String name,
@@ -49,7 +48,7 @@ public record ImportPlan(
         String timeZone,
         ImportRoles roles,
         FunctionPaths functionPaths,
-        Map<String, String> formerIdentities)
+        Map<String, FormerIdentity> formerIdentities)
         implements ImportPlanBuilder.With {
 
     /// The plans of earlier releases lack the last three components.
@@ -121,12 +120,11 @@ public record ImportPlan(
                 || extensions.stream().anyMatch(it -> it.schema().equals(schema));
     }
 
-    /// Returns the statement that gives a table its former replica identity.
-    public String identityReversal(String table) {
-        return "ALTER TABLE IF EXISTS ONLY %s REPLICA IDENTITY %s"
-                .formatted(
-                        table,
-                        "NOTHING".equals(formerIdentities.get(table)) ? "NOTHING" : "DEFAULT");
+    /// Returns the statements that give the tables their former replica identities.
+    public List<String> identityReversals() {
+        return formerIdentities.entrySet().stream()
+                .map(it -> it.getValue().reversal(it.getKey()))
+                .toList();
     }
 
     /// Returns the name by which `--accept` refers to an object.
@@ -159,8 +157,8 @@ public record ImportPlan(
         return replicates()
                 ? "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE slot_name = '%1$s'; DROP PUBLICATION IF EXISTS %1$s;"
                                 .formatted(name)
-                        + formerIdentities.keySet().stream()
-                                .map(it -> " " + identityReversal(it) + ";")
+                        + identityReversals().stream()
+                                .map(it -> " " + it + ";")
                                 .collect(Collectors.joining())
                 : "";
     }

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// Reads the settings that an application gets, and gives them to the new database. All names are
 /// in lowercase. A name with a dot is a custom setting, whose value can be a secret, and is
@@ -58,27 +59,35 @@ public record ApplicationSettings(ImportPlan plan, ImportTools tools) {
               SELECT prosrc FROM pg_proc WHERE oid >= 16384 UNION ALL SELECT pg_get_functiondef(oid) FROM pg_proc WHERE oid >= 16384 AND prosrc = ''
               UNION ALL SELECT concat(pg_get_expr(polqual, polrelid), pg_get_expr(polwithcheck, polrelid)) FROM pg_policy
               UNION ALL SELECT pg_get_expr(adbin, adrelid) FROM pg_attrdef WHERE adbin::text ~ ':funcid (2077|3294) '
-              UNION ALL SELECT pg_get_ruledef(oid) FROM pg_rewrite WHERE oid >= 16384 AND ev_action::text ~ ':funcid (2077|3294) ') AS t (text),
-              regexp_matches(text COLLATE "C", 'current_setting\\s*\\(\\s*''([a-z_][a-z0-9_]*(?:[.][a-z_][a-z0-9_]*)+)''', 'gi') AS found LIMIT 200
+              UNION ALL SELECT pg_get_ruledef(oid) FROM pg_rewrite WHERE oid >= 16384 AND ev_action::text ~ ':funcid (2077|3294) '
+              UNION ALL SELECT pg_get_constraintdef(oid) FROM pg_constraint WHERE conbin::text ~ ':funcid (2077|3294) '
+              UNION ALL SELECT pg_get_triggerdef(oid) FROM pg_trigger WHERE tgqual::text ~ ':funcid (2077|3294) '
+              UNION ALL SELECT typdefault FROM pg_type WHERE typdefault IS NOT NULL) AS t (text),
+              regexp_matches(text COLLATE "C", '(?:current_setting\\s*\\(\\s*''+|\\mshow\\s+)([a-z_][a-z0-9_]*(?:[.][a-z_][a-z0-9_]*)+)''', 'gi') AS found LIMIT 200
             """;
+
+    /// Selects what `ALTER DATABASE` and `ALTER ROLE` have set for a role in this database.
+    private static final String STORED =
+            """
+            SELECT lower(option_name) AS name, option_value AS value, setrole <> 0 AS is_own, setdatabase <> 0 AS is_local
+            FROM pg_db_role_setting, pg_options_to_table(setconfig)
+            WHERE setdatabase IN (0, (SELECT oid FROM pg_database WHERE datname = current_database())) AND (setrole = 0 OR pg_get_userbyid(setrole) = %s)""";
 
     /// The driver overrides some settings, so `psql` runs this query. The session has the values of
     /// its own role, which are replaced with those of the application's role.
     private static final String EFFECTIVE =
             """
             WITH stored AS (
-              SELECT DISTINCT ON (1) lower(option_name) AS name, option_value AS value, setrole <> 0 AS is_own
-              FROM pg_db_role_setting, pg_options_to_table(setconfig)
-              WHERE setdatabase IN (0, (SELECT oid FROM pg_database WHERE datname = current_database())) AND (setrole = 0 OR pg_get_userbyid(setrole) = %1$s)
-              ORDER BY 1, setrole <> 0 DESC, setdatabase <> 0 DESC),
+              SELECT DISTINCT ON (name) * FROM (%4$s UNION ALL SELECT key, value, false, NULL FROM json_each_text(%3$s)) AS t ORDER BY name, is_own DESC, is_local DESC NULLS LAST),
+            hidden AS (SELECT DISTINCT name FROM (%5$s) AS t WHERE is_own AND session_user <> %1$s),
             names AS (SELECT name FROM stored UNION SELECT unnest(%2$s)
               UNION SELECT name FROM pg_settings WHERE name ~ '^(statement|lock|transaction|idle_.*)_timeout$' AND setting <> '0')
             SELECT coalesce(json_object_agg(n.name, CASE
-              WHEN n.name = 'client_encoding' OR s.name IS NULL THEN coalesce(t.value, current_setting(n.name, true))
-              WHEN source = 'client' OR %1$s = session_user OR t.is_own IS NOT TRUE AND source NOT IN ('user', 'database user') THEN current_setting(n.name)
-              WHEN context = 'user' AND n.name !~ 'tablespace|^transaction_[ird]' THEN set_config(n.name, coalesce(t.value, boot_val), true)
+              WHEN n.name = 'client_encoding' OR s.name IS NULL THEN coalesce(t.value, CASE WHEN h.name IS NULL THEN current_setting(n.name, true) END)
+              WHEN source = 'client' OR %1$s = session_user OR t.is_own IS NOT TRUE AND h.name IS NULL THEN CASE n.name WHEN 'search_path' THEN reset_val ELSE current_setting(n.name) END
+              WHEN context = 'user' AND n.name !~ 'search_path|tablespace|^transaction_[ird]' THEN set_config(n.name, coalesce(t.value, boot_val), true)
               ELSE coalesce(t.value, boot_val) END), '{}')
-            FROM names AS n LEFT JOIN stored AS t USING (name) LEFT JOIN pg_settings AS s ON lower(s.name) = n.name
+            FROM names AS n LEFT JOIN stored AS t USING (name) LEFT JOIN hidden AS h USING (name) LEFT JOIN pg_settings AS s ON lower(s.name) = n.name
             """;
 
     /// Selects the schemas that `"$user"` in a search path can stand for. The logins here have
@@ -109,38 +118,105 @@ public record ApplicationSettings(ImportPlan plan, ImportTools tools) {
                                 .isEmpty());
     }
 
+    private String application(ForeignServer server) {
+        return Objects.requireNonNullElse(plan.roles().application(), server.login().role().name());
+    }
+
     /// Returns what the application gets in the source.
     public Map<String, String> ofSource(ForeignServer server, SqlSession source)
             throws IOException, SqlFailure, InterruptedException {
-        String role =
-                Objects.requireNonNullElse(
-                        plan.roles().application(), server.login().role().name());
+        return ofRole(server, source, application(server));
+    }
+
+    private Map<String, String> ofRole(ForeignServer server, SqlSession source, String role)
+            throws IOException, SqlFailure, InterruptedException {
         List<String> names = new ArrayList<>(MeaningSettings.NAMES);
         names.addAll(OF_EXTENSIONS);
         names.addAll(source.column(CUSTOM_NAMES));
-        Map<String, String> settings =
-                read(server.toolConnection(""), SqlSession.literal(role), names);
-        List<String> schemas =
-                source.column(
-                        "SELECT quote_ident(nspname) FROM pg_namespace WHERE nspname = ?", role);
-        if (schemas.isEmpty()) {
-            schemas =
-                    source.column(
-                            "SELECT quote_ident(nspname) FROM (%s) AS s".formatted(USER_SCHEMAS));
+        Map<String, String> inFiles = new TreeMap<>();
+        if (canReadFiles(source)) {
+            source.rows(
+                            "SELECT lower(name), setting FROM pg_file_settings WHERE applied AND lower(name) = ANY (%s)"
+                                    .formatted(CopyScope.array(hidden(source, role))))
+                    .forEach(row -> inFiles.put(row.text(1), row.text(2)));
         }
-        if (schemas.size() == 1) {
-            settings.put(
-                    "search_path",
-                    settings.getOrDefault("search_path", "")
-                            .replace("\"$user\"", schemas.getFirst()));
+        Map<String, String> settings =
+                read(server.toolConnection(""), SqlSession.literal(role), names, inFiles);
+        for (String schema :
+                source.column(
+                        "SELECT quote_ident(nspname) FROM pg_namespace WHERE nspname = ?", role)) {
+            settings.computeIfPresent(
+                    "search_path", (_, path) -> path.replace("\"$user\"", schema));
         }
         return settings;
     }
 
-    private Map<String, String> read(String connection, String role, List<String> names)
+    private static boolean canReadFiles(SqlSession source) throws SqlFailure {
+        return source.row(
+                        "SELECT has_table_privilege('pg_file_settings', 'SELECT') AND has_function_privilege('pg_show_all_file_settings()', 'EXECUTE')")
+                .isTrue(1);
+    }
+
+    /// Returns the settings that a role gets from the server, and the import's login does not.
+    private static List<String> hidden(SqlSession source, String role) throws SqlFailure {
+        return source.column(
+                "SELECT name FROM (%s) AS t EXCEPT SELECT name FROM (%s) AS t ORDER BY 1"
+                        .formatted(
+                                STORED.formatted("session_user"),
+                                STORED.formatted(SqlSession.literal(role))));
+    }
+
+    /// Returns the settings that change the meaning of statements, and that cannot be carried over.
+    public List<CopyDifference> obstacles(ForeignServer server, SqlSession source)
             throws IOException, SqlFailure, InterruptedException {
+        List<CopyDifference> found = new ArrayList<>();
+        List<String> custom = source.column(CUSTOM_NAMES);
+        String application = application(server);
+        for (String name : canReadFiles(source) ? List.<String>of() : hidden(source, application)) {
+            if (MeaningSettings.NAMES.contains(name) || custom.contains(name)) {
+                found.add(
+                        new CopyDifference(
+                                plan.differenceOf("setting " + name),
+                                "the login of the import has a value of its own, which hides the one that %s gets from the server; reset it with ALTER ROLE, or use another login"
+                                        .formatted(application)));
+            }
+        }
+        String reader = plan.roles().reader();
+        if (reader != null && !custom.isEmpty()) {
+            Map<String, String> ofApplication = ofSource(server, source);
+            Map<String, String> ofReader = ofRole(server, source, reader);
+            for (String name : custom) {
+                if (!Objects.equals(ofApplication.get(name), ofReader.get(name))) {
+                    found.add(
+                            new CopyDifference(
+                                    plan.differenceOf("setting " + name),
+                                    "the definitions read it, and the read-only logins would get the value of %s instead of that of %s; give it to them with ALTER ROLE after the import"
+                                            .formatted(application, reader)));
+                }
+            }
+        }
+        return found;
+    }
+
+    /// @param inFiles the values of the server that the session does not show.
+    private Map<String, String> read(
+            String connection, String role, List<String> names, Map<String, String> inFiles)
+            throws IOException, SqlFailure, InterruptedException {
+        // The values can be secrets, which other users could see in an argument.
+        Path query = tools.work().resolve("effective.sql");
         Path result = tools.work().resolve("effective.json");
         try {
+            // With the search path of the login, the query could call a function of the source.
+            var _ =
+                    DurableFiles.replace(
+                            query,
+                            "SET search_path = pg_catalog; SET standard_conforming_strings = on;\n"
+                                    + EFFECTIVE.formatted(
+                                            role,
+                                            CopyScope.array(names),
+                                            SqlSession.literal(ApiJson.text(inFiles)),
+                                            STORED.formatted(role),
+                                            STORED.formatted("session_user")));
             tools.require(
                     "psql",
                     List.of(
@@ -149,10 +225,13 @@ public record ApplicationSettings(ImportPlan plan, ImportTools tools) {
                             "--tuples-only",
                             "--no-align",
                             "--output=" + result,
-                            "--command=" + EFFECTIVE.formatted(role, CopyScope.array(names)),
+                            "--quiet",
+                            "--set=ON_ERROR_STOP=on",
+                            "--file=" + query,
                             "--dbname=" + connection + " client_encoding=UTF8"));
             return parse(result);
         } finally {
+            Files.deleteIfExists(query);
             Files.deleteIfExists(result);
         }
     }
@@ -225,25 +304,28 @@ public record ApplicationSettings(ImportPlan plan, ImportTools tools) {
                 read(
                         target.applicationConnection(tools.work()),
                         "session_user",
-                        List.copyOf(expected.keySet()));
-        return MeaningSettings.differing(expected, found).entrySet().stream()
-                .filter(
-                        it ->
-                                !isTolerated(
-                                        it.getKey(),
-                                        it.getValue(),
-                                        pair.accepted().has(pair.nameOf("locale"))))
-                .map(
-                        it ->
-                                new CopyDifference(
-                                        pair.nameOf("setting " + it.getKey()),
-                                        isCustom(it.getKey())
-                                                ? "has another value here"
-                                                : "is '%s' in the source, and '%s' here"
-                                                        .formatted(
-                                                                it.getValue(),
-                                                                found.getOrDefault(
-                                                                        it.getKey(), ""))))
+                        List.copyOf(expected.keySet()),
+                        Map.of());
+        Stream<CopyDifference> differences =
+                MeaningSettings.differing(expected, found).entrySet().stream()
+                        .filter(
+                                it ->
+                                        !isTolerated(
+                                                it.getKey(),
+                                                it.getValue(),
+                                                pair.accepted().has(pair.nameOf("locale"))))
+                        .map(
+                                it ->
+                                        new CopyDifference(
+                                                pair.nameOf("setting " + it.getKey()),
+                                                isCustom(it.getKey())
+                                                        ? "has another value here"
+                                                        : "is '%s' in the source, and '%s' here"
+                                                                .formatted(
+                                                                        it.getValue(),
+                                                                        found.getOrDefault(
+                                                                                it.getKey(), ""))));
+        return Stream.concat(obstacles(server, pair.source()).stream(), differences)
                 .filter(it -> !pair.accepted().has(it.name()))
                 .toList();
     }

@@ -1,11 +1,11 @@
 package io.tamada.features.imports.server;
 
+import io.tamada.features.imports.model.FormerIdentity;
 import io.tamada.features.imports.model.ImportFailure;
 import io.tamada.features.imports.model.ImportPlan;
 import io.tamada.features.logical.AcceptedDifferences;
 import io.tamada.features.logical.CopiedTables;
 import io.tamada.features.logical.CopyProgress;
-import io.tamada.features.logical.CopyScope;
 import io.tamada.platform.runtime.Deadline;
 import io.tamada.postgres.sql.SqlCursor;
 import io.tamada.postgres.sql.SqlFailure;
@@ -44,8 +44,10 @@ public record ImportSlot(ImportPlan plan, SqlSession source) {
                                 changes.sharing(
                                         "TABLE " + progress.marks(),
                                         "PUBLICATION " + plan.name())));
-        for (String table : changedTables("NOT has_identity")) {
-            changes.alter(table, "ALTER TABLE ONLY %s REPLICA IDENTITY FULL".formatted(table));
+        for (FormerIdentity identity : plan.formerIdentities().values()) {
+            for (String table : tableOf(identity, "NOT has_identity")) {
+                changes.alter(table, "ALTER TABLE ONLY %s REPLICA IDENTITY FULL".formatted(table));
+            }
         }
         AcceptedDifferences accepted = plan.differences(List.of());
         try (var cursor =
@@ -72,17 +74,11 @@ public record ImportSlot(ImportPlan plan, SqlSession source) {
         }
     }
 
-    /// Returns those of the tables whose replica identity the import changes that meet a condition.
-    private List<String> changedTables(String condition) throws SqlFailure {
-        return plan.formerIdentities().isEmpty()
-                ? List.of()
-                : source.column(
-                        "SELECT name FROM (%s) AS t WHERE name = ANY (%s) AND %s"
-                                .formatted(
-                                        CopiedTables.in(plan.scope()),
-                                        CopyScope.array(
-                                                List.copyOf(plan.formerIdentities().keySet())),
-                                        condition));
+    /// Returns the present name of the table, if it exists and meets a condition.
+    private List<String> tableOf(FormerIdentity identity, String condition) throws SqlFailure {
+        return source.column(
+                "SELECT name FROM (%s) AS t WHERE oid = %d AND %s"
+                        .formatted(CopiedTables.in(plan.scope()), identity.oid(), condition));
     }
 
     /// Takes the tables out of the publication that have lost their replica identity, and returns
@@ -195,8 +191,10 @@ public record ImportSlot(ImportPlan plan, SqlSession source) {
             var changes = new SourceChanges(plan, source);
             changes.drop("DROP PUBLICATION IF EXISTS " + plan.name());
             // The marks go last, so that they show whether anything is left.
-            for (String table : changedTables("relreplident = 'f'")) {
-                changes.alter(table, plan.identityReversal(table));
+            for (FormerIdentity identity : plan.formerIdentities().values()) {
+                for (String table : tableOf(identity, "relreplident = 'f'")) {
+                    changes.alter(table, identity.reversal(table));
+                }
             }
             changes.drop(
                     "DROP TABLE IF EXISTS %s, %s.progress"

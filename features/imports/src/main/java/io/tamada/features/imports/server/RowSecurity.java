@@ -6,10 +6,24 @@ import io.tamada.postgres.sql.SqlSession;
 /// role is an expression for its OID.
 public final class RowSecurity {
 
+    /// The role to which `ALTER ROLE ... SET role` switches the login `l`, or else that login.
+    private static final String ACTING =
+            """
+            coalesce((SELECT s.oid FROM pg_db_role_setting, pg_options_to_table(setconfig), pg_roles AS s
+              WHERE setrole = l.oid AND setdatabase IN (0, (SELECT oid FROM pg_database WHERE datname = current_database()))
+                AND option_name = 'role' AND s.rolname = option_value ORDER BY setdatabase DESC LIMIT 1), l.oid)""";
+
+    /// The logins, each with the OID and the attributes of the role as which it acts.
+    public static final String LOGINS =
+            "(SELECT a.oid, l.oid AS login, l.rolname, a.rolsuper, a.rolbypassrls FROM pg_roles AS l JOIN pg_roles AS a ON a.oid = %s WHERE l.rolcanlogin)"
+                    .formatted(ACTING);
+
     private RowSecurity() {}
 
+    /// Returns the role as which a session of this login acts.
     public static String oidOf(String role) {
-        return "(SELECT oid FROM pg_roles WHERE rolname = %s)".formatted(SqlSession.literal(role));
+        return "(SELECT %s FROM pg_roles AS l WHERE l.rolname = %s)"
+                .formatted(ACTING, SqlSession.literal(role));
     }
 
     public static String canWrite(String role) {

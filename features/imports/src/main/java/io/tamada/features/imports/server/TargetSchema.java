@@ -155,8 +155,8 @@ public record TargetSchema(ImportPlan plan) {
                 UPDATE pg_proc SET proconfig = nullif(ARRAY(SELECT c FROM unnest(proconfig) AS c WHERE c !~ '%1$s$'), '{}') WHERE proconfig::text ~ '%1$s'
                 """
                         .formatted(plan.name(), SmallTableCopy.function(plan.scope())));
-        for (String table : plan.formerIdentities().keySet()) {
-            owner.execute(plan.identityReversal(table));
+        for (String reversal : plan.identityReversals()) {
+            owner.execute(reversal);
         }
         // Without the privileges of the source, a read-only login could write through these
         // functions.

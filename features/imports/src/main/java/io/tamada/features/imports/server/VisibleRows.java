@@ -33,8 +33,8 @@ public record VisibleRows(RoleMapping mapping, AcceptedDifferences accepted) {
     /// write.
     private static final String OTHER_LOGINS =
             """
-            SELECT rolname, bool_or(%s) FROM pg_roles AS r, pg_class AS c
-            WHERE rolcanlogin AND rolname !~ '%s' AND rolname <> ALL (%s) AND %s AND %s AND %s AND NOT pg_has_role(r.oid, relowner, 'USAGE')
+            SELECT rolname, bool_or(%s) FROM %s AS r, pg_class AS c
+            WHERE rolname !~ '%s' AND rolname <> ALL (%s) AND %s AND %s AND %s AND NOT pg_has_role(r.oid, relowner, 'USAGE')
             GROUP BY 1 ORDER BY 1 LIMIT 100
             """;
 
@@ -52,15 +52,7 @@ public record VisibleRows(RoleMapping mapping, AcceptedDifferences accepted) {
               OR EXISTS (SELECT FROM pg_depend WHERE (classid, objid, refclassid) = (d.tableoid, d.oid, 'pg_proc'::regclass) AND refobjid IN (TABLE callers)))
             """;
 
-    /// Selects the views and the functions that read a table with the rights of its owner.
-    private static final String OWNERS_CODE =
-            """
-            SELECT 'the view ' || ev_class::regclass FROM pg_depend JOIN pg_rewrite AS r ON (classid, objid) = (r.tableoid, r.oid) JOIN pg_class AS v ON v.oid = ev_class
-            WHERE (refclassid, refobjid) = (v.tableoid, to_regclass(?)) AND relkind IN ('v', 'm') AND coalesce(reloptions::text, '') !~* 'security_invoker=(t|on|y|1)'
-            UNION SELECT 'the function ' || p.oid::regprocedure FROM pg_proc AS p, pg_class AS c WHERE c.oid = to_regclass(?) AND prosecdef AND p.oid >= 16384
-              AND strpos(lower(CASE prosrc WHEN '' THEN pg_get_functiondef(p.oid) ELSE prosrc END), lower(relname)) > 0
-            ORDER BY 1 LIMIT 1
-            """;
+    private static final String ALL_ROWS = "all rows";
 
     private ImportPlan plan() {
         return mapping.plan();
@@ -104,13 +96,10 @@ public record VisibleRows(RoleMapping mapping, AcceptedDifferences accepted) {
             }
         }
         byName(found);
-        for (String table : forced) {
-            for (String code : mapping.target().column(OWNERS_CODE, table, table)) {
-                found.putIfAbsent(
-                        nameOf(table),
-                        "the policies restrict the owner here, and therefore also %s, which has seen all rows"
-                                .formatted(code));
-            }
+        if (source == null) {
+            codeOfFile(forced, found);
+        } else {
+            codeOfServer(source, found);
         }
         return found.entrySet().stream()
                 .map(it -> new CopyDifference(plan().differenceOf(it.getKey()), it.getValue()))
@@ -120,6 +109,58 @@ public record VisibleRows(RoleMapping mapping, AcceptedDifferences accepted) {
 
     private static String nameOf(String table) {
         return "visible rows of table " + table;
+    }
+
+    /// The views and the functions have another owner here, whom other policies can restrict.
+    private void codeOfServer(SqlSession source, Map<String, String> found) throws SqlFailure {
+        Map<String, String> here = ofSuccessor(mapping.owner());
+        for (String owner : here.isEmpty() ? List.<String>of() : OwnersCode.owners(source)) {
+            String role = owner + "::oid";
+            for (Map.Entry<String, String> view :
+                    views(source, RowSecurity.isRestricted(role), role, "true").entrySet()) {
+                String table = view.getKey();
+                String before = view.getValue();
+                String after = here.getOrDefault(table, before);
+                if (before.equals(ALL_ROWS) && after.equals(ALL_ROWS)) {
+                    continue;
+                }
+                for (OwnersCode code : OwnersCode.reading(source, table, plan().scope())) {
+                    if (code.owner().equals(owner) && !before.equals(after)) {
+                        found.putIfAbsent(
+                                nameOf(table),
+                                "%s sees %s in the source, but %s with its new owner"
+                                        .formatted(code.name(), before, after));
+                    } else if (code.owner().equals(owner) && code.isMaterialized()) {
+                        found.putIfAbsent(nameOf(table), refreshOf(code));
+                    }
+                }
+            }
+        }
+    }
+
+    private static String refreshOf(OwnersCode view) {
+        return "the policies restrict %s, but the import fills it from all rows, so it has to be refreshed before an application reads it"
+                .formatted(view.name());
+    }
+
+    private void codeOfFile(List<String> forced, Map<String, String> found) throws SqlFailure {
+        boolean hasOtherOwner = plan().roles().application() != null && !plan().roles().isOwner();
+        for (SqlRow table :
+                mapping.target()
+                        .rows(
+                                "SELECT c.oid::regclass::text, EXISTS (SELECT FROM pg_policy WHERE polrelid = c.oid AND polroles <> '{0}') FROM pg_class AS c WHERE relrowsecurity AND relforcerowsecurity")) {
+            String name = table.text(1);
+            for (OwnersCode code : OwnersCode.reading(mapping.target(), name, plan().scope())) {
+                if (forced.contains(name) || (hasOtherOwner && table.isTrue(2))) {
+                    found.putIfAbsent(
+                            nameOf(name),
+                            "the policies of %s restrict the owner here, and therefore also %s"
+                                    .formatted(plan().roles().application(), code.name()));
+                } else if (code.isMaterialized()) {
+                    found.putIfAbsent(nameOf(name), refreshOf(code));
+                }
+            }
+        }
     }
 
     private void byName(Map<String, String> found) throws SqlFailure {
@@ -139,6 +180,7 @@ public record VisibleRows(RoleMapping mapping, AcceptedDifferences accepted) {
         return source.rows(
                 OTHER_LOGINS.formatted(
                         RowSecurity.canWrite("r.oid"),
+                        RowSecurity.LOGINS,
                         ProviderObjects.ROLES,
                         CopyScope.array(
                                 Stream.of(plan().roles().application(), plan().roles().reader())

@@ -122,6 +122,49 @@ class PlainScriptTest {
     }
 
     @Test
+    void aPublishedScriptKeepsItsMeaning() throws IOException {
+        List<String> kept =
+                List.of(
+                        "CREATE TABLE t (owner int);",
+                        "ALTER TABLE t RENAME COLUMN owner TO name;",
+                        "ALTER POLICY p ON owner TO web;");
+        var script =
+                new PlainScript(
+                        Files.writeString(
+                                directory.resolve("schema.sql"),
+                                "ALTER DATABASE d SET datestyle TO 'ISO, DMY';\n\\connect d\n%s\nALTER DATABASE d SET timezone = 'UTC';\n"
+                                        .formatted(String.join("\n", kept))));
+        assertThat(script.examine(directory.resolve("definitions.sql"), List.of()).tableOwners())
+                .isEmpty();
+        script.reduceTo(SamplePlans.of(ImportMethod.FILE));
+        assertThat(statements(script).getFirst().strip()).isEqualTo("SET datestyle = 'ISO, DMY';");
+        assertThat(statements(script).stream().skip(1)).isEqualTo(kept);
+    }
+
+    @Test
+    void aLoginGetsThePoliciesOfItsRolesAndItsOwnSettings() throws IOException {
+        ScriptContents contents =
+                script(
+                                """
+                        ALTER ROLE api WITH NOSUPERUSER NOINHERIT NOCREATEROLE LOGIN;
+                        GRANT staff TO web GRANTED BY postgres;
+                        GRANT tenants TO staff WITH INHERIT TRUE GRANTED BY postgres;
+                        GRANT admins TO web WITH INHERIT FALSE;
+                        GRANT tenants TO api;
+                        ALTER ROLE job SET role TO 'admins';
+                        ALTER ROLE web SET "app.pattern" TO E'^\\\\d''+$';
+                        CREATE POLICY p ON public.t AS RESTRICTIVE TO tenants USING (true);
+                        CREATE POLICY q ON public.t TO admins USING (true);
+                        """)
+                        .examine(directory.resolve("definitions.sql"), List.of());
+        assertThat(contents.policyRolesOf("web")).containsExactly("tenants");
+        assertThat(contents.policyRolesOf("api")).isEmpty();
+        assertThat(contents.policyRolesOf("job")).containsExactly("admins");
+        assertThat(contents.restrictedRoles()).containsExactly("tenants");
+        assertThat(contents.settingsOf("web")).isEqualTo(Map.of("app.pattern", "^\\d'+$"));
+    }
+
+    @Test
     void theDefinitionsHaveNoRowsAndAnErrorNamesItsObject() throws IOException {
         PlainScript script =
                 script(
@@ -147,6 +190,7 @@ class PlainScriptTest {
             value = {
                 "-- PostgreSQL database dump | truncated",
                 "\\! true | line 2 has a meta-command",
+                "\\encoding LATIN1 | SET client_encoding",
                 "CREATE TABLE \"t (); | truncated",
                 "COPY t FROM stdin; | truncated"
             })
