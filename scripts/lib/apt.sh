@@ -32,6 +32,7 @@ apt_packages() {
             done
         ;;
     etcd) apt-cache search --names-only '^etcd-server$' | cut -d' ' -f1 ;;
+    postgis) apt_packages postgresql | sed 's/$/-postgis-3/' ;;
     etcdctl) echo etcd-client ;;
     gcc) echo gcc libc6-dev ;;
     ip) echo iproute2 ;;

@@ -30,6 +30,7 @@ is_installed() {
     # pip installs into /usr/local/bin or ~/.local/bin, which sudo and cron leave out of PATH.
     patroni) has patronictl || [ -x "$system_root/usr/local/bin/patronictl" ] || [ -x "${HOME:-}/.local/bin/patronictl" ] ;;
     rpm) has rpmbuild ;;
+    postgis) find "$system_root/usr/share/postgresql" "$system_root"/usr/pgsql-* -name postgis.control 2>/dev/null | grep -q . ;;
     psycopg) "$system_root/usr/bin/python3" -c 'import psycopg' 2>/dev/null ;;
     *) has "$1" || [ -x "$system_root/usr/sbin/$1" ] ;;
     esac

@@ -38,18 +38,6 @@ public final class MeaningSettings {
                     "xmlbinary",
                     "xmloption");
 
-    /// Selects the values that a client gets unless its role or its database has others. The
-    /// agent's own sessions override some of them.
-    private static final String OF_SERVER =
-            """
-            SELECT lower(name), coalesce(
-                (SELECT option_value FROM pg_db_role_setting, pg_options_to_table(setconfig) WHERE (setdatabase, setrole) = (0, 0) AND lower(option_name) = lower(s.name)),
-                CASE WHEN source IN ('client', 'session', 'database', 'user', 'database user')
-                    THEN coalesce((SELECT f.setting FROM pg_file_settings AS f WHERE lower(f.name) = lower(s.name) AND applied), boot_val)
-                    ELSE current_setting(name) END, '')
-            FROM pg_settings AS s WHERE lower(name) = ANY (%s)
-            """;
-
     private MeaningSettings() {}
 
     /// @param superuser a session of the server's superuser.
@@ -57,10 +45,22 @@ public final class MeaningSettings {
     public static Map<String, String> ofServer(SqlSession superuser, List<String> names)
             throws SqlFailure {
         Map<String, String> values = new TreeMap<>();
-        superuser
-                .rows(OF_SERVER.formatted(CopyScope.array(names)))
-                .forEach(row -> values.put(row.text(1), row.text(2)));
+        superuser.rows(serverQuery(names)).forEach(row -> values.put(row.text(1), row.text(2)));
         return values;
+    }
+
+    /// Selects the values that a client gets unless its role or its database has others. The
+    /// agent's own sessions override some of them.
+    private static String serverQuery(List<String> names) {
+        return """
+            SELECT lower(name), coalesce(
+                (SELECT option_value FROM pg_db_role_setting, pg_options_to_table(setconfig) WHERE (setdatabase, setrole) = (0, 0) AND lower(option_name) = lower(s.name)),
+                CASE WHEN source IN ('client', 'session', 'database', 'user', 'database user')
+                    THEN coalesce((SELECT f.setting FROM pg_file_settings AS f WHERE lower(f.name) = lower(s.name) AND applied), boot_val)
+                    ELSE current_setting(name) END, '')
+            FROM pg_settings AS s WHERE lower(name) = ANY (%s)
+            """
+                .formatted(CopyScope.array(names));
     }
 
     /// Whether two values of a setting differ only in their spelling.

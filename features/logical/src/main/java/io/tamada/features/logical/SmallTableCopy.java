@@ -23,15 +23,6 @@ public record SmallTableCopy(DatabasePair pair) {
 
     private static final int BATCH_TABLES = 50;
 
-    /// Selects the name, the size, the columns, and the columns that can be written.
-    private static final String TABLES =
-            """
-            SELECT name, pg_table_size(t.oid), string_agg(quote_ident(attname), ', ' ORDER BY attname),
-                coalesce(string_agg(quote_ident(attname), ', ' ORDER BY attname) FILTER (WHERE coalesce(to_jsonb(a) ->> 'attgenerated', '') = ''), '')
-            FROM (%s) AS t JOIN pg_attribute AS a ON attrelid = t.oid AND attnum > 0 AND NOT attisdropped
-            WHERE NOT is_member AND name = ANY (%s) GROUP BY name, t.oid ORDER BY 2, 1
-            """;
-
     private record SmallTable(String name, String columns, String writableColumns) {}
 
     /// Returns the statement with which a superuser lets the owner switch off triggers and foreign
@@ -80,7 +71,7 @@ public record SmallTableCopy(DatabasePair pair) {
         if (names.isEmpty()) {
             return List.of();
         }
-        String query = TABLES.formatted(CopiedTables.in(pair.scope()), CopyScope.array(names));
+        String query = tablesQuery(names);
         Set<SmallTable> copied =
                 pair.target().rows(query).stream()
                         .map(SmallTableCopy::tableOf)
@@ -96,6 +87,17 @@ public record SmallTableCopy(DatabasePair pair) {
             }
         }
         return small;
+    }
+
+    /// Selects the name, the size, the columns, and the columns that can be written.
+    private String tablesQuery(List<String> names) {
+        return """
+            SELECT name, pg_table_size(t.oid), string_agg(quote_ident(attname), ', ' ORDER BY attname),
+                coalesce(string_agg(quote_ident(attname), ', ' ORDER BY attname) FILTER (WHERE coalesce(to_jsonb(a) ->> 'attgenerated', '') = ''), '')
+            FROM (%s) AS t JOIN pg_attribute AS a ON attrelid = t.oid AND attnum > 0 AND NOT attisdropped
+            WHERE NOT is_member AND name = ANY (%s) GROUP BY name, t.oid ORDER BY 2, 1
+            """
+                .formatted(CopiedTables.in(pair.scope()), CopyScope.array(names));
     }
 
     private static SmallTable tableOf(SqlRow row) {

@@ -18,25 +18,6 @@ import org.jspecify.annotations.Nullable;
 /// they will have more or less.
 record RoleSurvey(CheckFindings findings, ImportRequest request) {
 
-    /// Selects the logins, the most likely one for the application first, and whether each can
-    /// write and is named by a policy. A role that can write without owning the tables is usually
-    /// there for the application.
-    private static final String LOGINS =
-            """
-            WITH tables AS (SELECT c.oid, relowner, relrowsecurity FROM pg_class AS c WHERE relkind IN ('r', 'p') AND %s),
-            logins AS (
-              SELECT rolname, rolsuper, count(*) FILTER (WHERE %s) AS writable, count(*) FILTER (WHERE relowner = r.oid) AS owned,
-                count(*) FILTER (WHERE %2$s AND NOT pg_has_role(r.oid, relowner, 'USAGE')) AS granted,
-                bool_or(%2$s AND relrowsecurity AND NOT pg_has_role(r.oid, relowner, 'USAGE') AND NOT rolbypassrls) AS is_restricted,
-                bool_or(%3$s) AS has_access,
-                EXISTS (SELECT FROM pg_policy, unnest(polroles) AS named WHERE CASE named WHEN 0 THEN false ELSE pg_has_role(r.oid, named, 'USAGE') END) AS is_named,
-                EXISTS (SELECT FROM pg_stat_activity WHERE usesysid = r.login AND datname = current_database() AND application_name !~ '^(tamada|psql$|pg_dump|pgAdmin|DBeaver)') AS is_connected
-              FROM %5$s AS r LEFT JOIN tables AS c ON true WHERE rolname !~ '%4$s' OR rolname = session_user GROUP BY r.oid, r.login, rolname, rolsuper)
-            SELECT rolname, writable > 0, is_named FROM logins WHERE rolname = session_user OR has_access AND (NOT rolsuper OR owned > 0)
-            ORDER BY writable > 0 DESC, is_connected AND (is_restricted OR 2 * writable >= (SELECT count(*) FROM tables)) DESC, is_restricted DESC,
-              2 * granted > (SELECT count(*) FROM tables) DESC, owned DESC, writable DESC, rolname = session_user DESC, rolname LIMIT 200
-            """;
-
     private static final String NAMED =
             "SELECT DISTINCT rolname FROM pg_policy JOIN pg_class AS c ON c.oid = polrelid JOIN pg_roles AS r ON r.oid = ANY (polroles) WHERE %s AND %s ORDER BY 1";
 
@@ -45,14 +26,7 @@ record RoleSurvey(CheckFindings findings, ImportRequest request) {
             Set.of("anon", "web_anon", "authenticated", "service_role");
 
     ImportRoles ofServer(SqlSession source, CopyScope scope) throws SqlFailure {
-        List<SqlRow> logins =
-                source.rows(
-                        LOGINS.formatted(
-                                scope.relations(),
-                                RowSecurity.canWrite("r.oid"),
-                                RowSecurity.canUse("r.oid"),
-                                ProviderObjects.ROLES,
-                                RowSecurity.LOGINS));
+        List<SqlRow> logins = source.rows(loginsQuery(scope));
         List<String> readers =
                 logins.stream()
                         .filter(it -> !it.isTrue(2) && it.isTrue(3))
@@ -89,6 +63,32 @@ record RoleSurvey(CheckFindings findings, ImportRequest request) {
                                 ? "every table, unless you name a role in --reader-role"
                                 : "what " + reader + " can"));
         return roles;
+    }
+
+    /// Selects the logins, the most likely one for the application first, and whether each can
+    /// write and is named by a policy. A role that can write without owning the tables is usually
+    /// there for the application.
+    private static String loginsQuery(CopyScope scope) {
+        return """
+            WITH tables AS (SELECT c.oid, relowner, relrowsecurity FROM pg_class AS c WHERE relkind IN ('r', 'p') AND %s),
+            logins AS (
+              SELECT rolname, rolsuper, count(*) FILTER (WHERE %s) AS writable, count(*) FILTER (WHERE relowner = r.oid) AS owned,
+                count(*) FILTER (WHERE %2$s AND NOT pg_has_role(r.oid, relowner, 'USAGE')) AS granted,
+                bool_or(%2$s AND relrowsecurity AND NOT pg_has_role(r.oid, relowner, 'USAGE') AND NOT rolbypassrls) AS is_restricted,
+                bool_or(%3$s) AS has_access,
+                EXISTS (SELECT FROM pg_policy, unnest(polroles) AS named WHERE CASE named WHEN 0 THEN false ELSE pg_has_role(r.oid, named, 'USAGE') END) AS is_named,
+                EXISTS (SELECT FROM pg_stat_activity WHERE usesysid = r.login AND datname = current_database() AND application_name !~ '^(tamada|psql$|pg_dump|pgAdmin|DBeaver)') AS is_connected
+              FROM %5$s AS r LEFT JOIN tables AS c ON true WHERE rolname !~ '%4$s' OR rolname = session_user GROUP BY r.oid, r.login, rolname, rolsuper)
+            SELECT rolname, writable > 0, is_named FROM logins WHERE rolname = session_user OR has_access AND (NOT rolsuper OR owned > 0)
+            ORDER BY writable > 0 DESC, is_connected AND (is_restricted OR 2 * writable >= (SELECT count(*) FROM tables)) DESC, is_restricted DESC,
+              2 * granted > (SELECT count(*) FROM tables) DESC, owned DESC, writable DESC, rolname = session_user DESC, rolname LIMIT 200
+            """
+                .formatted(
+                        scope.relations(),
+                        RowSecurity.canWrite("r.oid"),
+                        RowSecurity.canUse("r.oid"),
+                        ProviderObjects.ROLES,
+                        RowSecurity.LOGINS);
     }
 
     private static String loginOf(ImportRequest request) {

@@ -11,10 +11,23 @@ import java.util.List;
 /// @param owner the OID of that role.
 record OwnersCode(String name, String owner, boolean isMaterialized) {
 
+    /// Returns the OIDs of the roles that own such code.
+    static List<String> owners(SqlSession session) throws SqlFailure {
+        return session.column(
+                "SELECT relowner::text FROM pg_class WHERE relkind IN ('v', 'm') AND oid >= 16384 UNION SELECT proowner::text FROM pg_proc WHERE prosecdef AND oid >= 16384");
+    }
+
+    static List<OwnersCode> reading(SqlSession session, String table, CopyScope scope)
+            throws SqlFailure {
+        return session.rows(readers(scope), table).stream()
+                .map(row -> new OwnersCode(row.text(1), row.text(2), row.isTrue(3)))
+                .toList();
+    }
+
     /// Follows the callers of a table up to the first one that has the rights of its owner. A view
     /// has them only for the relations that it names, and the body of a function is only text.
-    private static final String READERS =
-            """
+    private static String readers(CopyScope scope) {
+        return """
             WITH RECURSIVE code AS (
               SELECT c.tableoid AS catalog, c.oid, relname AS name, relowner AS owner, CASE relkind WHEN 'm' THEN 'materialized view' ELSE 'view' END AS kind, c.oid::regclass::text AS label,
                 coalesce(reloptions::text, '') !~* 'security_invoker=(t|on|y|1)' AS is_definer, '{}'::text[] AS words,
@@ -29,18 +42,7 @@ record OwnersCode(String name, String owner, boolean isMaterialized) {
               UNION SELECT code.catalog, code.oid, code.name, false, is_definer AND (kind <> 'view' OR is_table) FROM readers AS r JOIN code
                 ON NOT has_owners_rights AND (r.catalog || ' ' || r.oid = ANY (used) OR cardinality(words) > 0 AND words @> array_remove(regexp_split_to_array(lower(r.name::text) COLLATE "default", '\\W+'), '')))
             SELECT DISTINCT format('the %%s %%s', kind, label), owner::text, kind = 'materialized view' FROM readers JOIN code USING (catalog, oid) WHERE has_owners_rights ORDER BY 1 LIMIT 100
-            """;
-
-    /// Returns the OIDs of the roles that own such code.
-    static List<String> owners(SqlSession session) throws SqlFailure {
-        return session.column(
-                "SELECT relowner::text FROM pg_class WHERE relkind IN ('v', 'm') AND oid >= 16384 UNION SELECT proowner::text FROM pg_proc WHERE prosecdef AND oid >= 16384");
-    }
-
-    static List<OwnersCode> reading(SqlSession session, String table, CopyScope scope)
-            throws SqlFailure {
-        return session.rows(READERS.formatted(scope.relations(), scope.schemas()), table).stream()
-                .map(row -> new OwnersCode(row.text(1), row.text(2), row.isTrue(3)))
-                .toList();
+            """
+                .formatted(scope.relations(), scope.schemas());
     }
 }

@@ -21,37 +21,6 @@ import java.util.stream.Stream;
 /// compared elsewhere, the same policies then give the same rows for every tenant.
 public record VisibleRows(RoleMapping mapping, AcceptedDifferences accepted) {
 
-    /// Selects each table with row-level security, and what the role sees of it.
-    private static final String VIEWS =
-            """
-            SELECT c.oid::regclass::text, CASE WHEN %s THEN coalesce('the rows that the policies ' || (
-              SELECT string_agg(quote_ident(polname), ', ' ORDER BY polname) FROM pg_policy WHERE polrelid = c.oid AND %s) || ' allow', 'no rows') ELSE 'all rows' END
-            FROM pg_class AS c WHERE relrowsecurity AND %s AND %s
-            """;
-
-    /// Selects the logins that policies restrict and that administer no table, and whether they
-    /// write.
-    private static final String OTHER_LOGINS =
-            """
-            SELECT rolname, bool_or(%s) FROM %s AS r, pg_class AS c
-            WHERE rolname !~ '%s' AND rolname <> ALL (%s) AND %s AND %s AND %s AND NOT pg_has_role(r.oid, relowner, 'USAGE')
-            GROUP BY 1 ORDER BY 1 LIMIT 100
-            """;
-
-    /// Selects the tables and the views whose rows depend on the name of the role.
-    private static final String BY_NAME =
-            """
-            WITH asking AS (SELECT oid, proname FROM pg_proc WHERE oid >= 16384 AND prokind = 'f'
-                AND CASE prosrc WHEN '' THEN pg_get_functiondef(oid) ELSE prosrc END ~* '\\m(current_user|session_user|current_role|pg_has_role)\\M(?![.'']|\\s*[(]\\s*[)])'),
-            callers AS (SELECT oid FROM asking UNION SELECT p.oid FROM pg_proc AS p, asking WHERE p.oid >= 16384 AND strpos(prosrc, asking.proname || '(') > 0),
-            definitions AS (
-              SELECT polrelid AS relation, tableoid, oid, concat(pg_get_expr(polqual, polrelid), ' ', pg_get_expr(polwithcheck, polrelid)) AS text FROM pg_policy
-              UNION ALL SELECT ev_class, tableoid, oid, pg_get_ruledef(oid) FROM pg_rewrite WHERE oid >= 16384 AND ev_type = '1')
-            SELECT DISTINCT c.oid::regclass::text, relkind IN ('v', 'm') FROM definitions AS d JOIN pg_class AS c ON c.oid = relation
-            WHERE %s AND (relkind = 'v' OR %s) AND (text ~ '\\m(CURRENT_USER|SESSION_USER|CURRENT_ROLE|USER|pg_has_role)\\M|"(current|session)_user"[(]'
-              OR EXISTS (SELECT FROM pg_depend WHERE (classid, objid, refclassid) = (d.tableoid, d.oid, 'pg_proc'::regclass) AND refobjid IN (TABLE callers)))
-            """;
-
     private static final String ALL_ROWS = "all rows";
 
     private ImportPlan plan() {
@@ -167,8 +136,7 @@ public record VisibleRows(RoleMapping mapping, AcceptedDifferences accepted) {
         String restricted =
                 RowSecurity.isSubject(RowSecurity.oidOf(mapping.owner()))
                         + (plan().roles().reader() == null ? "" : " OR relrowsecurity");
-        for (SqlRow row :
-                mapping.target().rows(BY_NAME.formatted(plan().scope().relations(), restricted))) {
+        for (SqlRow row : mapping.target().rows(byNameQuery(restricted))) {
             found.putIfAbsent(
                     row.isTrue(2) ? "visible rows of view " + row.text(1) : nameOf(row.text(1)),
                     "they depend on the name or the memberships of the current role, which is %s here"
@@ -176,9 +144,35 @@ public record VisibleRows(RoleMapping mapping, AcceptedDifferences accepted) {
         }
     }
 
+    /// Selects the tables and the views whose rows depend on the name of the role.
+    private String byNameQuery(String restricted) {
+        return """
+            WITH asking AS (SELECT oid, proname FROM pg_proc WHERE oid >= 16384 AND prokind = 'f'
+                AND CASE prosrc WHEN '' THEN pg_get_functiondef(oid) ELSE prosrc END ~* '\\m(current_user|session_user|current_role|pg_has_role)\\M(?![.'']|\\s*[(]\\s*[)])'),
+            callers AS (SELECT oid FROM asking UNION SELECT p.oid FROM pg_proc AS p, asking WHERE p.oid >= 16384 AND strpos(prosrc, asking.proname || '(') > 0),
+            definitions AS (
+              SELECT polrelid AS relation, tableoid, oid, concat(pg_get_expr(polqual, polrelid), ' ', pg_get_expr(polwithcheck, polrelid)) AS text FROM pg_policy
+              UNION ALL SELECT ev_class, tableoid, oid, pg_get_ruledef(oid) FROM pg_rewrite WHERE oid >= 16384 AND ev_type = '1')
+            SELECT DISTINCT c.oid::regclass::text, relkind IN ('v', 'm') FROM definitions AS d JOIN pg_class AS c ON c.oid = relation
+            WHERE %s AND (relkind = 'v' OR %s) AND (text ~ '\\m(CURRENT_USER|SESSION_USER|CURRENT_ROLE|USER|pg_has_role)\\M|"(current|session)_user"[(]'
+              OR EXISTS (SELECT FROM pg_depend WHERE (classid, objid, refclassid) = (d.tableoid, d.oid, 'pg_proc'::regclass) AND refobjid IN (TABLE callers)))
+            """
+                .formatted(plan().scope().relations(), restricted);
+    }
+
     private List<SqlRow> otherLogins(SqlSession source) throws SqlFailure {
-        return source.rows(
-                OTHER_LOGINS.formatted(
+        return source.rows(otherLoginsQuery());
+    }
+
+    /// Selects the logins that policies restrict and that administer no table, and whether they
+    /// write.
+    private String otherLoginsQuery() {
+        return """
+            SELECT rolname, bool_or(%s) FROM %s AS r, pg_class AS c
+            WHERE rolname !~ '%s' AND rolname <> ALL (%s) AND %s AND %s AND %s AND NOT pg_has_role(r.oid, relowner, 'USAGE')
+            GROUP BY 1 ORDER BY 1 LIMIT 100
+            """
+                .formatted(
                         RowSecurity.canWrite("r.oid"),
                         RowSecurity.LOGINS,
                         ProviderObjects.ROLES,
@@ -188,7 +182,7 @@ public record VisibleRows(RoleMapping mapping, AcceptedDifferences accepted) {
                                         .toList()),
                         RowSecurity.isRestricted("r.oid"),
                         plan().scope().relations(),
-                        RowSecurity.canUse("r.oid")));
+                        RowSecurity.canUse("r.oid"));
     }
 
     private Map<String, String> ofSuccessor(String name) throws SqlFailure {
@@ -200,14 +194,23 @@ public record VisibleRows(RoleMapping mapping, AcceptedDifferences accepted) {
             SqlSession session, String isRestricted, String role, String condition)
             throws SqlFailure {
         Map<String, String> views = new TreeMap<>();
-        session.rows(
-                        VIEWS.formatted(
-                                isRestricted,
-                                RowSecurity.appliesTo(role),
-                                plan().scope().relations(),
-                                condition))
+        session.rows(viewsQuery(isRestricted, role, condition))
                 .forEach(row -> views.put(row.text(1), row.text(2)));
         return views;
+    }
+
+    /// Selects each table with row-level security, and what the role sees of it.
+    private String viewsQuery(String isRestricted, String role, String condition) {
+        return """
+            SELECT c.oid::regclass::text, CASE WHEN %s THEN coalesce('the rows that the policies ' || (
+              SELECT string_agg(quote_ident(polname), ', ' ORDER BY polname) FROM pg_policy WHERE polrelid = c.oid AND %s) || ' allow', 'no rows') ELSE 'all rows' END
+            FROM pg_class AS c WHERE relrowsecurity AND %s AND %s
+            """
+                .formatted(
+                        isRestricted,
+                        RowSecurity.appliesTo(role),
+                        plan().scope().relations(),
+                        condition);
     }
 
     /// A table that lacks its row-level security in the copy is a difference of the definitions.
