@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tamada.command.ShellWord;
 import io.tamada.platform.os.FreePorts;
+import io.tamada.postgres.server.Sessions;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.zip.ZipEntry;
@@ -139,6 +141,8 @@ class ImportedApplicationTest {
         assertThat(lab.nodes.run("pg_restore --file=- tenants.dump").output())
                 .contains("CREATE TABLE")
                 .doesNotContain("OWNER TO");
+        assertThat(lab.db("import check again --from tenants.dump"))
+                .contains("stand for tenants_owner", "stand for tenants_reader");
     }
 
     @Test
@@ -264,7 +268,16 @@ class ImportedApplicationTest {
         lab.source.execute(
                 "running",
                 "INSERT INTO small VALUES (1, '{}'); INSERT INTO cache VALUES (4); DELETE FROM large WHERE id = 1");
-        lab.db("import finish running --yes");
+        // This lock is that of a running dump, for which the applications must not wait.
+        try (Connection reader = lab.source.application("running")) {
+            reader.setAutoCommit(false);
+            Sessions.one(
+                    reader,
+                    "SELECT query_to_xml('TABLE ' || oid::regclass, true, true, '') FROM pg_class WHERE relkind = 'r' AND relnamespace::regnamespace::text ~ '^tamada'");
+            assertThat(lab.db("import finish running --yes"))
+                    .contains("DATABASE_URL=", "delays the cleanup");
+        }
+        lab.awaitStatus("running", "DROP SCHEMA");
         assertThat(
                         psql(
                                 "running",

@@ -127,15 +127,18 @@ final class ExportCommand extends DbSubcommand.SingleDatabaseCommand {
             printLine(
                     "The database %s has been exported to %s (%s)."
                             .formatted(name, target, ReadableUnits.bytes(Files.size(target))));
-            printLine("To restore it, set TARGET_URL to an empty database on any server, and run:");
+            printLine(
+                    "To restore it, set TARGET_URL to an empty database on this version of PostgreSQL or a later one, and run:");
             if (needsPreparation) {
                 printLine("  %s --file=%s".formatted(PSQL, ShellWord.of(preparation.toString())));
             }
             printLine("  " + restoration(target.toString()));
             if (needsPreparation) {
                 printLine(
-                        "The first command gives that database the settings of this one, and creates the roles that its policies name. Roles need CREATEROLE there, and custom settings a superuser.");
+                        "The first command gives that database the settings of this one, and creates the roles that its policies name. Grant those roles to the logins of the applications, which otherwise see other rows.");
             }
+            printLine(
+                    "Untrusted extensions, custom settings and policies can need a superuser there.");
         } catch (IOException failure) {
             throw new CommandException(1, FileFailure.text(failure));
         }

@@ -181,7 +181,7 @@ public record ImportCheck(
         findings.diagnosis()
                 .ok(
                         "dump",
-                        "it has the %s format and %d tables; owners and privileges are not copied"
+                        "it has the %s format, and its number of tables is %d; owners and privileges are not copied"
                                 .formatted(
                                         upload.format().name().toLowerCase(Locale.ROOT),
                                         contents.tables()));

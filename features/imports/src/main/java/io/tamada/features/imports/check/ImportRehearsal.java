@@ -112,7 +112,7 @@ record ImportRehearsal(CheckFindings findings, ImportPlan plan, ImportTools tool
                 "row-level security",
                 "the policies restrict %s, whose successor is the owner, so these tables get FORCE ROW LEVEL SECURITY"
                         .formatted(plan.roles().application()),
-                "migrations see only the same rows as the application; if that is another role, name it in --app-role");
+                "migrations then see only the application's rows, and pg_dump refuses the new logins, so use tamada db export on a node; if the application has another role, name it in --app-role");
         findings.warnFor(
                 mapping.target()
                         .column(
@@ -128,7 +128,7 @@ record ImportRehearsal(CheckFindings findings, ImportPlan plan, ImportTools tool
                     .fail(
                             difference.name(),
                             difference.text().replace(OWNER, "the new owner"),
-                            "change that in the source, or use --accept "
+                            "change the policies or the object in the source; to correct it after the import instead, use --accept "
                                     + ShellWord.of(difference.name()));
         }
     }

@@ -138,7 +138,7 @@ record ReplicationSurvey(CheckFindings findings, ForeignServer server, SqlSessio
                             "give lc_monetary the same value on both" + OR_DUMP);
         }
         if (findings.diagnosis().count(Diagnosis.Grade.FAIL) == before) {
-            findings.diagnosis().ok("keys", "logical replication can follow all tables");
+            findings.diagnosis().ok("keys", "all tables can be copied while the source is in use");
         }
         retention(plan);
         return plan;

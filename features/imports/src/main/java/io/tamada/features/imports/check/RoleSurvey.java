@@ -117,6 +117,7 @@ record RoleSurvey(CheckFindings findings, ImportRequest request) {
     /// A dump does not show who logs in, and only that of `pg_dumpall` has the memberships.
     ImportRoles ofFile(ScriptContents contents) {
         List<String> named = contents.policyRoles();
+        String reader = request.readerRole() == null ? readerOfExport(named) : request.readerRole();
         List<String> candidates =
                 named.stream()
                         .filter(
@@ -124,7 +125,7 @@ record RoleSurvey(CheckFindings findings, ImportRequest request) {
                                         !SWITCHED.contains(it)
                                                 && !it.startsWith("pg_")
                                                 && !it.matches(ProviderObjects.ROLES)
-                                                && !it.equals(request.readerRole()))
+                                                && !it.equals(reader))
                         .toList();
         String application = request.appRole();
         if (application == null && candidates.size() == 1) {
@@ -156,12 +157,14 @@ record RoleSurvey(CheckFindings findings, ImportRequest request) {
         var roles =
                 new ImportRoles(
                         application,
-                        request.readerRole(),
+                        reader,
                         named,
                         contents.policyRolesOf(application),
-                        contents.policyRolesOf(request.readerRole()),
+                        contents.policyRolesOf(reader),
                         application != null && contents.tableOwners().contains(application));
-        report(roles);
+        if (!findings.hasFailure()) {
+            report(roles);
+        }
         List<String> unknown =
                 contents.restrictedRoles().stream()
                         .filter(candidates::contains)
@@ -188,6 +191,15 @@ record RoleSurvey(CheckFindings findings, ImportRequest request) {
                             "import from the server, or run REVOKE after the import");
         }
         return roles;
+    }
+
+    /// The policies in an export of Tamada name the two roles of its database.
+    private static @Nullable String readerOfExport(List<String> named) {
+        return named.stream()
+                .filter(it -> it.endsWith("_reader"))
+                .filter(it -> named.contains(it.replaceFirst("_reader$", "_owner")))
+                .findFirst()
+                .orElse(null);
     }
 
     private void report(ImportRoles roles) {

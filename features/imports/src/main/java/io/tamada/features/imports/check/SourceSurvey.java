@@ -62,8 +62,13 @@ record SourceSurvey(CheckFindings findings, ForeignServer server, SqlSession sou
             findings.diagnosis()
                     .ok(
                             "version",
-                            "the source runs PostgreSQL %d, and this cluster %d"
-                                    .formatted(major, target));
+                            "the source runs PostgreSQL %d, and this cluster %d%s"
+                                    .formatted(
+                                            major,
+                                            target,
+                                            major < target
+                                                    ? ", whose exports the source cannot restore"
+                                                    : ""));
         }
         return major >= OLDEST_SOURCE && major <= target;
     }
@@ -153,7 +158,7 @@ record SourceSurvey(CheckFindings findings, ForeignServer server, SqlSession sou
                                 + CheckFindings.LIMIT,
                         application),
                 "settings",
-                "these settings of other roles than the application's are not copied",
+                "all logins here get the settings of the application's role, and not these",
                 "if they are needed, set them with ALTER ROLE after the import");
         var settings = new ApplicationSettings(plan, tools);
         for (CopyDifference obstacle : settings.obstacles(server, source)) {

@@ -277,8 +277,9 @@ record TargetSurvey(
                     .warn(
                             "settings",
                             "a driver that sets DateStyle when it connects, as JDBC does, gets this cluster's order of day and month instead of the database's",
-                            "if such an application sends dates as text, run tamada config edit -p "
-                                    + ShellWord.of("datestyle=" + style));
+                            "if such an application sends dates as text, change the order for all databases with tamada config edit -p "
+                                    + ShellWord.of(
+                                            "datestyle=ISO, " + style.replaceFirst(".*[ ,]", "")));
         }
         return needed;
     }

@@ -27,6 +27,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// Sends the requests of the commands, and shows the progress of an import.
@@ -167,10 +168,15 @@ final class ImportClient {
     /// Shows the progress until the import is in one of these states, or has ended.
     ImportStatus follow(ImportStatus first, ImportState... awaited)
             throws CommandException, InterruptedException {
+        return followUntil(first, it -> List.of(awaited).contains(it.state()));
+    }
+
+    private ImportStatus followUntil(ImportStatus first, Predicate<ImportStatus> isAwaited)
+            throws CommandException, InterruptedException {
         ImportStatus status = first;
         Deadline outageEnd = Deadline.after(OUTAGE_TIMEOUT);
         Deadline cleanupEnd = Deadline.after(CLEANUP_TIMEOUT);
-        while (!List.of(awaited).contains(status.state()) && !status.state().hasEnded()) {
+        while (!isAwaited.test(status) && !status.state().hasEnded()) {
             show(status);
             boolean isCleaning =
                     status.state() == ImportState.UNDOING || status.state() == ImportState.OPEN;
@@ -181,7 +187,9 @@ final class ImportClient {
                                 .formatted(name, status.message()));
             }
             Thread.sleep(
-                    status.state() == ImportState.FINISHING ? FINISH_POLL_INTERVAL : POLL_INTERVAL);
+                    status.state() == ImportState.FINISHING || status.state() == ImportState.OPEN
+                            ? FINISH_POLL_INTERVAL
+                            : POLL_INTERVAL);
             try {
                 ImportStatus next = status();
                 outageEnd = Deadline.after(OUTAGE_TIMEOUT);
@@ -225,7 +233,8 @@ final class ImportClient {
                 .forEach(it -> progress.accept("warning: " + Quoting.printable(it)));
     }
 
-    /// Prints the variables as soon as the database is open, and then waits for the end.
+    /// Prints the variables as soon as the database is open, and then waits for the end. A script
+    /// may move the applications only afterward, so this does not wait for a dump of the source.
     void conclude(ImportStatus status, OperatorCommand command, LeaderClient.VariablesOptions form)
             throws CommandException, InterruptedException {
         if (status.state() != ImportState.OPEN && status.state() != ImportState.FINISHED) {
@@ -240,6 +249,12 @@ final class ImportClient {
                                     status.message()));
         }
         command.print(leader.variables(name, form, progress));
-        progress.accept(follow(status).message());
+        ImportStatus last =
+                followUntil(status, it -> it.problems().contains(ImportStatus.DELAYED_CLEANUP));
+        progress.accept(
+                last.state().hasEnded()
+                        ? last.message()
+                        : "The database %1$s has been imported, and the applications can use it. %2$s Afterward, tamada db import status %1$s shows how to reopen the source."
+                                .formatted(name, ImportStatus.DELAYED_CLEANUP));
     }
 }

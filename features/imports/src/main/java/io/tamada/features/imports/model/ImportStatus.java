@@ -30,6 +30,10 @@ public record ImportStatus(
 
     public static final String PATH = "/v1/imports";
 
+    /// The problem of an import whose cleanup waits for a lock in the source.
+    public static final String DELAYED_CLEANUP =
+            "A dump or another long transaction in the source delays the cleanup, which continues by itself.";
+
     /// @param tables the tables that have been begun.
     /// @param totalBytes an estimate; 0 if there is none.
     public record ImportProgress(

@@ -4,6 +4,7 @@ import io.tamada.features.databases.shared.ImportTargets.ImportTarget;
 import io.tamada.features.imports.model.ImportFailure;
 import io.tamada.features.imports.model.ImportPlan;
 import io.tamada.features.imports.model.ImportState;
+import io.tamada.features.imports.model.ImportStatus;
 import io.tamada.features.imports.run.ImportSite.CopyStage;
 import io.tamada.features.imports.run.ImportSite.SourceObjects;
 import io.tamada.features.imports.server.ForeignServer;
@@ -269,6 +270,9 @@ public record AgentImportSite(ImportResources resources) implements ImportSite {
         try (SqlSession source = resources.source().connect()) {
             new ImportSlot(plan(), source).remove();
         } catch (SourceChanges.SourceInUse _) {
+            resources
+                    .activity()
+                    .note(ImportActivity.ImportProblem.BUSY_SOURCE, ImportStatus.DELAYED_CLEANUP);
             Thread.sleep(CLEANUP_INTERVAL);
         }
     }

@@ -33,7 +33,8 @@ public final class ImportActivity {
         DEFINITIONS,
         KEYS,
         OLD_TRANSACTION,
-        BUSY_TABLE
+        BUSY_TABLE,
+        BUSY_SOURCE
     }
 
     private final Consumer<String> onProblem;
@@ -97,7 +98,10 @@ public final class ImportActivity {
         synchronized (this) {
             isNew = (text == null ? problems.remove(kind) : problems.put(kind, text)) == null;
         }
-        if (text != null && isNew && kind != ImportProblem.BUSY_TABLE) {
+        if (text != null
+                && isNew
+                && kind != ImportProblem.BUSY_TABLE
+                && kind != ImportProblem.BUSY_SOURCE) {
             onProblem.accept(text);
         }
     }

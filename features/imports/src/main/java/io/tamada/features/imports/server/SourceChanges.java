@@ -52,6 +52,7 @@ public record SourceChanges(ImportPlan plan, SqlSession source) {
             throws IOException, SqlFailure, InterruptedException {
         // The first lock ends an autovacuum, and does not make the writers wait meanwhile.
         retry(
+                ATTEMPTS,
                 "the table " + table,
                 "SET LOCAL lock_timeout = '3s'; LOCK TABLE ONLY %s IN SHARE UPDATE EXCLUSIVE MODE"
                         .formatted(table),
@@ -60,12 +61,13 @@ public record SourceChanges(ImportPlan plan, SqlSession source) {
 
     /// Drops objects of the import, which a running dump of the source can have locked.
     void drop(String statements) throws IOException, SqlFailure, InterruptedException {
-        retry("the schema " + plan.name(), "", statements);
+        retry(1, "the schema " + plan.name(), "", statements);
     }
 
-    private void retry(String object, String preparation, String statements)
+    private void retry(int attempts, String object, String preparation, String statements)
             throws IOException, SqlFailure, InterruptedException {
-        for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
+        for (int attempt = 1; attempt <= attempts; attempt++) {
+            Thread.sleep(attempt == 1 ? Duration.ZERO : RETRY_INTERVAL);
             try {
                 var _ =
                         source.runInterruptibly(
@@ -77,7 +79,6 @@ public record SourceChanges(ImportPlan plan, SqlSession source) {
                 if (!failure.state().equals(LOCK_NOT_AVAILABLE)) {
                     throw failure;
                 }
-                Thread.sleep(RETRY_INTERVAL);
             }
         }
         throw new SourceInUse(object);

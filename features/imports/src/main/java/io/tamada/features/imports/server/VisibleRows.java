@@ -97,8 +97,14 @@ public record VisibleRows(RoleMapping mapping, AcceptedDifferences accepted) {
                     if (code.owner().equals(owner) && !before.equals(after)) {
                         found.putIfAbsent(
                                 nameOf(table),
-                                "%s sees %s in the source, but %s with its new owner"
-                                        .formatted(code.name(), before, after));
+                                "%s sees %s in the source; with its new owner, it sees %s%s"
+                                        .formatted(
+                                                code.name(),
+                                                before,
+                                                after,
+                                                code.isMaterialized()
+                                                        ? ", so the next REFRESH can empty it"
+                                                        : ""));
                     } else if (code.owner().equals(owner) && code.isMaterialized()) {
                         found.putIfAbsent(nameOf(table), refreshOf(code));
                     }
