@@ -73,6 +73,14 @@ class ImportedApplicationTest {
         return lab.db("psql %s -- -XAtc %s".formatted(database, ShellWord.of(sql)));
     }
 
+    /// Exports a database, and runs the commands that the export prints.
+    private void restoreExport(String database, String url) {
+        lab.db("export " + database)
+                .lines()
+                .filter(it -> it.startsWith("  "))
+                .forEach(it -> lab.nodes.run("TARGET_URL=%s; %s".formatted(ShellWord.of(url), it)));
+    }
+
     @Test
     void theLoginsGetTheSettingsThePoliciesAndThePrivilegesOfTheirRoles() throws Exception {
         String url =
@@ -128,13 +136,9 @@ class ImportedApplicationTest {
 
         // The printed commands restore the export on a server that has none of our roles.
         lab.source.administer("postgres", "CREATE DATABASE returned");
-        String target =
-                "TARGET_URL=postgresql://rdsadmin@127.0.0.1:%d/returned; "
-                        .formatted(lab.source.port);
-        lab.db("export tenants")
-                .lines()
-                .filter(it -> it.startsWith("  "))
-                .forEach(it -> lab.nodes.run(target + it));
+        restoreExport(
+                "tenants",
+                "postgresql://rdsadmin@127.0.0.1:%d/returned".formatted(lab.source.port));
         assertThat(lab.source.administer("returned", "SELECT count(*) FROM pg_policy"))
                 .isEqualTo("4");
         assertThat(lab.source.administer("returned", "SHOW IntervalStyle")).isEqualTo("iso_8601");
@@ -336,6 +340,10 @@ class ImportedApplicationTest {
                 "import published --from wrong.sql",
                 2,
                 "--accept 'statement in line 14 in published'");
+        Files.writeString(
+                lab.nodes.place.resolve("hidden.sql"),
+                "CREATE TABLE t (); DO $$ BEGIN CREATE POLICY p ON t TO pg_monitor USING (true); END $$;");
+        lab.assertRefused("import published --from hidden.sql", 2, "a policy names pg_monitor");
         try (var zip =
                 new ZipOutputStream(Files.newOutputStream(lab.nodes.place.resolve("schema.zip")))) {
             zip.putNextEntry(new ZipEntry("db/schema.sql"));
@@ -355,6 +363,10 @@ class ImportedApplicationTest {
                         .formatted(lab.source.applicationUrl("packed")));
         lab.db("import packed --from folder.tar.gz");
         assertThat(lab.query("packed", "TABLE sale")).isEqualTo("1");
+
+        lab.source.administer("postgres", "CREATE DATABASE unpacked OWNER app");
+        restoreExport("packed", lab.source.applicationUrl("unpacked"));
+        assertThat(lab.source.administer("unpacked", "TABLE sale")).isEqualTo("1");
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.tamada.features.logical.CopyScope;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlRow;
 import io.tamada.postgres.sql.SqlSession;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -67,6 +68,7 @@ public record VisibleRows(RoleMapping mapping, AcceptedDifferences accepted) {
         byName(found);
         if (source == null) {
             codeOfFile(forced, found);
+            unknownRoles(found);
         } else {
             codeOfServer(source, found);
         }
@@ -135,6 +137,28 @@ public record VisibleRows(RoleMapping mapping, AcceptedDifferences accepted) {
                     found.putIfAbsent(nameOf(name), refreshOf(code));
                 }
             }
+        }
+    }
+
+    /// A script can create a policy in a `DO` block, where the check has not seen its roles.
+    private void unknownRoles(Map<String, String> found) throws SqlFailure {
+        List<String> known = new ArrayList<>(plan().roles().named());
+        Stream.of(
+                        plan().roles().application(),
+                        plan().roles().reader(),
+                        mapping.owner(),
+                        mapping.reader())
+                .filter(Objects::nonNull)
+                .forEach(known::add);
+        for (SqlRow row :
+                mapping.target()
+                        .rows(
+                                "SELECT polrelid::regclass::text, rolname FROM pg_policy JOIN pg_roles AS r ON r.oid = ANY (polroles) WHERE rolname <> ALL (%s)"
+                                        .formatted(CopyScope.array(known)))) {
+            found.putIfAbsent(
+                    nameOf(row.text(1)),
+                    "a policy names %s, for which no login stands here; if that is the role of the application, name it in --app-role"
+                            .formatted(row.text(2)));
         }
     }
 
