@@ -2,6 +2,7 @@ package io.tamada.features.imports.dump;
 
 import io.tamada.platform.process.CleanEnvironment;
 import io.tamada.platform.process.Tool;
+import io.tamada.platform.runtime.Deadline;
 import io.tamada.postgres.sql.SqlFailure;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -11,6 +12,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -22,7 +25,10 @@ import java.util.stream.Stream;
 /// @param work the private directory of the import.
 public record ImportTools(Function<String, Path> programs, Path work, ToolWatch watch) {
 
-    private static final Duration WATCH_INTERVAL = Duration.ofMillis(500);
+    /// A fast disk can lose its reserve within a fraction of a second.
+    private static final Duration WATCH_INTERVAL = Duration.ofMillis(25);
+
+    private static final Duration PROGRESS_INTERVAL = Duration.ofMillis(500);
 
     /// With these lines, the programs report a table.
     private static final Pattern TABLE =
@@ -34,8 +40,19 @@ public record ImportTools(Function<String, Path> programs, Path work, ToolWatch 
         void poll(int tables) throws IOException, SqlFailure;
     }
 
-    public ImportTools watchedBy(ToolWatch other) {
-        return new ImportTools(programs, work, other);
+    /// Adds a watch that is called less often, and may take longer.
+    public ImportTools reportingTo(ToolWatch progress) {
+        var next = new AtomicReference<>(Deadline.after(PROGRESS_INTERVAL));
+        return new ImportTools(
+                programs,
+                work,
+                tables -> {
+                    watch.poll(tables);
+                    if (Objects.requireNonNull(next.get()).hasPassed()) {
+                        progress.poll(tables);
+                        next.set(Deadline.after(PROGRESS_INTERVAL));
+                    }
+                });
     }
 
     /// The output of the latest program.

@@ -144,7 +144,7 @@ final class InitialCopy {
         ImportTools tools =
                 resources
                         .tools()
-                        .watchedBy(
+                        .reportingTo(
                                 tables -> {
                                     resources.requireHealth();
                                     activity.report(
@@ -218,7 +218,7 @@ final class InitialCopy {
                 "--file=" + directory);
         resources
                 .tools()
-                .watchedBy(
+                .reportingTo(
                         tables -> {
                             resources.requireHealth();
                             activity.report(
