@@ -95,6 +95,7 @@ final class ExportCommand extends DbSubcommand.SingleDatabaseCommand {
         Map<String, String> variables = caFile.forProgram(client, path, options).variables();
         Map<String, String> environment = CleanEnvironment.ofCaller();
         Path binaries = binaries(options);
+        String prefix = binaries == null ? "" : binaries + "/";
         String connection =
                 binaries == null ? null : asSuperuser(client, options, binaries, environment);
         if (connection == null) {
@@ -108,19 +109,10 @@ final class ExportCommand extends DbSubcommand.SingleDatabaseCommand {
         try {
             Path partial = Files.createTempFile(directory, "." + target.getFileName(), ".partial");
             partial.toFile().deleteOnExit();
-            dump(
-                    connection,
-                    environment,
-                    partial,
-                    target.toString(),
-                    binaries == null ? "" : binaries + "/");
+            dump(connection, environment, partial, target.toString(), prefix);
             Path preparation = Path.of(target + ".prepare.sql");
             boolean needsPreparation =
-                    writePreparation(
-                            connection,
-                            environment,
-                            preparation,
-                            binaries == null ? "" : binaries + "/");
+                    writePreparation(connection, environment, preparation, prefix);
             synchronize(partial);
             Files.move(partial, target);
             DurableFiles.syncDirectory(directory);

@@ -45,7 +45,6 @@ public final class ScriptContents {
     private @Nullable String problem;
     private String schema = "public";
     private boolean hasAdditions;
-    private boolean hasRowSecurity;
     private boolean emptiesSearchPath;
     private boolean hasWindowsLines;
     private int beginnings;
@@ -106,7 +105,6 @@ public final class ScriptContents {
             return;
         }
         tables += statement.createsTable() ? 1 : 0;
-        hasRowSecurity |= statement.enablesRowSecurity();
         emptiesSearchPath |= statement.emptiesSearchPath();
         String first = statement.firstSchema();
         if (first != null) {
@@ -232,10 +230,6 @@ public final class ScriptContents {
 
     public int tables() {
         return tables;
-    }
-
-    public boolean hasRowSecurity() {
-        return hasRowSecurity;
     }
 
     /// Whether the script runs without a search path, as those of `pg_dump` do.

@@ -80,8 +80,6 @@ record ScriptStatement(String text) {
     private static final Pattern MEMBERSHIP =
             pattern("GRANT (@) TO (@)(?!.*\\bINHERIT FALSE)(?: .*)?");
 
-    private static final Pattern ROW_SECURITY =
-            pattern("ALTER TABLE [^']* ENABLE ROW LEVEL SECURITY\\b.*");
     private static final Pattern TABLE = pattern("CREATE (UNLOGGED )?TABLE .*");
     private static final Pattern DATA = pattern("(INSERT INTO|COPY) .*");
 
@@ -259,10 +257,6 @@ record ScriptStatement(String text) {
     @Nullable String tableOwner() {
         MatchResult found = match(TABLE_OWNER);
         return found == null ? null : unquoted(found.group(1));
-    }
-
-    boolean enablesRowSecurity() {
-        return match(ROW_SECURITY) != null;
     }
 
     boolean createsTable() {

@@ -145,7 +145,8 @@ public record ImportSlot(ImportPlan plan, SqlSession source) {
                 .isEmpty();
     }
 
-    /// Ends the connection of an earlier primary, which could keep the slot until its timeout.
+    /// Ends the connection that uses the slot. That of an earlier primary would last until its
+    /// timeout.
     public void release() throws SqlFailure {
         source.execute(
                 "SELECT pg_terminate_backend(active_pid) FROM pg_replication_slots WHERE slot_name = '%s'"
@@ -158,7 +159,7 @@ public record ImportSlot(ImportPlan plan, SqlSession source) {
         String slot = "FROM pg_replication_slots WHERE slot_name = '%s'".formatted(plan.name());
         while (true) {
             try {
-                source.execute("SELECT pg_terminate_backend(active_pid) " + slot);
+                release();
                 source.execute("SELECT pg_drop_replication_slot(slot_name) " + slot);
                 return;
             } catch (SqlFailure failure) {
@@ -190,12 +191,12 @@ public record ImportSlot(ImportPlan plan, SqlSession source) {
             drop();
             var changes = new SourceChanges(plan, source);
             changes.drop("DROP PUBLICATION IF EXISTS " + plan.name());
-            // The marks go last, so that they show whether anything is left.
             for (FormerIdentity identity : plan.formerIdentities().values()) {
                 for (String table : tableOf(identity, "relreplident = 'f'")) {
                     changes.alter(table, identity.reversal(table));
                 }
             }
+            // The marks go last, so that they show whether anything is left.
             changes.drop(
                     "DROP TABLE IF EXISTS %s, %s.progress"
                             .formatted(plan.scope().progress().marks(), plan.name()));

@@ -45,7 +45,7 @@ public record VisibleRows(RoleMapping mapping, AcceptedDifferences accepted) {
                 compare(source, reader, ofReader, "the read-only logins")
                         .forEach((table, text) -> found.putIfAbsent(nameOf(table), text));
             }
-            for (SqlRow login : otherLogins(source)) {
+            for (SqlRow login : source.rows(otherLoginsQuery())) {
                 boolean writes = login.isTrue(2);
                 compare(
                                 source,
@@ -87,10 +87,10 @@ public record VisibleRows(RoleMapping mapping, AcceptedDifferences accepted) {
         Map<String, String> here = ofSuccessor(mapping.owner());
         for (String owner : here.isEmpty() ? List.<String>of() : OwnersCode.owners(source)) {
             String role = owner + "::oid";
-            for (Map.Entry<String, String> view :
-                    views(source, RowSecurity.isRestricted(role), role, "true").entrySet()) {
-                String table = view.getKey();
-                String before = view.getValue();
+            for (Map.Entry<String, String> seen :
+                    visibility(source, RowSecurity.isRestricted(role), role, "true").entrySet()) {
+                String table = seen.getKey();
+                String before = seen.getValue();
                 String after = here.getOrDefault(table, before);
                 if (before.equals(ALL_ROWS) && after.equals(ALL_ROWS)) {
                     continue;
@@ -190,10 +190,6 @@ public record VisibleRows(RoleMapping mapping, AcceptedDifferences accepted) {
                 .formatted(plan().scope().relations(), restricted);
     }
 
-    private List<SqlRow> otherLogins(SqlSession source) throws SqlFailure {
-        return source.rows(otherLoginsQuery());
-    }
-
     /// Selects the logins that policies restrict and that administer no table, and whether they
     /// write.
     private String otherLoginsQuery() {
@@ -217,20 +213,20 @@ public record VisibleRows(RoleMapping mapping, AcceptedDifferences accepted) {
 
     private Map<String, String> ofSuccessor(String name) throws SqlFailure {
         String role = RowSecurity.oidOf(name);
-        return views(mapping.target(), RowSecurity.isSubject(role), role, "true");
+        return visibility(mapping.target(), RowSecurity.isSubject(role), role, "true");
     }
 
-    private Map<String, String> views(
+    private Map<String, String> visibility(
             SqlSession session, String isRestricted, String role, String condition)
             throws SqlFailure {
-        Map<String, String> views = new TreeMap<>();
-        session.rows(viewsQuery(isRestricted, role, condition))
-                .forEach(row -> views.put(row.text(1), row.text(2)));
-        return views;
+        Map<String, String> byTable = new TreeMap<>();
+        session.rows(visibilityQuery(isRestricted, role, condition))
+                .forEach(row -> byTable.put(row.text(1), row.text(2)));
+        return byTable;
     }
 
     /// Selects each table with row-level security, and what the role sees of it.
-    private String viewsQuery(String isRestricted, String role, String condition) {
+    private String visibilityQuery(String isRestricted, String role, String condition) {
         return """
             SELECT c.oid::regclass::text, CASE WHEN %s THEN coalesce('the rows that the policies ' || (
               SELECT string_agg(quote_ident(polname), ', ' ORDER BY polname) FROM pg_policy WHERE polrelid = c.oid AND %s) || ' allow', 'no rows') ELSE 'all rows' END
@@ -249,14 +245,14 @@ public record VisibleRows(RoleMapping mapping, AcceptedDifferences accepted) {
             throws SqlFailure {
         String role = RowSecurity.oidOf(name);
         Map<String, String> differences = new TreeMap<>();
-        views(source, RowSecurity.isRestricted(role), role, RowSecurity.canUse(role))
+        visibility(source, RowSecurity.isRestricted(role), role, RowSecurity.canUse(role))
                 .forEach(
-                        (table, view) -> {
-                            if (!view.equals(here.getOrDefault(table, view))) {
+                        (table, seen) -> {
+                            if (!seen.equals(here.getOrDefault(table, seen))) {
                                 differences.put(
                                         table,
                                         "%s sees %s in the source, but %s see %s here"
-                                                .formatted(name, view, successor, here.get(table)));
+                                                .formatted(name, seen, successor, here.get(table)));
                             }
                         });
         return differences;
