@@ -21,7 +21,6 @@ import org.slf4j.LoggerFactory;
 public final class ServerWatch implements TargetWatch {
 
     private static final Logger LOG = LoggerFactory.getLogger(ServerWatch.class);
-    private static final int INSPECTION_INTERVAL_MILLIS = 250;
     private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(1);
     private static final String TOO_MANY_CONNECTIONS = "53300";
 
@@ -134,7 +133,7 @@ public final class ServerWatch implements TargetWatch {
                 while (!closed) {
                     var _ =
                             open.unwrap(PGConnection.class)
-                                    .getNotifications(INSPECTION_INTERVAL_MILLIS);
+                                    .getNotifications((int) inspector.interval().toMillis());
                     inspect(() -> inspector.inspect(probe));
                 }
             } catch (SQLException failure) {

@@ -12,8 +12,11 @@ public interface TargetWatch extends AutoCloseable {
         /// Called after each login, before the server is reported as available.
         void connected(ServerProbe server) throws ServerProbe.ProbeException;
 
-        /// Called several times a second while the server is available.
+        /// Called repeatedly while the server is available.
         void inspect(ServerProbe server) throws ServerProbe.ProbeException;
+
+        /// Returns the time until the next inspection.
+        Duration interval();
 
         /// Called when the server has no connection slot for the watch.
         void serverIsFull();

@@ -100,16 +100,31 @@ final class NodePoolers {
                 Objects.requireNonNull(now.routingView()).versionChange() != null
                         && isLeading(now)
                         && !(snapshot != null && isLeading(snapshot));
+        boolean isSteady = snapshot != null && !isNew && hasSameRouting(snapshot, now);
         snapshot = now;
         isNew |= setup.hasNewPassword();
         if (threads.isEmpty() && mayRun) {
             threads.add(background.repeat("pooler-setup", Duration.ZERO, this::refreshSetup));
             followers.forEach(follower -> threads.add(background.start("pooler", follower::run)));
         }
-        wake();
+        followers.stream()
+                .filter(it -> !isSteady || !it.isServingCalmly())
+                .forEach(it -> it.waker.wake());
         if (isNew || setup.config() == null) {
             setupWaker.wake();
         }
+    }
+
+    /// Compares everything that a pooler's thread reads from a snapshot. The revision also rises
+    /// when a key outside the view is written.
+    private static boolean hasSameRouting(Snapshot before, Snapshot now) {
+        ClusterView view = Objects.requireNonNull(now.routingView());
+        return before.storeFailure() == null
+                && now.storeFailure() == null
+                && before.holdsPinnedLock() == now.holdsPinnedLock()
+                && before.timing().equals(now.timing())
+                && view.equals(
+                        Objects.requireNonNull(before.routingView()).withRevision(view.revision()));
     }
 
     private void watchReplacement(ClusterConfig config) {
@@ -148,6 +163,11 @@ final class NodePoolers {
             wake();
             var _ = setupWaker.sleep(PoolerSetup.REFRESH_INTERVAL);
         }
+    }
+
+    /// Whether pooling has been on since the agent started. Only the feature's thread may ask.
+    boolean haveRun() {
+        return !threads.isEmpty();
     }
 
     void wake() {
@@ -265,6 +285,14 @@ final class NodePoolers {
             } catch (InterruptedException ending) {
                 pool.forget();
             }
+        }
+
+        /// Whether no timeout of the pool can expire before the thread's next regular step.
+        boolean isServingCalmly() {
+            return status.state() == PoolStatus.PoolState.SERVING
+                    && status.trouble().isEmpty()
+                    && bouncer.supervisor().isRunning()
+                    && pool.awaitsNothing();
         }
 
         /// The result is provisional while a pooler may be running whose state is not known yet.

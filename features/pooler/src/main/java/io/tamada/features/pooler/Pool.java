@@ -61,7 +61,7 @@ final class Pool {
     private final Map<MemberName, Monotonic> shunnedUntil = new HashMap<>();
 
     private @Nullable PoolTarget target;
-    private @Nullable TargetWatch watch;
+    private volatile @Nullable TargetWatch watch;
     private @Nullable PoolGovernor governor;
     private @Nullable PoolerConfig written;
     private @Nullable PoolRoute writtenRoute;
@@ -75,7 +75,7 @@ final class Pool {
     private CancelPeers peers = CancelPeers.NONE;
     private Monotonic pointedAt;
     private Monotonic bestAt;
-    private @Nullable Monotonic pausedAt;
+    private volatile @Nullable Monotonic pausedAt;
     private Monotonic expiry;
     private boolean planned;
     private boolean dropDue;
@@ -126,6 +126,15 @@ final class Pool {
     /// Whether the server responds to this node. This method does not wait.
     boolean reachesServer() {
         return reachesServer;
+    }
+
+    /// Whether the pooler is not paused, and no query to its server is outstanding. Never blocks.
+    boolean awaitsNothing() {
+        TargetWatch current = watch;
+        return reachesServer
+                && pausedAt == null
+                && current != null
+                && current.unansweredFor().isZero();
     }
 
     synchronized void replaceWith(ReplacementWatch.@Nullable ReplacementRoles servers) {

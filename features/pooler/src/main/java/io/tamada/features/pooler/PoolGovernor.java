@@ -27,6 +27,15 @@ final class PoolGovernor implements TargetWatch.Inspector {
 
     static final Duration ACCESS_CHECK_INTERVAL = Duration.ofSeconds(5);
 
+    static final Duration INTERVAL = Duration.ofMillis(250);
+
+    /// Applies to a pooler that has had neither a client nor a server connection for a while. Its
+    /// first clients share the connections of a starting pool until the next inspection.
+    static final Duration UNUSED_INTERVAL = ACCESS_CHECK_INTERVAL.dividedBy(3);
+
+    /// After a change of the server, the clients of a failed pooler may arrive at any moment.
+    static final Duration UNUSED_AFTER = Duration.ofSeconds(30);
+
     /// `DROP DATABASE` waits five seconds for other sessions to end.
     static final Duration LOCK_CHECK_INTERVAL = Duration.ofMillis(1500);
 
@@ -37,6 +46,7 @@ final class PoolGovernor implements TargetWatch.Inspector {
     private Set<String> missingDatabases = Set.of();
     private Monotonic accessCheckDue;
     private Monotonic lockCheckDue;
+    private Monotonic usedAt;
     private volatile @Nullable PoolerConfig config;
     private volatile int poolers = 1;
     private volatile @Nullable ClientRules rules;
@@ -49,6 +59,7 @@ final class PoolGovernor implements TargetWatch.Inspector {
         this.wake = wake;
         this.accessCheckDue = clock.now();
         this.lockCheckDue = accessCheckDue;
+        this.usedAt = accessCheckDue;
     }
 
     void configure(PoolerConfig config, int poolers) {
@@ -68,14 +79,21 @@ final class PoolGovernor implements TargetWatch.Inspector {
 
     @Override
     public void connected(ServerProbe server) throws ServerProbe.ProbeException {
+        usedAt = clock.now();
         failingLogins.clear();
         readRules(server);
+    }
+
+    @Override
+    public Duration interval() {
+        return clock.now().isBefore(usedAt.plus(UNUSED_AFTER)) ? INTERVAL : UNUSED_INTERVAL;
     }
 
     @Override
     public void inspect(ServerProbe server) throws ServerProbe.ProbeException {
         PoolerConfig now = config;
         if (now == null || process.isPaused()) {
+            usedAt = clock.now();
             failingLogins.clear();
             return;
         }
@@ -83,6 +101,7 @@ final class PoolGovernor implements TargetWatch.Inspector {
             process.resumeLeftoverDatabases();
             List<PoolUsage> pools = pools();
             if (pools.stream().anyMatch(PoolUsage::isInUse)) {
+                usedAt = clock.now();
                 limit(now, pools, server.load());
                 closeMissingDatabases(now.release(), pools, server.databases());
                 releaseLockedDatabases(pools, server);

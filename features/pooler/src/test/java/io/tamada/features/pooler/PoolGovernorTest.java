@@ -46,6 +46,25 @@ class PoolGovernorTest {
     }
 
     @Test
+    void onlyAPoolerThatHasBeenUnusedForAWhileIsInspectedLessOften()
+            throws ServerProbe.ProbeException {
+        clock.advance(PoolGovernor.UNUSED_AFTER.minusSeconds(1));
+        inspect(124, idle("shop", 0, 0));
+        assertThat(governor.interval()).isEqualTo(PoolGovernor.INTERVAL);
+
+        clock.advance(Duration.ofSeconds(1));
+        inspect(124, idle("shop", 0, 0));
+        assertThat(governor.interval()).isEqualTo(PoolGovernor.UNUSED_INTERVAL);
+
+        inspect(124, idle("shop", 1, 0));
+        assertThat(governor.interval()).isEqualTo(PoolGovernor.INTERVAL);
+
+        clock.advance(PoolGovernor.UNUSED_AFTER);
+        governor.connected(server);
+        assertThat(governor.interval()).as("after a failover").isEqualTo(PoolGovernor.INTERVAL);
+    }
+
+    @Test
     void anInspectionResumesLeftoverDatabases() throws ServerProbe.ProbeException {
         process.hasLeftoverDatabases = true;
         inspect(118);
