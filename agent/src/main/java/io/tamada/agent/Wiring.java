@@ -45,6 +45,7 @@ import io.tamada.features.api.LocalInstance;
 import io.tamada.node.DepartureCheck;
 import io.tamada.node.NodeSecret;
 import io.tamada.node.NodeServices;
+import io.tamada.platform.http.PeerRound;
 import io.tamada.platform.http.WebRequests;
 import io.tamada.platform.log.CriticalLog;
 import io.tamada.platform.os.FileFailure;
@@ -163,7 +164,9 @@ public final class Wiring {
                         shared::isRestarting,
                         shared::mayWrite);
         WebRequests members =
-                new WebRequests(SettingsMapping.peers(settings), this::readAuthorization);
+                new WebRequests(
+                        PeerRound.keepingConnections(SettingsMapping.peers(settings)),
+                        this::readAuthorization);
         this.features =
                 FeatureHost.load(
                         new AgentServices(

@@ -128,6 +128,24 @@ class SetupTest {
                         "Replication is synchronous:");
         nodes.await(
                 psql("db1", 1, nodes.postgres, "SHOW synchronous_standby_names") + " | grep db2");
+        agentUsesTlsLocallyOnlyIfItMust();
+    }
+
+    private void agentUsesTlsLocallyOnlyIfItMust() {
+        String statusSession =
+                " FROM pg_stat_activity JOIN pg_stat_ssl USING (pid)"
+                        + " WHERE application_name = 'tamada' AND query LIKE 'EXECUTE replay%'";
+        nodes.await(nodes.psql(1, "SELECT ssl" + statusSession) + " | grep -x f");
+
+        nodes.tamada(
+                1,
+                "config edit --force -s 'postgresql.pg_hba=[hostssl replication all all"
+                        + " scram-sha-256, hostssl all all all scram-sha-256]'");
+        nodes.await("! PGSSLMODE=disable " + nodes.psql(1, "SELECT 1"));
+        nodes.run(nodes.psql(1, "SELECT pg_terminate_backend(pid)" + statusSession));
+
+        nodes.await(nodes.psql(1, "SELECT ssl" + statusSession) + " | grep -x t");
+        assertThat(nodes.agentLog(1)).doesNotContain("no pg_hba.conf entry");
     }
 
     private void connectWithJdbc() throws SQLException {

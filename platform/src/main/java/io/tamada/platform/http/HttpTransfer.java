@@ -1,6 +1,7 @@
 package io.tamada.platform.http;
 
 import io.tamada.core.net.HostPort;
+import io.tamada.platform.http.IdleConnections.OpenConnection;
 import io.tamada.platform.runtime.Deadline;
 import java.io.EOFException;
 import java.io.IOException;
@@ -34,16 +35,24 @@ final class HttpTransfer {
 
     private final WebClient client;
     private final Deadline deadline;
+    private final @Nullable IdleConnections idle;
     private @Nullable Socket socket;
     private boolean aborted;
     private boolean sent;
 
     HttpTransfer(WebClient client, Deadline deadline) {
+        this(client, deadline, null);
+    }
+
+    /// @param idle provides and receives the connections of `GET` requests with TLS; null if every
+    ///     request has a new connection.
+    HttpTransfer(WebClient client, Deadline deadline, @Nullable IdleConnections idle) {
+        this.idle = idle;
         this.client = client;
         this.deadline = deadline;
     }
 
-    /// Sends one request on a new connection. See [WebClient#send] for the exceptions.
+    /// Sends one request. See [WebClient#send] for the exceptions.
     WebResponse execute(WebRequest request) throws IOException {
         Matcher url = URL.matcher(request.url());
         boolean valid = url.matches();
@@ -59,9 +68,16 @@ final class HttpTransfer {
         }
         String host = server.host().contains(":") ? "[" + server.host() + "]" : server.host();
         String authority = server.port() == defaultPort ? host : host + ":" + server.port();
+        WebProxy proxy = client.proxy();
+        if (idle != null && secure && proxy == null && request.method().equals("GET")) {
+            try {
+                return executeAndKeep(idle, server, request.withHeader("Host", authority), target);
+            } catch (SocketTimeoutException _) {
+                throw timeout();
+            }
+        }
         WebRequest addressed =
                 request.withHeader("Host", authority).withHeader("Connection", "close");
-        WebProxy proxy = client.proxy();
         try (Socket plain = new Socket()) {
             connect(plain, proxy == null ? server : proxy.address());
             if (secure) {
@@ -82,6 +98,61 @@ final class HttpTransfer {
         } catch (SocketTimeoutException _) {
             throw timeout();
         }
+    }
+
+    private WebResponse executeAndKeep(
+            IdleConnections connections, HostPort server, WebRequest request, String target)
+            throws IOException {
+        OpenConnection earlier = connections.take(server, client.tls());
+        if (earlier != null) {
+            try {
+                return exchangeAndKeep(connections, server, earlier, request, target);
+            } catch (SocketTimeoutException late) {
+                throw late;
+            } catch (IOException _) {
+                // The server may have closed the idle connection, and a read can be repeated.
+            }
+        }
+        Socket plain = new Socket();
+        try {
+            connect(plain, server);
+            var opened = new OpenConnection(plain, startTls(plain, server), client.tls());
+            return exchangeAndKeep(connections, server, opened, request, target);
+        } catch (IOException | RuntimeException failure) {
+            plain.close();
+            throw failure;
+        }
+    }
+
+    private WebResponse exchangeAndKeep(
+            IdleConnections connections,
+            HostPort server,
+            OpenConnection connection,
+            WebRequest request,
+            String target)
+            throws IOException {
+        boolean isReusable = false;
+        try {
+            register(connection.plain());
+            WebResponse response =
+                    exchange(connection.secured(), request, target, client.bodyLimitBytes());
+            isReusable =
+                    response.headers().containsKey("content-length")
+                            && !"close".equalsIgnoreCase(response.headers().get("connection"));
+            return response;
+        } finally {
+            if (isReusable && release()) {
+                connections.keep(server, connection);
+            } else {
+                connection.close();
+            }
+        }
+    }
+
+    /// Keeps a later abort from closing the connection. Returns false if that is too late.
+    private synchronized boolean release() {
+        socket = null;
+        return !aborted;
     }
 
     /// Closes the connection, and prevents a later one.

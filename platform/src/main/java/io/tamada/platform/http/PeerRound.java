@@ -61,13 +61,24 @@ public final class PeerRound {
     private record CachedTlsContext(List<String> stamps, SSLContext context) {}
 
     private final @Nullable PeerTls tls;
+    private final @Nullable IdleConnections idle;
     private volatile @Nullable CachedTlsContext prepared;
     private final Semaphore free = new Semaphore(REQUEST_LIMIT);
 
     /// @param tls null for servers that are not members. Their certificates are verified, including
     ///     the host name, against the certificate authorities of the Java runtime.
     public PeerRound(@Nullable PeerTls tls) {
+        this(tls, null);
+    }
+
+    private PeerRound(@Nullable PeerTls tls, @Nullable IdleConnections idle) {
         this.tls = tls;
+        this.idle = idle;
+    }
+
+    /// Creates an instance for reads that are repeated all day, which keeps its TLS connections.
+    public static PeerRound keepingConnections(PeerTls tls) {
+        return new PeerRound(tls, new IdleConnections());
     }
 
     /// Returns one result for each target, in the same order.
@@ -97,7 +108,7 @@ public final class PeerRound {
         List<HttpTransfer> transfers = new ArrayList<>(targets.size());
         for (int i = 0; i < targets.size(); i++) {
             PeerTarget target = targets.get(i);
-            HttpTransfer transfer = new HttpTransfer(client, deadline);
+            HttpTransfer transfer = new HttpTransfer(client, deadline, idle);
             transfers.add(transfer);
             int slot = i;
             boolean lacksTls = tls != null && context == null && target.isSecure();

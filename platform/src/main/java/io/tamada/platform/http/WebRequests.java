@@ -50,7 +50,12 @@ public final class WebRequests {
     ///
     /// @param readAuthorization returns the header for reads that have none, or null to send none.
     public WebRequests(PeerTls tls, Supplier<@Nullable String> readAuthorization) {
-        this.round = new PeerRound(tls);
+        this(new PeerRound(tls), readAuthorization);
+    }
+
+    /// Creates a client for members that sends its requests through the given instance.
+    public WebRequests(PeerRound round, Supplier<@Nullable String> readAuthorization) {
+        this.round = round;
         this.readAuthorization = readAuthorization;
     }
 

@@ -70,7 +70,7 @@ public record PooledServer(InstanceSettings settings, Sessions sessions) {
 
     Connection session(@Nullable String database) throws SQLException {
         return sessions.local(
-                settings.roles().superuser(), Sessions.SessionKind.ORDINARY, TIMEOUT, database);
+                settings.roles().superuser(), Sessions.SessionKind.PERIODIC, TIMEOUT, database);
     }
 
     /// Returns NULL values as empty strings.

@@ -113,7 +113,7 @@ final class LocalProbe {
         try {
             Connection open = connection;
             if (open == null) {
-                open = sessions.local(settings.roles().superuser(), SessionKind.ORDINARY, timeout);
+                open = sessions.local(settings.roles().superuser(), SessionKind.PERIODIC, timeout);
                 connection = open;
             }
             ServerStatus answer = query.query(open, timeout, askedAt, wanted);

@@ -47,10 +47,13 @@ public final class Sessions {
 
     public enum SessionKind {
         ORDINARY,
+        /// An ordinary local session for work that is repeated every few seconds. It is opened only
+        /// while the agent's own postmaster is known to be running.
+        PERIODIC,
         /// A local session of the superuser that runs no login trigger or preloaded library.
         WITHOUT_USERS_CODE,
-        /// An ordinary session that logs in as a client does: with TLS if it is offered, with the
-        /// code that users run at each login, and with the whole timeout for the login.
+        /// A periodic session that logs in as a client does: with the code that users run at each
+        /// login, and with the whole timeout for the login.
         LOGIN_CHECK,
         /// An ordinary session that starts with `public` as its search path. The scripts of some
         /// extensions, such as those of PostGIS, read that value and store it in the database.
@@ -101,6 +104,10 @@ public final class Sessions {
     /// Whether pg_hba.conf has rejected the usual way for a login check. That way is then not tried
     /// first, because each rejection is an error in the server log.
     private volatile boolean checksByOwnLoginPath;
+
+    /// Whether the server has accepted a periodic session only with TLS. Each refusal is an error
+    /// in the server log, so the agent then no longer tries without it.
+    private volatile boolean demandsTls;
 
     static {
         ScramKeyCache.install();
@@ -235,6 +242,7 @@ public final class Sessions {
             properties.setProperty("sslmode", "disable");
             return open(localAddress(), properties, responseTimeout, database);
         }
+        boolean omitsTls = mayOmitTls(role, kind);
         // An unencrypted connection is tried first, because it is local and TLS costs memory.
         properties.putIfAbsent("sslmode", kind == SessionKind.LOGIN_CHECK ? "prefer" : "allow");
         LocalAccess access = settings.localAccess();
@@ -253,6 +261,40 @@ public final class Sessions {
                         database);
             }
         }
+        if (!omitsTls) {
+            return openByTcp(properties, responseTimeout, database);
+        }
+        Properties plain = (Properties) properties.clone();
+        plain.setProperty("sslmode", "disable");
+        try {
+            return openByTcp(plain, responseTimeout, database);
+        } catch (SQLException refused) {
+            if (!isVerdict(refused)) {
+                throw refused;
+            }
+            Connection encrypted = openByTcp(properties, responseTimeout, database);
+            demandsTls = true;
+            return encrypted;
+        }
+    }
+
+    /// A TLS handshake costs several times as much as the rest of a login. It protects nothing
+    /// while the port is known to belong to the agent's own server. An `sslmode` that a user has
+    /// chosen is followed nevertheless, unlike the one that `tamada setup` writes for the
+    /// connections to other nodes.
+    private boolean mayOmitTls(DatabaseRole role, SessionKind kind) {
+        if (demandsTls || (kind != SessionKind.PERIODIC && kind != SessionKind.LOGIN_CHECK)) {
+            return false;
+        }
+        return !role.options().containsKey("sslmode")
+                || role.options()
+                        .getOrDefault("sslrootcert", "")
+                        .startsWith(settings.stateDirectory() + "/");
+    }
+
+    private Connection openByTcp(
+            Properties properties, Duration responseTimeout, @Nullable String database)
+            throws SQLException {
         Upstream here = localAddress();
         boolean isNamed = "verify-full".equals(properties.getProperty("sslmode"));
         // A server's certificate has names, seldom the address of the loopback.

@@ -56,6 +56,14 @@ public final class SqlSession implements AutoCloseable {
         return new SqlSession(() -> sessions.local(role, Sessions.SessionKind.ORDINARY, timeout));
     }
 
+    /// Connects to the member's own server for work that is repeated all day. The server must be
+    /// known to be running.
+    public static SqlSession periodic(
+            Sessions sessions, InstanceSettings.DatabaseRole role, Duration timeout)
+            throws SqlFailure {
+        return new SqlSession(() -> sessions.local(role, Sessions.SessionKind.PERIODIC, timeout));
+    }
+
     /// Connects to one database of the member's own server.
     public static SqlSession local(
             Sessions sessions,

@@ -79,6 +79,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     boolean isLate(long nowNanos) {
+        return nanosLeft(nowNanos) < 0;
+    }
+
+    /// Returns the time until the current phase times out.
+    long nanosLeft(long nowNanos) {
         Duration limit =
                 switch (phase) {
                     case RECEIVING -> all.limits().request();
@@ -86,7 +91,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
                     case UNREAD -> all.limits().unread();
                     case COMMANDED -> null;
                 };
-        return limit != null && nowNanos - sinceNanos > limit.toNanos();
+        return limit == null ? Long.MAX_VALUE : limit.toNanos() - (nowNanos - sinceNanos);
     }
 
     /// Ends the connection of a client that took too long, and tells it so where it has begun a

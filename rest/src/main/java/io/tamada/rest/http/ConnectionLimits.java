@@ -56,6 +56,6 @@ public record ConnectionLimits(int connections, Duration request, Duration idle,
 
     private static final String OPEN_FILES = "Max open files";
 
-    /// How often the timeouts are looked at.
+    /// The shortest time between two checks of the timeouts.
     static final Duration SWEEP_INTERVAL = Duration.ofMillis(500);
 }

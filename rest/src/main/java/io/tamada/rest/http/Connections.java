@@ -3,8 +3,10 @@ package io.tamada.rest.http;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -34,14 +36,35 @@ final class Connections {
     /// Looks at the timeouts, until no connection is left.
     void watch(EventLoop loop) {
         if (sweeping == null) {
-            long interval = ConnectionLimits.SWEEP_INTERVAL.toMillis();
             sweeping =
-                    loop.scheduleAtFixedRate(
-                            () -> sweep(System.nanoTime()),
-                            interval,
-                            interval,
-                            TimeUnit.MILLISECONDS);
+                    loop.schedule(
+                            () -> sweepAndContinue(loop), untilNextSweep(), TimeUnit.NANOSECONDS);
         }
+    }
+
+    private void sweepAndContinue(EventLoop loop) {
+        try {
+            sweep(System.nanoTime());
+        } finally {
+            sweeping = null;
+            if (open() > 0) {
+                watch(loop);
+            }
+        }
+    }
+
+    /// A phase that begins later cannot time out before the shortest limit has passed.
+    private long untilNextSweep() {
+        long nowNanos = System.nanoTime();
+        long nanos =
+                Collections.min(List.of(limits.request(), limits.idle(), limits.unread()))
+                        .toNanos();
+        for (Set<Connection> connections : List.of(unused, used)) {
+            for (Connection connection : connections) {
+                nanos = Math.min(nanos, connection.nanosLeft(nowNanos));
+            }
+        }
+        return Math.max(nanos, ConnectionLimits.SWEEP_INTERVAL.toNanos());
     }
 
     void opened(Connection connection) {
@@ -87,10 +110,6 @@ final class Connections {
         for (Connection connection : late) {
             closed(connection);
             connection.expire();
-        }
-        if (open() == 0 && sweeping != null) {
-            sweeping.cancel(false);
-            sweeping = null;
         }
     }
 

@@ -47,7 +47,7 @@ public final class HttpHandshakePeers implements HandshakePeers {
         this.key = key;
         this.desk = desk;
         this.scheme = https ? "https" : "http";
-        this.round = new PeerRound(tls);
+        this.round = PeerRound.keepingConnections(tls);
     }
 
     @Override

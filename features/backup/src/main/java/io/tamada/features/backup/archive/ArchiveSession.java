@@ -188,7 +188,7 @@ final class ArchiveSession {
 
     private SqlSession connection() throws SqlFailure {
         if (connection == null) {
-            connection = localServer.connect(QUERY_TIMEOUT);
+            connection = localServer.connectPeriodically(QUERY_TIMEOUT);
         }
         return connection;
     }

@@ -77,7 +77,7 @@ final class ProfileWriter {
 
     private ClusterProfile profile(ClusterConfig config) throws BackupException {
         InstanceSettings server = localServer.settings();
-        try (SqlSession connection = localServer.connect(Duration.ofSeconds(5))) {
+        try (SqlSession connection = localServer.connectPeriodically(Duration.ofSeconds(5))) {
             Map<String, String> verifiers = new HashMap<>();
             for (SqlRow row :
                     connection.rows(

@@ -122,6 +122,12 @@ public class MemberServer {
                 instance.sessions(), settings().roles().superuser(), responseTimeout);
     }
 
+    /// Like [#connect], for work that is repeated all day while the server is running.
+    public SqlSession connectPeriodically(Duration responseTimeout) throws SqlFailure {
+        return SqlSession.periodic(
+                instance.sessions(), settings().roles().superuser(), responseTimeout);
+    }
+
     /// Returns the size of a WAL segment of the local server, in bytes.
     public String segmentSize() throws BackupException {
         try (SqlSession connection = connect(Duration.ofSeconds(5))) {
