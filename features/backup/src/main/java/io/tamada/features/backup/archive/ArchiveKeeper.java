@@ -12,6 +12,7 @@ import io.tamada.features.backup.repository.Repository;
 import io.tamada.postgres.sql.SqlFailure;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,6 +25,9 @@ public final class ArchiveKeeper {
     private static final Logger LOG = LoggerFactory.getLogger(ArchiveKeeper.class);
     private static final Duration OBSERVE_INTERVAL = Duration.ofSeconds(2);
     private static final Duration REPAIR_INTERVAL = Duration.ofSeconds(1);
+
+    /// A server that writes no WAL is observed only once in this many intervals.
+    private static final int RESTING_ROUNDS = 5;
 
     private final RepositoryConfig config;
     private final MemberServer localServer;
@@ -39,6 +43,9 @@ public final class ArchiveKeeper {
 
     /// Whether the slot has been dropped since the repository was removed from the configuration.
     private boolean isSlotDropped;
+
+    private List<Object> observedInputs = List.of();
+    private long unchangedRounds;
 
     /// @param archivers creates the archiver for a new primary, timeline or repository.
     ArchiveKeeper(
@@ -109,6 +116,9 @@ public final class ArchiveKeeper {
             session.close();
             return;
         }
+        if (isAtRest()) {
+            return;
+        }
         ArchiveSettings settings = ArchiveSettings.of(config.clusterConfig());
         try {
             ArchiveObservation server = session.observe();
@@ -127,6 +137,7 @@ public final class ArchiveKeeper {
             }
         } catch (SqlFailure | IOException failure) {
             // This is normal while the server is being stopped or rewound.
+            observedInputs = List.of();
             String problem = "The state of archiving cannot be determined: " + failure.getMessage();
             LOG.debug("{}", problem);
             PrimaryArchiver archiver = current();
@@ -134,6 +145,32 @@ public final class ArchiveKeeper {
                 archiver.updateUnobservable(problem, settings);
             }
         }
+    }
+
+    /// Whether this observation can be skipped, because no WAL has been written for a while, and
+    /// all of it is archived.
+    private boolean isAtRest() {
+        ServerStatus server = localServer.status();
+        List<Object> inputs =
+                server == null || (!server.inRecovery() && !hasNoWork())
+                        ? List.of()
+                        : List.of(
+                                server.postmasterStart(),
+                                server.inRecovery(),
+                                server.position(),
+                                config.clusterConfig());
+        unchangedRounds =
+                !inputs.isEmpty() && inputs.equals(observedInputs) ? unchangedRounds + 1 : 0;
+        observedInputs = inputs;
+        return unchangedRounds > RESTING_ROUNDS && unchangedRounds % RESTING_ROUNDS != 0;
+    }
+
+    private boolean hasNoWork() {
+        ArchiverStatus status = status();
+        return isArchiveComplete()
+                && status != null
+                && status.pendingSegments() == 0
+                && ownership.refusal() == null;
     }
 
     private PrimaryArchiver archiverFor(ArchiveObservation server, Repository repository)

@@ -38,6 +38,9 @@ final class ArchiveRepair {
 
     private static final Logger LOG = LoggerFactory.getLogger(ArchiveRepair.class);
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(5);
+
+    /// How often the settings of the repository are read while there is nothing to repair.
+    private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(10);
     private static final Duration PUSH_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(10);
 
@@ -66,6 +69,7 @@ final class ArchiveRepair {
     private long checkBefore;
 
     private Monotonic retryAt;
+    private Monotonic refreshAt;
 
     ArchiveRepair(
             ClusterAccess cluster,
@@ -83,6 +87,7 @@ final class ArchiveRepair {
         this.events = events;
         this.ancestry = ancestry;
         this.retryAt = clock.now();
+        this.refreshAt = retryAt;
     }
 
     void archiverWorks(ArchiveObservation observation) {
@@ -143,9 +148,13 @@ final class ArchiveRepair {
     }
 
     private void advance() throws BackupException, IOException, SqlFailure, InterruptedException {
+        long request = requested.get();
+        if (checked == request && failure == null && clock.now().isBefore(refreshAt)) {
+            return;
+        }
+        refreshAt = clock.now().plus(REFRESH_INTERVAL);
         PgBackRest runner = localRepository.pgBackRest();
         pgBackRest = runner;
-        long request = requested.get();
         ArchiveObservation observed = server;
         if (checked == request || observed == null || !cluster.isPrimaryLeader()) {
             return;

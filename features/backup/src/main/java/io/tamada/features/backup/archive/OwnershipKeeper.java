@@ -31,6 +31,9 @@ final class OwnershipKeeper {
     /// leader and etcd are lost together.
     private static final Duration NOTICE = Duration.ofSeconds(6);
 
+    /// A standby reads the tokens at every second tick, which is well within the [#NOTICE].
+    private static final Duration READ_INTERVAL = Duration.ofSeconds(3);
+
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(10);
 
     /// A change of any of these values requires a check at once.
@@ -47,6 +50,10 @@ final class OwnershipKeeper {
     private @Nullable LeadingState term;
     private Monotonic checkAt;
     private boolean isOwner;
+    private Monotonic readAt;
+
+    /// Null unless the latest attempt to read the tokens has succeeded.
+    private @Nullable String lastClusterId;
 
     /// The token that is issued and not yet written.
     private @Nullable String pending;
@@ -68,6 +75,7 @@ final class OwnershipKeeper {
         this.profile = profile;
 
         this.checkAt = clock.now();
+        this.readAt = checkAt;
     }
 
     /// Returns why the latest check has found that this cluster may not write, or else null.
@@ -82,7 +90,7 @@ final class OwnershipKeeper {
             return;
         }
         try {
-            String clusterId = ownership.tokens().synchronize().clusterId();
+            String clusterId = clusterId();
             begin(
                     cluster.isPrimaryLeader()
                             ? new LeadingState(
@@ -95,6 +103,20 @@ final class OwnershipKeeper {
             // The status of archiving reports a repository that cannot be used.
             LOG.debug("The ownership of the repository is not renewed. {}", failure.reason());
         }
+    }
+
+    /// The leader issues the tokens itself, so it reads them only before a check.
+    private String clusterId() throws BackupException {
+        boolean isDue =
+                cluster.isPrimaryLeader()
+                        ? term == null || clock.now().isAtOrAfter(checkAt)
+                        : clock.now().isAtOrAfter(readAt.plus(READ_INTERVAL));
+        if (lastClusterId == null || isDue) {
+            lastClusterId = null;
+            readAt = clock.now();
+            lastClusterId = ownership.tokens().synchronize().clusterId();
+        }
+        return lastClusterId;
     }
 
     private void begin(@Nullable LeadingState next) {

@@ -44,10 +44,14 @@ final class StandbyRetention {
         }
         Monotonic now = clock.now();
         // No WAL is given up before the leader has been queried again.
-        if (now.isBefore(pollAt) && whyGiveUp(server, slot, settings, true) == null) {
+        boolean mayWait = whyGiveUp(server, slot, settings, true) == null;
+        if (now.isBefore(pollAt) && mayWait) {
             return;
         }
         pollAt = now.plus(POLL_INTERVAL);
+        if (mayWait && hasNothingToRelease(server, slot)) {
+            return;
+        }
         ArchiverStatus leader = archivers.statusOfLeader();
         String archived = leader == null ? null : leader.archivedLsn();
         Lsn target = archived == null ? slot : Lsn.max(slot, Lsn.parse(archived));
@@ -66,6 +70,14 @@ final class StandbyRetention {
         if (isFailing) {
             limitOwnBacklog(server, settings);
         }
+    }
+
+    /// The leader cannot have archived the segment that it is still writing.
+    private static boolean hasNothingToRelease(ArchiveObservation server, Lsn slot)
+            throws IOException {
+        long size = server.wal().segmentSize();
+        return slot.value() / size == server.position().value() / size
+                && server.wal().backlog().isEmpty();
     }
 
     /// A former primary keeps all later WAL until it has archived the segments that it has left.
