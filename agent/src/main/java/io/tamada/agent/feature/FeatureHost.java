@@ -5,10 +5,9 @@ import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import io.tamada.agent.feature.FeatureMailbox.CloseDelivery;
 import io.tamada.agent.feature.FeatureMailbox.Delivery;
-import io.tamada.agent.feature.FeatureMailbox.EventDelivery;
-import io.tamada.agent.feature.FeatureMailbox.SnapshotDelivery;
 import io.tamada.agent.feature.FeatureMailbox.StartDelivery;
 import io.tamada.agent.feature.FeatureSupervisor.PendingCall;
+import io.tamada.config.AgentSettings;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.dcs.grpc.EtcdConnection;
 import io.tamada.dcs.kv.Bytes;
@@ -45,6 +44,8 @@ public final class FeatureHost implements RunningFeatures, FeatureReports {
 
     private final List<HostedFeature> features;
     private final FeatureTimeouts timeouts;
+    private final Supplier<AgentSettings> settings;
+    private final SnapshotChanges changes = new SnapshotChanges();
     private final AtomicBoolean closed = new AtomicBoolean();
 
     /// Finds the providers on the class path. [#construct] must be called before [#start].
@@ -82,6 +83,7 @@ public final class FeatureHost implements RunningFeatures, FeatureReports {
                         hosted.add(new HostedFeature(label, provider, agent, this, timeouts)));
         this.features = List.copyOf(hosted);
         this.timeouts = timeouts;
+        this.settings = agent.settings();
     }
 
     /// Constructs the features in the background.
@@ -101,12 +103,23 @@ public final class FeatureHost implements RunningFeatures, FeatureReports {
 
     /// Called by the HA loop after each cycle.
     public void publish(Snapshot snapshot) {
-        post(new SnapshotDelivery(snapshot));
-        features.forEach(feature -> feature.supervisor().detectHangs());
+        boolean isSteady = changes.isSteady(snapshot, List.of(settings.get(), runningCount()));
+        for (HostedFeature feature : features) {
+            feature.offer(snapshot, isSteady);
+            feature.supervisor().detectHangs();
+        }
+    }
+
+    private int runningCount() {
+        int count = 0;
+        for (HostedFeature feature : features) {
+            count += feature.state() == FeatureState.RUNNING ? 1 : 0;
+        }
+        return count;
     }
 
     public void publish(AgentEvent event) {
-        post(new EventDelivery(event));
+        features.forEach(feature -> feature.offer(event));
     }
 
     /// @param key null if the watch has started again, and may have missed changes.

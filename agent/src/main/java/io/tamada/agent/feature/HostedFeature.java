@@ -6,6 +6,9 @@ import io.tamada.agent.feature.FeatureMailbox.Delivery;
 import io.tamada.agent.feature.FeatureMailbox.EventDelivery;
 import io.tamada.agent.feature.FeatureMailbox.SnapshotDelivery;
 import io.tamada.agent.feature.FeatureMailbox.StartDelivery;
+import io.tamada.core.loop.Snapshot;
+import io.tamada.core.time.Monotonic;
+import io.tamada.features.api.AgentEvent;
 import io.tamada.features.api.Feature;
 import io.tamada.features.api.FeatureProvider;
 import io.tamada.features.api.FeatureThreads.BackgroundTask;
@@ -31,6 +34,10 @@ final class HostedFeature {
     private final Thread thread;
     private volatile @Nullable Feature feature;
     private volatile FeatureState state = FeatureState.STARTING;
+    private volatile Duration observationInterval = Duration.ZERO;
+    private volatile boolean handlesEvents = true;
+    private @Nullable Monotonic offeredAt;
+    private boolean observes;
     private boolean hasObserved;
     private boolean startWasCalled;
 
@@ -74,6 +81,22 @@ final class HostedFeature {
         return state == FeatureState.RUNNING ? feature : null;
     }
 
+    /// Delivers the snapshot if the feature needs it. Only the HA loop calls this method.
+    void offer(Snapshot snapshot, boolean isSteady) {
+        if (!isSteady
+                || offeredAt == null
+                || snapshot.at().isAtOrAfter(offeredAt.plus(observationInterval))) {
+            offeredAt = snapshot.at();
+            post(new SnapshotDelivery(snapshot));
+        }
+    }
+
+    void offer(AgentEvent event) {
+        if (handlesEvents) {
+            post(new EventDelivery(event));
+        }
+    }
+
     /// Never blocks.
     void post(Delivery delivery) {
         if (!mailbox.add(delivery)) {
@@ -108,6 +131,7 @@ final class HostedFeature {
             Feature created = feature;
             if (created != null) {
                 deliver(created, delivery);
+                updateObservationInterval(created);
             }
             if (mailbox.isEmpty()) {
                 supervisor.resolve(QUEUE);
@@ -115,7 +139,19 @@ final class HostedFeature {
         } while (!(delivery instanceof CloseDelivery));
     }
 
-    private void create() {
+    private void updateObservationInterval(Feature target) {
+        if (state == FeatureState.RUNNING && hasObserved) {
+            call(
+                    "observationInterval",
+                    () ->
+                            observationInterval =
+                                    observes
+                                            ? Objects.requireNonNull(target.observationInterval())
+                                            : Feature.UNTIL_CHANGE);
+        }
+    }
+
+    private void create() throws NoSuchMethodException {
         FeatureProvider declared = provider.get();
         supervisor.rename(Objects.requireNonNull(declared.name()));
         thread.setName("feature-" + supervisor.name());
@@ -125,6 +161,8 @@ final class HostedFeature {
         if (!created.observesEverySnapshot()) {
             mailbox.keepLatestSnapshotOnly();
         }
+        observes = !created.getClass().getMethod("observe", Snapshot.class).isDefault();
+        handlesEvents = !created.getClass().getMethod("handle", AgentEvent.class).isDefault();
         feature = created;
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tamada.config.mapping.SettingsMapping;
+import io.tamada.core.cluster.Departures;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.dcs.grpc.EtcdConnection;
 import io.tamada.dcs.kv.Bytes;
@@ -15,6 +16,7 @@ import io.tamada.rest.api.ProblemException;
 import io.tamada.rest.status.FeatureReport.FeatureCheck;
 import java.time.Duration;
 import java.util.List;
+import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -25,6 +27,9 @@ import org.junit.jupiter.api.Timeout;
 /// Checks what the host delivers to a feature, and in which order.
 @Timeout(60)
 class FeatureHostTest {
+
+    /// A cycle of the fixture takes one second.
+    private static final int SETTLING_CYCLES = (int) SnapshotChanges.SETTLING_TIME.toSeconds();
 
     private final HostFixture fixture = new HostFixture();
     private final List<Object> received = new CopyOnWriteArrayList<>();
@@ -102,6 +107,61 @@ class FeatureHostTest {
         List<Snapshot> published = cycles(host, 100);
         releaseAndClose(host);
         assertThat(received).isEqualTo(published);
+    }
+
+    private FeatureHost startFeatureWithInterval(Duration interval) throws InterruptedException {
+        fixture.add(
+                "resting",
+                _ ->
+                        new Feature() {
+                            @Override
+                            public boolean observesEverySnapshot() {
+                                return true;
+                            }
+
+                            @Override
+                            public void observe(Snapshot snapshot) {
+                                received.add(snapshot);
+                            }
+
+                            @Override
+                            public Duration observationInterval() {
+                                return interval;
+                            }
+
+                            @Override
+                            public void close(CloseReason reason) {
+                                received.add(reason);
+                            }
+                        });
+        FeatureHost host = fixture.start();
+        await("the start", () -> host.find(Feature.class) != null);
+        List<Snapshot> settling = cycles(host, SETTLING_CYCLES);
+        await("the snapshots after the start", () -> received.equals(settling));
+        received.clear();
+        return host;
+    }
+
+    @Test
+    void anUnusedFeatureIsWokenOnlyAfterAChange() throws Exception {
+        FeatureHost host = startFeatureWithInterval(Feature.UNTIL_CHANGE);
+        var _ = cycles(host, 100);
+
+        fixture.scene.view =
+                fixture.scene.view.withDepartures(
+                        new Departures(new TreeSet<>(List.of("gone")), new TreeSet<>()));
+        List<Snapshot> afterChange = cycles(host, 100);
+
+        releaseAndClose(host);
+        assertThat(received).isEqualTo(afterChange.subList(0, SETTLING_CYCLES));
+    }
+
+    @Test
+    void aFeatureWithAnIntervalReceivesOneSnapshotInEach() throws Exception {
+        FeatureHost host = startFeatureWithInterval(Duration.ofSeconds(5));
+        List<Snapshot> published = cycles(host, 12);
+        releaseAndClose(host);
+        assertThat(received).containsExactly(published.get(4), published.get(9));
     }
 
     @Test

@@ -39,6 +39,9 @@ final class AccessFeature implements Feature, AccessAuthority {
     /// A read of the status waits this long for etcd, and only until the first cycle has read it.
     private static final Duration FIRST_READ_TIMEOUT = Duration.ofMillis(500);
 
+    /// How often the agent looks for the entries that commands could not write to etcd.
+    private static final Duration SPOOL_INTERVAL = Duration.ofSeconds(10);
+
     private static final Duration EXPIRY_INTERVAL = Duration.ofHours(1);
 
     private final FeatureContext context;
@@ -116,6 +119,11 @@ final class AccessFeature implements Feature, AccessAuthority {
         if (writer.hasWork()) {
             writing.wake();
         }
+    }
+
+    @Override
+    public Duration observationInterval() {
+        return SPOOL_INTERVAL;
     }
 
     private @Nullable Duration expire() {

@@ -80,6 +80,11 @@ final class AddressFeature implements Feature, SharedAddress {
         waker.wake();
     }
 
+    @Override
+    public Duration observationInterval() {
+        return UNTIL_CHANGE;
+    }
+
     private void run() throws InterruptedException, IOException {
         Monotonic settledAt = context.clock().now();
         while (closing == null) {

@@ -2,6 +2,7 @@ package io.tamada.features.api;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.tamada.core.loop.Snapshot;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /// The part of a feature that runs inside the agent. Every method is optional.
@@ -14,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 /// other methods are called on other threads at any time after `start` has returned, and must
 /// answer from memory.
 public interface Feature {
+
+    /// The [#observationInterval] of a feature that has no periodic work.
+    Duration UNTIL_CHANGE = Duration.ofDays(365);
 
     /// Describes what happens to PostgreSQL when the agent exits.
     enum CloseReason {
@@ -36,6 +40,16 @@ public interface Feature {
     /// falls far behind, the oldest snapshots are dropped and `tamada doctor` reports it.
     default boolean observesEverySnapshot() {
         return false;
+    }
+
+    /// Returns how long the feature needs no snapshot while nothing but WAL positions and lease
+    /// renewals changes. Every other change, such as that of a setting, a role or a member, is
+    /// delivered at once. The agent asks again after each call on the feature's thread.
+    ///
+    /// A feature that is not in use returns [#UNTIL_CHANGE], so that it costs no wake-up. A feature
+    /// that does not implement [#observe] need not implement this method either.
+    default Duration observationInterval() {
+        return Duration.ZERO;
     }
 
     /// Receives an event that snapshots do not show, in order with the snapshots.

@@ -34,10 +34,20 @@ public final class SecretStores {
 
     private static final int MAX_FILE_BYTES = 4096;
 
+    /// A feature that has work to do only in an agent that uses the secret store.
+    public interface SecretStoreListener {
+
+        /// Called on the thread of the feature that uses the store, so it must not block.
+        void secretStoreIsUsed();
+    }
+
     private SecretStores() {}
 
     /// Opens the store for an agent, which keeps a copy of the data key in its state directory.
     public static SecretStore ofAgent(FeatureContext context) throws SecretStoreException {
+        context.features()
+                .all(SecretStoreListener.class)
+                .forEach(SecretStoreListener::secretStoreIsUsed);
         try {
             return open(context.settings(), context.cluster().kv(), keyFile(context));
         } catch (UnavailableException failure) {

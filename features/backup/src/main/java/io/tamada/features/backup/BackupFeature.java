@@ -167,6 +167,15 @@ final class BackupFeature
         }
     }
 
+    /// The other work of this feature has its own threads.
+    @Override
+    public Duration observationInterval() {
+        return divergedWal.isWatching()
+                        || automaticSetups.stream().anyMatch(AutomaticSetup::isPending)
+                ? Duration.ZERO
+                : UNTIL_CHANGE;
+    }
+
     private void startThreads() {
         FeatureThreads threads = context.threads();
         startThreadsOf(first, archive::isArchiveComplete);

@@ -18,6 +18,7 @@ import io.tamada.features.databases.report.SharedOwner;
 import io.tamada.features.databases.shared.ImportTargets;
 import io.tamada.platform.settings.ClusterSettings;
 import io.tamada.rest.api.Caller;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
@@ -38,6 +39,7 @@ final class DatabasesFeature implements Feature, ImportTargets.ImportHost {
     private final ClusterRouter router;
     private final DedicatedDrops drops;
     private @Nullable ClusterConfig config;
+    private boolean hasSharedAddress;
     private List<@Nullable Object> routeInputs = List.of();
     private List<List<HostPort>> hostLists = List.of();
 
@@ -146,11 +148,19 @@ final class DatabasesFeature implements Feature, ImportTargets.ImportHost {
         if (!snapshot.config().equals(config)) {
             boolean wasPaused = config != null && config.pause();
             config = snapshot.config();
+            hasSharedAddress =
+                    ClusterConfigCodec.values(config).find(ClusterSettings.VIRTUAL_IP) != null;
             if (wasPaused || reconciler.isUsed() || !site.settings().declared().isEmpty()) {
                 reconciler.wake();
             }
         }
         announceNewAddresses();
+    }
+
+    /// The ports behind a virtual IP address change without a change of the snapshot.
+    @Override
+    public Duration observationInterval() {
+        return hasSharedAddress ? Duration.ZERO : UNTIL_CHANGE;
     }
 
     private void announceNewAddresses() {
@@ -182,9 +192,7 @@ final class DatabasesFeature implements Feature, ImportTargets.ImportHost {
     }
 
     private boolean awaitsSharedAddress() {
-        return config != null
-                && ClusterConfigCodec.values(config).find(ClusterSettings.VIRTUAL_IP) != null
-                && service.sharedAddress() == null;
+        return hasSharedAddress && service.sharedAddress() == null;
     }
 
     @Override

@@ -16,6 +16,7 @@ import io.tamada.features.api.MemberRouter;
 import io.tamada.platform.process.AgentPriority;
 import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.rest.MonitoringState;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -24,6 +25,8 @@ import java.util.TreeMap;
 
 /// Feeds the checks with the snapshots of the HA loop, and collects their results.
 final class HealthFeature implements Feature {
+
+    private static final Duration OBSERVATION_INTERVAL = Duration.ofSeconds(5);
 
     private final FeatureContext context;
     private final ServerCheckRunner server;
@@ -79,6 +82,11 @@ final class HealthFeature implements Feature {
             standbys.remove(self.value());
             lags.observe(status, view, standbys);
         }
+    }
+
+    @Override
+    public Duration observationInterval() {
+        return OBSERVATION_INTERVAL;
     }
 
     @Override

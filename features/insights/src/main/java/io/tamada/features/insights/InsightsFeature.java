@@ -33,6 +33,11 @@ final class InsightsFeature implements Feature {
         }
     }
 
+    @Override
+    public Duration observationInterval() {
+        return MetricSeries.MIN_INTERVAL;
+    }
+
     MetricHistory metricHistory(Duration period) {
         sampler.keepRunning();
         return new MetricHistory(

@@ -25,7 +25,7 @@ final class MetricSeries {
     static final Duration RETENTION = Duration.ofHours(1);
 
     /// A cycle of the HA loop that comes slightly early must not be skipped.
-    private static final Duration MIN_INTERVAL = Duration.ofSeconds(8);
+    static final Duration MIN_INTERVAL = Duration.ofSeconds(8);
 
     /// If the HA loop has stalled, its last snapshot must not appear as a current measurement.
     private static final Duration MAX_SNAPSHOT_AGE = Duration.ofMinutes(2);

@@ -30,6 +30,7 @@ import io.tamada.rest.api.Account;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.ProblemException;
 import io.tamada.rest.api.UnavailableException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashMap;
@@ -125,6 +126,11 @@ public final class OperationsFeature implements Feature {
         if (now != null && hasGainedKinds()) {
             now.dispatcher().wake();
         }
+    }
+
+    @Override
+    public Duration observationInterval() {
+        return UNTIL_CHANGE;
     }
 
     private synchronized boolean hasGainedKinds() {

@@ -80,6 +80,11 @@ final class PoolerFeature implements Feature, PlannedStopHook, ClientPorts.Poole
     }
 
     @Override
+    public Duration observationInterval() {
+        return poolers.haveRun() ? Duration.ZERO : UNTIL_CHANGE;
+    }
+
+    @Override
     public void beforeStop(PlannedStop stop) {
         pause.run(stop);
     }

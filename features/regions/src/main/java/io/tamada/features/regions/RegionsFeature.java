@@ -18,6 +18,7 @@ import io.tamada.features.regions.link.RegionInvitations;
 import io.tamada.features.regions.link.RegionKeeper;
 import io.tamada.features.regions.link.RegionStatus;
 import io.tamada.rest.api.UnavailableException;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
@@ -85,6 +86,14 @@ final class RegionsFeature implements Feature, OperationKindSource {
             }
         }
         wasAsking = isAsking;
+    }
+
+    @Override
+    public Duration observationInterval() {
+        ClusterConfig config = context.clusterConfig();
+        return config.standbyCluster() || config.hasOtherRegion() || RegionLink.of(config) != null
+                ? Duration.ZERO
+                : UNTIL_CHANGE;
     }
 
     @Override

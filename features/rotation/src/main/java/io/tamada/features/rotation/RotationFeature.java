@@ -32,7 +32,8 @@ import org.slf4j.LoggerFactory;
 
 /// Applies rotated passwords and the rotated cluster secret on every member, and starts scheduled
 /// rotations on the leader. It also wraps the secret store again when the secret has changed.
-final class RotationFeature implements Feature, OperationKindSource {
+final class RotationFeature
+        implements Feature, SecretStores.SecretStoreListener, OperationKindSource {
 
     private static final Logger LOG = LoggerFactory.getLogger(RotationFeature.class);
 
@@ -115,6 +116,16 @@ final class RotationFeature implements Feature, OperationKindSource {
         if (hasChanged && (keeper.isUsed() || !interval.isZero())) {
             worker.wake();
         }
+    }
+
+    @Override
+    public void secretStoreIsUsed() {
+        secretStore.start();
+    }
+
+    @Override
+    public Duration observationInterval() {
+        return UNTIL_CHANGE;
     }
 
     private @Nullable Duration pass() throws InterruptedException {

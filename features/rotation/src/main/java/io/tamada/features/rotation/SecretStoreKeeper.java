@@ -34,16 +34,29 @@ public final class SecretStoreKeeper {
 
     /// Starts the background work, once, if this agent has ever read a secret. An agent of a
     /// cluster without secrets therefore needs no thread.
-    public synchronized void startIfUsed() {
-        if (!isStarted
-                && SecretStores.isConfigured(context.settings())
-                && Files.exists(SecretStores.keyFile(context))) {
+    public void startIfUsed() {
+        if (hasKey()) {
+            start();
+        }
+    }
+
+    /// Starts the background work, once, because this agent is about to read a secret.
+    public synchronized void start() {
+        if (!isStarted) {
             isStarted = true;
             context.threads().repeat("secret-store", INTERVAL, this::refresh);
         }
     }
 
+    private boolean hasKey() {
+        return SecretStores.isConfigured(context.settings())
+                && Files.exists(SecretStores.keyFile(context));
+    }
+
     private void refresh() throws InterruptedException {
+        if (!hasKey()) {
+            return;
+        }
         try {
             SecretStores.ofAgent(context).refresh(isLeader.getAsBoolean());
             loggedProblem = null;

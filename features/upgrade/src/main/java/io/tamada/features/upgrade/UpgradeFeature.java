@@ -34,6 +34,7 @@ final class UpgradeFeature implements Feature, OperationKindSource {
     private final OnDemandWorker worker;
     private @Nullable VersionChange observedChange;
     private boolean hasObserved;
+    private boolean awaitsRestore;
     private volatile @Nullable String problem;
 
     UpgradeFeature(FeatureContext context) {
@@ -73,15 +74,21 @@ final class UpgradeFeature implements Feature, OperationKindSource {
         if (view == null) {
             return;
         }
+        awaitsRestore = snapshot.decision().rule() == RuleId.RESTORE_WAITS;
         boolean isDue =
                 !Objects.equals(view.versionChange(), observedChange)
-                        || snapshot.decision().rule() == RuleId.RESTORE_WAITS
+                        || awaitsRestore
                         || (!hasObserved && Files.exists(site.directory().root()));
         observedChange = view.versionChange();
         hasObserved = true;
         if (isDue) {
             worker.wake();
         }
+    }
+
+    @Override
+    public Duration observationInterval() {
+        return awaitsRestore ? Duration.ZERO : UNTIL_CHANGE;
     }
 
     private @Nullable Duration pass() throws InterruptedException {

@@ -63,6 +63,11 @@ public final class DivergedWalWatch {
     }
 
     /// Only a task of the server adds WAL, so the directory is sought only when the task changes.
+    /// Whether this member has kept diverged WAL since the agent started.
+    public boolean isWatching() {
+        return hasThread;
+    }
+
     public void observe(Snapshot snapshot) {
         ServerTask task = snapshot.postgres().task();
         if (!hasThread && !task.equals(observedTask) && store().exists()) {

@@ -75,6 +75,13 @@ public final class AutomaticSetup {
         }
     }
 
+    /// Whether this member still has to set the repository up.
+    public boolean isPending() {
+        return initial() != null
+                && context.cluster().isPrimaryLeader()
+                && !context.clusterConfig().equals(declined);
+    }
+
     private @Nullable InitialBackupSettings initial() {
         return InitialBackupSettings.of(number, context.settings().values());
     }

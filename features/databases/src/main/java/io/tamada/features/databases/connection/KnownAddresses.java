@@ -20,7 +20,8 @@ public final class KnownAddresses {
     /// @param proxy the member's read-write pooler or its `proxy_address`; null if it has neither.
     public record NodeAddresses(String name, HostPort server, @Nullable HostPort proxy) {}
 
-    private record Sighting(NodeAddresses addresses, Monotonic at) {}
+    /// @param absentSince null while the member is in the cluster.
+    private record Sighting(NodeAddresses addresses, @Nullable Monotonic absentSince) {}
 
     private final SortedMap<String, Sighting> nodes = new TreeMap<>();
 
@@ -33,15 +34,21 @@ public final class KnownAddresses {
                 var addresses =
                         new NodeAddresses(
                                 name, server, proxy == null ? null : HostPort.ofUrl(proxy, 5432));
-                nodes.put(name, new Sighting(addresses, now));
+                nodes.put(name, new Sighting(addresses, null));
             }
         }
+        nodes.replaceAll(
+                (name, seen) ->
+                        seen.absentSince() == null && view.member(name) == null
+                                ? new Sighting(seen.addresses(), now)
+                                : seen);
         nodes.values()
                 .removeIf(
                         seen ->
-                                view.member(seen.addresses().name()) == null
+                                seen.absentSince() != null
                                         && (view.hasLeft(seen.addresses().name())
-                                                || now.isAtOrAfter(seen.at().plus(RETENTION))));
+                                                || now.isAtOrAfter(
+                                                        seen.absentSince().plus(RETENTION))));
     }
 
     /// Returns the nodes in the order of their names.

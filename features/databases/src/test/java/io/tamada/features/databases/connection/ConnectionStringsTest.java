@@ -248,7 +248,10 @@ class ConnectionStringsTest {
         var nodes = new KnownAddresses();
         nodes.observe(scene.view, scene.now());
 
+        // The feature observes nothing while the cluster does not change.
+        scene.pass(Duration.ofDays(30).toSeconds());
         scene.view = scene.view.withMembers(scene.view.members().subList(1, 2));
+        nodes.observe(scene.view, scene.now());
         scene.pass(Duration.ofHours(23).toSeconds());
         nodes.observe(scene.view, scene.now());
         assertThat(nodes.all()).map(NodeAddresses::name).containsExactly("a", "b");

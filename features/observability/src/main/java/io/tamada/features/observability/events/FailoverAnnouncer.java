@@ -83,7 +83,9 @@ final class FailoverAnnouncer {
     private @Nullable LeaderChange detect(
             PublishedState published, ClusterView view, Monotonic at, Instant now) {
         LeaderKey key = view.leader();
+        // In failsafe mode, a leader may continue without renewing its lease.
         if (key != null
+                && !(view.config() != null && view.config().failsafeMode())
                 && (polledAt == null || at.isAtOrAfter(polledAt.plus(LEASE_POLL_INTERVAL)))) {
             polledAt = at;
             lease = leases.apply(key.leaseId());

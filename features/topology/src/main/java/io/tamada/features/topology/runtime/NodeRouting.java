@@ -44,6 +44,7 @@ final class NodeRouting {
     private final PooledRouting pooled;
     private volatile boolean isWantedEverywhere;
     private volatile boolean hasFormerSite;
+    private boolean isWanted;
     private boolean hasLookedForLeftover;
     private @Nullable MemberName lastPrimary;
 
@@ -57,6 +58,7 @@ final class NodeRouting {
 
     void apply(SettingValues values) throws IOException, InterruptedException {
         boolean wanted = TopologySettings.runsProxy(values, context.settings().name().value());
+        isWanted = wanted;
         isWantedEverywhere = permanent != null || TopologySettings.runsProxyEverywhere(values);
         boolean mayBeRunning =
                 !hasLookedForLeftover && Files.exists(directory.resolve("haproxy.cfg"));
@@ -93,6 +95,11 @@ final class NodeRouting {
 
     /// Whether HAProxy was started before this node got its present site. Only a restart changes
     /// that, and the restart waits until it would close no session.
+    /// Whether this node has an HAProxy, or should have one.
+    boolean isInUse() {
+        return isWanted || proxy() != null;
+    }
+
     boolean hasFormerSite() {
         return hasFormerSite;
     }

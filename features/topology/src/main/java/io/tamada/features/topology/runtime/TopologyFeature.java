@@ -19,6 +19,7 @@ import io.tamada.features.topology.plan.TopologySettings;
 import io.tamada.platform.settings.ClusterSettings;
 import io.tamada.platform.settings.SettingValues;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -79,6 +80,14 @@ public final class TopologyFeature implements Feature, OperationKindSource, Clie
             routing.follow(view);
             tasks.observe(view, values, snapshot.at());
         }
+    }
+
+    @Override
+    public Duration observationInterval() {
+        boolean hasTimedTask =
+                values.find(TopologySettings.PREFERRED_NODE) != null
+                        || TopologySettings.poolingEnd(values) != null;
+        return routing.isInUse() || hasTimedTask ? Duration.ZERO : UNTIL_CHANGE;
     }
 
     @Override
