@@ -29,6 +29,7 @@ public final class Bench {
                     + "       bench --archiving GIGABYTES\n"
                     + "       bench --reclone GIGABYTES\n"
                     + "       bench --idle-load asynchronous|heartbeats\n"
+                    + "       bench --idle-nodes MINUTES BASELINE_LAUNCHER PATRONI\n"
                     + "       bench --needless-takeovers MINUTES\n"
                     + "       bench --databases COUNT\n"
                     + "       bench --import GIGABYTES\n"
@@ -135,6 +136,11 @@ public final class Bench {
                         case String other ->
                                 throw new IllegalArgumentException("unknown mode " + other);
                     });
+            return;
+        }
+        if (arguments.length == 4 && arguments[0].equals("--idle-nodes")) {
+            IdleAgents.run(
+                    Integer.parseInt(arguments[1]), Path.of(arguments[2]), Path.of(arguments[3]));
             return;
         }
         if (arguments.length == 2 && arguments[0].equals("--needless-takeovers")) {

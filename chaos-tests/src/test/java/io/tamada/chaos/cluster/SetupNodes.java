@@ -32,6 +32,7 @@ public final class SetupNodes implements AutoCloseable {
     public final Path place;
 
     private final Path binDirectory;
+    private final Path launcher;
     private int commands;
 
     public record Result(int code, String output) {
@@ -46,6 +47,12 @@ public final class SetupNodes implements AutoCloseable {
     }
 
     public SetupNodes(Path binDirectory) {
+        this(binDirectory, AgentProgram.launcher());
+    }
+
+    /// @param launcher the `tamada` script of the build that creates and runs the nodes.
+    public SetupNodes(Path binDirectory, Path launcher) {
+        this.launcher = launcher;
         this.binDirectory = binDirectory;
         try {
             place = Files.createTempDirectory("tamada-setup");
@@ -76,10 +83,20 @@ public final class SetupNodes implements AutoCloseable {
 
     /// @param variables assignments of environment variables for `tamada setup`.
     public Result first(String variables, String options) {
+        return first(variables, "--ttl 20", options);
+    }
+
+    /// Creates the cluster with the short lease of a real installation.
+    public Result firstWithDefaultTtl(String options) {
+        return first("", "", options);
+    }
+
+    private Result first(String variables, String ttlOption, String options) {
         return run(
                 variables
-                        + " tamada setup --ttl 20 --port %d --api-port %d --etcd-port %d --pooler-port %d %s"
-                                .formatted(postgres, api, FreePorts.pair(), pooler, options)
+                        + " tamada setup %s --port %d --api-port %d --etcd-port %d --pooler-port %d %s"
+                                .formatted(
+                                        ttlOption, postgres, api, FreePorts.pair(), pooler, options)
                         + own(1));
     }
 
@@ -94,7 +111,7 @@ public final class SetupNodes implements AutoCloseable {
     public Launched start(String line) {
         String functions =
                 "tamada() { '%s' \"$@\"; }; PATH=%s:$PATH; "
-                        .formatted(AgentProgram.launcher(), TestBinaries.POSTGRES);
+                        .formatted(launcher, TestBinaries.POSTGRES);
         return Launched.start(
                 Launched.As.CALLER,
                 place,
