@@ -9,6 +9,7 @@ import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
+import io.grpc.MethodDescriptor;
 import io.tamada.dcs.kv.EtcdKv;
 import io.tamada.dcs.kv.KeyRange;
 import io.tamada.dcs.kv.KvResult;
@@ -17,6 +18,14 @@ import java.time.Duration;
 
 /// etcd's primitives over gRPC.
 final class GrpcEtcdKv implements EtcdKv {
+
+    /// etcd declares this method as a stream, for which gRPC would send the headers in a packet of
+    /// their own. A single request looks the same to the server.
+    private static final MethodDescriptor<LeaseKeepAliveRequest, LeaseKeepAliveResponse>
+            KEEP_ALIVE =
+                    LeaseGrpc.getLeaseKeepAliveMethod().toBuilder()
+                            .setType(MethodDescriptor.MethodType.UNARY)
+                            .build();
 
     private final EtcdCalls calls;
 
@@ -75,7 +84,7 @@ final class GrpcEtcdKv implements EtcdKv {
     public KvResult<LeaseRenewal> leaseKeepAliveOnce(long leaseId, Duration timeout) {
         return calls.call(
                 new EtcdCalls.EtcdCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse, LeaseRenewal>(
-                        LeaseGrpc.getLeaseKeepAliveMethod(),
+                        KEEP_ALIVE,
                         LeaseKeepAliveRequest.newBuilder().setID(leaseId).build(),
                         r -> new LeaseRenewal(EtcdMessages.header(r.getHeader()), r.getTTL()),
                         LeaseRenewal::header,

@@ -35,13 +35,13 @@ final class MemberData {
                 return DataState.UNUSABLE;
             }
             Path log = data.resolve("member").resolve("wal");
-            if (has(log, "*.wal")) {
+            if (has(log, ".wal")) {
                 return DataState.DATA;
             }
             // A snapshot or a large database without a WAL indicates damage, not a first start.
             Path snapshots = data.resolve("member").resolve("snap");
             Path database = snapshots.resolve("db");
-            return has(snapshots, "*.snap")
+            return has(snapshots, ".snap")
                             || (Files.exists(database) && Files.size(database) > MAX_INITIAL_SIZE)
                     ? DataState.UNUSABLE
                     : DataState.EMPTY;
@@ -50,11 +50,12 @@ final class MemberData {
         }
     }
 
-    private static boolean has(Path directory, String pattern) throws IOException {
+    private static boolean has(Path directory, String suffix) throws IOException {
         if (Files.notExists(directory)) {
             return false;
         }
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, pattern)) {
+        try (DirectoryStream<Path> files =
+                Files.newDirectoryStream(directory, file -> file.toString().endsWith(suffix))) {
             return files.iterator().hasNext();
         }
     }

@@ -6,6 +6,7 @@ import io.tamada.core.port.EtcdCluster;
 import io.tamada.core.port.LocalEtcd;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.os.FileFailure;
+import io.tamada.platform.runtime.Deadline;
 import io.tamada.platform.supervision.SupervisedProcess;
 import io.tamada.platform.supervision.SupervisedProgram;
 import io.tamada.platform.supervision.Supervisor;
@@ -29,6 +30,9 @@ import org.slf4j.LoggerFactory;
 public final class SupervisedEtcd implements LocalEtcd, SupervisedProgram, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(SupervisedEtcd.class);
+
+    /// Listing the addresses of the machine is by far the most expensive part of a check.
+    private static final Duration LISTENER_CHECK_INTERVAL = Duration.ofSeconds(5);
 
     private final LocalEtcdSettings settings;
     private final @Nullable NodeCertificates certificates;
@@ -60,6 +64,7 @@ public final class SupervisedEtcd implements LocalEtcd, SupervisedProgram, AutoC
 
     /// Whether a restart has been requested, so that the member loads the CA file again.
     private boolean reloadsCa;
+    private Deadline nextListenerCheck = Deadline.PASSED;
 
     private @Nullable EtcdBinary binary;
 
@@ -274,14 +279,14 @@ public final class SupervisedEtcd implements LocalEtcd, SupervisedProgram, AutoC
         if (certificates == null || EtcdArguments.isLoopback(address.host())) {
             return null;
         }
-        List<String> possible =
-                arguments.clientListeners(address, OwnAddresses.all(address.host()));
-        return listens == null
-                ? null
-                : ListenerChange.of(
-                        Arrays.asList(listens.split(",", -1)),
-                        possible,
-                        arguments.clientUrl(address));
+        if (listens == null || !nextListenerCheck.hasPassed()) {
+            return null;
+        }
+        nextListenerCheck = Deadline.after(LISTENER_CHECK_INTERVAL);
+        return ListenerChange.of(
+                Arrays.asList(listens.split(",", -1)),
+                arguments.clientListeners(address, OwnAddresses.all(address.host())),
+                arguments.clientUrl(address));
     }
 
     @Override

@@ -38,6 +38,15 @@ final class PosixCalls {
                 Linker.Option.captureCallState("errno"));
     }
 
+    /// Returns a handle for a function that returns at once. Its arguments may be Java arrays.
+    @SuppressWarnings("restricted")
+    static MethodHandle nonBlocking(String name, FunctionDescriptor type) {
+        return LINKER.downcallHandle(
+                LINKER.defaultLookup().findOrThrow(name),
+                type,
+                Linker.Option.critical(/* allowHeapAccess= */ true));
+    }
+
     static MemorySegment state(Arena arena) {
         return arena.allocate(CAPTURE);
     }

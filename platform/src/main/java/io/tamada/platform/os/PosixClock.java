@@ -2,7 +2,6 @@ package io.tamada.platform.os;
 
 import io.tamada.core.port.TimeSource;
 import io.tamada.core.time.Monotonic;
-import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -17,28 +16,26 @@ public final class PosixClock implements TimeSource {
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
     private static final MethodHandle CLOCK_GETTIME =
-            PosixCalls.withErrno(
+            PosixCalls.nonBlocking(
                     "clock_gettime",
                     FunctionDescriptor.of(
                             ValueLayout.JAVA_INT, ValueLayout.JAVA_INT, ValueLayout.ADDRESS));
 
     @Override
     public Monotonic now() {
-        try (Arena arena = Arena.ofConfined()) {
-            MemorySegment state = PosixCalls.state(arena);
-            MemorySegment timespec = arena.allocate(16, 8);
-            int result = (int) CLOCK_GETTIME.invokeExact(state, CLOCK_BOOTTIME, timespec);
-            if (result != 0) {
-                throw new IllegalStateException(
-                        "CLOCK_BOOTTIME is not available, errno " + PosixCalls.errno(state));
-            }
-            long seconds = timespec.get(ValueLayout.JAVA_LONG, 0);
-            long nanos = timespec.get(ValueLayout.JAVA_LONG, 8);
-            return new Monotonic(seconds * NANOS_PER_SECOND + nanos);
-        } catch (IllegalStateException noClock) {
-            throw noClock;
+        long[] timespec = new long[2];
+        int result;
+        try {
+            result =
+                    (int)
+                            CLOCK_GETTIME.invokeExact(
+                                    CLOCK_BOOTTIME, MemorySegment.ofArray(timespec));
         } catch (Throwable failure) {
             throw PosixCalls.impossible(failure);
         }
+        if (result != 0) {
+            throw new IllegalStateException("CLOCK_BOOTTIME is not available");
+        }
+        return new Monotonic(timespec[0] * NANOS_PER_SECOND + timespec[1]);
     }
 }

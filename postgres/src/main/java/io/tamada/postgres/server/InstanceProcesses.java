@@ -2,6 +2,7 @@ package io.tamada.postgres.server;
 
 import io.tamada.platform.os.PosixKill;
 import io.tamada.platform.process.AgentPriority;
+import io.tamada.platform.runtime.Deadline;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -10,6 +11,7 @@ import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
@@ -32,7 +34,19 @@ public final class InstanceProcesses {
     /// A process in uninterruptible sleep survives SIGKILL until its disk answers.
     private static final int KILL_ROUNDS_LIMIT = 5_000;
 
+    /// The HA loop asks several times in each cycle whether the postmaster can be recognized. That
+    /// changes only if somebody moves the data directory.
+    private static final Duration RECOGNITION_LIFETIME = Duration.ofSeconds(2);
+
+    private record Recognition(long pid, Deadline expiry) {
+
+        boolean isCurrentFor(long postmaster) {
+            return pid == postmaster && !expiry.hasPassed();
+        }
+    }
+
     private final Path configured;
+    private volatile Recognition recognized = new Recognition(0, Deadline.PASSED);
     private volatile String directory;
     private volatile long postmasterPid;
 
@@ -84,7 +98,11 @@ public final class InstanceProcesses {
     /// the user may execute but not read.
     public @Nullable String whyUnseen() {
         long pid = postmasterPid;
-        if (pid <= 1) {
+        if (pid <= 1 || recognized.isCurrentFor(pid)) {
+            return null;
+        }
+        if (belongs(pid)) {
+            recognized = new Recognition(pid, Deadline.after(RECOGNITION_LIFETIME));
             return null;
         }
         Path executable = PROC.resolve(Long.toString(pid)).resolve("exe");
@@ -169,12 +187,33 @@ public final class InstanceProcesses {
     /// unknown.
     public List<String> stopped() {
         try {
-            return find().stream()
+            return family().stream()
                     .filter(InstanceProcesses::isStopped)
                     .map(pid -> pid == postmasterPid ? pid + " (the postmaster)" : pid.toString())
                     .toList();
         } catch (IllegalStateException | UncheckedIOException unknown) {
             return List.of();
+        }
+    }
+
+    /// Returns the postmaster and its children. That is much cheaper than [#find], which examines
+    /// every process of the machine, but not every kernel lists the children of a process.
+    private List<Long> family() {
+        long pid = postmasterPid;
+        if (pid <= 1 || !belongs(pid)) {
+            return find();
+        }
+        try {
+            List<Long> family = new ArrayList<>(List.of(pid));
+            Path children = PROC.resolve(pid + "/task/" + pid + "/children");
+            for (String child : Files.readString(children).split(" ", -1)) {
+                if (!child.isBlank()) {
+                    family.add(Long.parseLong(child.strip()));
+                }
+            }
+            return family;
+        } catch (IOException _) {
+            return find();
         }
     }
 

@@ -3,6 +3,7 @@ package io.tamada.postgres.server;
 import io.tamada.core.port.TimeSource;
 import io.tamada.core.postgres.Upstream;
 import io.tamada.core.time.Monotonic;
+import io.tamada.platform.runtime.Deadline;
 import io.tamada.postgres.server.LoginActivity.PostmasterSample;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -13,7 +14,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +52,15 @@ final class NewClientCheck {
     private static final int QUEUES = 4;
     private static final String LISTENS = "0A";
 
+    /// The kernel scans its whole connection table for the line after the last listening socket.
+    /// Between two complete reads, a read therefore ends with the last socket of the server.
+    private static final Duration COUNT_INTERVAL = Duration.ofMinutes(1);
+
+    /// How many sockets of each file listen on the server's port.
+    private final Map<Path, Integer> listeners = new HashMap<>();
+
+    private int countedPort;
+    private Deadline nextCount = Deadline.PASSED;
     private final TimeSource time;
     private final Supplier<Upstream> address;
     private final Supplier<PostmasterSample> postmaster;
@@ -85,6 +98,7 @@ final class NewClientCheck {
     /// Forgets the result, because it does not apply to another postmaster.
     private void forget() {
         refusingSince = null;
+        nextCount = Deadline.PASSED;
     }
 
     void check() {
@@ -119,11 +133,28 @@ final class NewClientCheck {
         }
     }
 
-    private static boolean isAnybodyWaiting(int port) {
-        return SOCKETS.stream().anyMatch(file -> isAnybodyWaiting(file, port));
+    private boolean isAnybodyWaiting(int port) {
+        boolean isComplete = port != countedPort || nextCount.hasPassed();
+        if (isComplete) {
+            countedPort = port;
+            nextCount = Deadline.after(COUNT_INTERVAL);
+        }
+        boolean isWaiting = false;
+        for (Path file : SOCKETS) {
+            int expected = isComplete ? Integer.MAX_VALUE : listeners.getOrDefault(file, 0);
+            List<Long> queues = expected == 0 ? List.of() : queues(file, port, expected);
+            listeners.put(file, queues.size());
+            isWaiting |= queues.stream().anyMatch(length -> length > 0);
+        }
+        if (listeners.values().stream().allMatch(count -> count == 0)) {
+            nextCount = Deadline.PASSED;
+        }
+        return isWaiting;
     }
 
-    private static boolean isAnybodyWaiting(Path file, int port) {
+    /// Returns the lengths of the accept queues of at most `limit` sockets that listen on the port.
+    private static List<Long> queues(Path file, int port, int limit) {
+        List<Long> lengths = new ArrayList<>();
         // For a larger read, the kernel would scan its whole connection table.
         try (BufferedReader lines =
                 new BufferedReader(
@@ -133,20 +164,20 @@ final class NewClientCheck {
                                 LINE_BYTES),
                         LINE_BYTES)) {
             var _ = lines.readLine();
-            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                String[] fields = line.strip().split("\\s+", QUEUES + 2);
+            for (String line; lengths.size() < limit && (line = lines.readLine()) != null; ) {
+                String[] fields = line.strip().split(" ", QUEUES + 2);
                 if (fields.length <= QUEUES || !fields[STATE].equals(LISTENS)) {
                     // Listening sockets come first; thousands of others may follow.
-                    return false;
+                    break;
                 }
-                if (hex(fields[LOCAL_ADDRESS]) == port && hex(fields[QUEUES]) > 0) {
-                    return true;
+                if (hex(fields[LOCAL_ADDRESS]) == port) {
+                    lengths.add(hex(fields[QUEUES]));
                 }
             }
         } catch (IOException | NumberFormatException unreadable) {
             LOG.debug("{} cannot be read", file, unreadable);
         }
-        return false;
+        return lengths;
     }
 
     /// The number behind the colon.
