@@ -168,6 +168,20 @@
               </arguments>
             </configuration>
           </execution>
+          <execution>
+            <id>picocli-for-the-aot-cache</id>
+            <phase>package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${java.home}/bin/java</executable>
+              <arguments>
+                <argument>${project.basedir}/src/main/build/RaiseClassVersions.java</argument>
+                <argument>${project.build.directory}/stage/lib/picocli-${picocli.version}.jar</argument>
+              </arguments>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>
@@ -176,7 +190,7 @@
         <executions>
           <execution>
             <id>every-jar-in-one-place</id>
-            <phase>package</phase>
+            <phase>prepare-package</phase>
             <goals>
               <goal>copy-dependencies</goal>
             </goals>
