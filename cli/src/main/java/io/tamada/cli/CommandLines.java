@@ -33,7 +33,7 @@ public final class CommandLines {
     private CommandLines() {}
 
     public static CommandLine all() {
-        CommandLine line = with(CommandTree.all());
+        CommandLine line = configured(CommandTree.of(CommandTree.all()));
         describeHelp(line);
         return line;
     }
@@ -42,22 +42,31 @@ public final class CommandLines {
     /// needs half a second to inspect all commands. It has all commands if the arguments might
     /// lead to a message that lists them.
     static CommandLine forArguments(String... arguments) {
-        int index = 0;
-        while (index < arguments.length && CONFIG_OPTIONS.contains(arguments[index])) {
-            index += 2;
-        }
-        if (index < arguments.length && !arguments[index].equals("help")) {
-            String next = index + 1 < arguments.length ? arguments[index + 1] : "";
-            List<Class<?>> needed = CommandTree.neededFor(arguments[index], next);
-            if (!needed.isEmpty()) {
-                return with(needed);
-            }
-        }
-        return all();
+        List<String> words = withoutLeadingConfigOptions(List.of(arguments));
+        CommandLine needed =
+                words.isEmpty() || words.getFirst().equals("help")
+                        ? null
+                        : CommandTree.neededFor(
+                                words.getFirst(), words.size() > 1 ? words.get(1) : "");
+        return needed == null ? all() : configured(needed);
     }
 
-    private static CommandLine with(List<Class<?>> commands) {
-        CommandLine line = CommandTree.of(commands);
+    /// Returns a command line for one top-level command, without loading any other command.
+    ///
+    /// @param next the argument that follows the name of the command; empty if there is none.
+    public static CommandLine forCommand(Class<?> command, String next) {
+        return configured(CommandTree.declaredBy(command, next));
+    }
+
+    public static List<String> withoutLeadingConfigOptions(List<String> arguments) {
+        int index = 0;
+        while (index < arguments.size() && CONFIG_OPTIONS.contains(arguments.get(index))) {
+            index += 2;
+        }
+        return arguments.subList(Math.min(index, arguments.size()), arguments.size());
+    }
+
+    private static CommandLine configured(CommandLine line) {
         addStandardOptions(line);
         line.setCaseInsensitiveEnumValuesAllowed(true);
         // A password, a reason or a path may start with @; it does not name a file of arguments.

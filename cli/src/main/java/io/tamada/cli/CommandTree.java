@@ -37,10 +37,11 @@ import io.tamada.features.api.InstalledFeatures;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;
+import picocli.CommandLine.Model.CommandSpec;
 
 /// Arranges the built-in commands and those of the features under `tamada`.
 ///
@@ -108,31 +109,61 @@ final class CommandTree {
         return commands;
     }
 
-    /// Returns the commands without which these words cannot be run or explained. The list is empty
-    /// if no top-level command has the name.
+    /// Returns a tree with only the commands without which these words cannot be run or explained,
+    /// or null if no top-level command has the name.
     ///
     /// @param next the argument that follows the name; empty if there is none.
-    static List<Class<?>> neededFor(String name, String next) {
+    static @Nullable CommandLine neededFor(String name, String next) {
         List<Class<?>> all = all();
-        Class<?> top = all.stream().filter(it -> nameOf(it).equals(name)).findFirst().orElse(null);
+        Class<?> top = all.stream().filter(it -> hasName(it, name)).findFirst().orElse(null);
         if (top == null) {
-            return List.of();
+            return null;
+        }
+        if (declaredSubcommand(top, next) != null) {
+            return declaredBy(top, next);
         }
         List<Class<?>> needed = new ArrayList<>(List.of(top));
-        if (Stream.of(top.getAnnotation(Command.class).subcommands())
-                .anyMatch(it -> nameOf(it).equals(next))) {
-            return needed;
-        }
         for (Class<?> type : all) {
             GroupedAs place = type.getAnnotation(GroupedAs.class);
             if (place != null && place.parent().equals(name)) {
                 if (place.name().equals(next)) {
-                    return List.of(top, type);
+                    return withOneSubcommand(name, next, type);
                 }
                 needed.add(type);
             }
         }
-        return needed;
+        return of(needed);
+    }
+
+    /// Works like [#neededFor], but omits the subcommands that other classes add to this one.
+    static CommandLine declaredBy(Class<?> top, String next) {
+        Class<?> subcommand = declaredSubcommand(top, next);
+        return subcommand == null
+                ? of(List.of(top))
+                : withOneSubcommand(nameOf(top), next, subcommand);
+    }
+
+    private static @Nullable Class<?> declaredSubcommand(Class<?> top, String name) {
+        for (Class<?> type : top.getAnnotation(Command.class).subcommands()) {
+            if (nameOf(type).equals(name)) {
+                return type;
+            }
+        }
+        return null;
+    }
+
+    /// A parent that is directly followed by its subcommand has received no options. An empty
+    /// command takes its place, because picocli would inspect all of its other subcommands.
+    private static CommandLine withOneSubcommand(String parent, String name, Class<?> type) {
+        CommandLine subcommand = new CommandLine(type);
+        subcommand.getCommandSpec().name(name);
+        return new CommandLine(new RootCommand())
+                .addSubcommand(CommandSpec.create().name(parent).addSubcommand(name, subcommand));
+    }
+
+    private static boolean hasName(Class<?> command, String name) {
+        return nameOf(command).equals(name)
+                || List.of(command.getAnnotation(Command.class).aliases()).contains(name);
     }
 
     private static String nameOf(Class<?> command) {

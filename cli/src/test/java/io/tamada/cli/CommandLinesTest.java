@@ -70,6 +70,22 @@ class CommandLinesTest {
     }
 
     @Test
+    void aSubcommandIsTheSameWhenItIsBuiltWithoutItsSiblings() {
+        for (CommandLine parent : CommandLines.visibleSubcommands(CommandLines.all())) {
+            for (CommandLine command : CommandLines.visibleSubcommands(parent)) {
+                CommandLine root =
+                        CommandLines.forArguments(
+                                parent.getCommandName(), command.getCommandName());
+
+                assertThat(CommandLines.visibleSubcommands(root))
+                        .flatMap(CommandLines::visibleSubcommands)
+                        .map(CommandLine::getUsageMessage)
+                        .containsExactly(command.getUsageMessage());
+            }
+        }
+    }
+
+    @Test
     void whereNothingIsConfiguredItSaysWhatToGive() {
         String home = System.getProperty("user.home");
         System.setProperty("user.home", directory.toString());
