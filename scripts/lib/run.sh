@@ -10,6 +10,7 @@ is_service() {
 # take files away from a running agent.
 run() {
     real=$(readlink -f "$dist")
+    build_name=${real##*/}
     if is_service "$@" && [ "$(id -u)" = 0 ] && ! open_to_all "$real"; then use_readable_copy; fi
     # Two arenas are enough for glibc. Further arenas grow over time and are never released.
     export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}"
@@ -21,7 +22,7 @@ run() {
     for jar in "$real"/lib/tamada-cli-*.jar; do :; done
     aot=$real/commands.aot
     if is_service "$@" || [ ! -r "$aot" ]; then aot=$real/tamada.aot; fi
-    set -- "-Dtamada.launcher=$root/tamada" -cp "$jar" io.tamada.cli.Main "$@"
+    set -- "-Dtamada.launcher=$root/tamada" "-Dtamada.build=$build_name" -cp "$jar" io.tamada.cli.Main "$@"
     if [ -r "$aot" ]; then set -- "-XX:AOTCache=$aot" "$@"; fi
     # If standard input is closed, Java opens one of its own files as descriptor 0, and a prompt would read that file.
     { true 3<&0; } 2>/dev/null || exec </dev/null
@@ -44,8 +45,19 @@ use_readable_copy() {
     real=$copy
 }
 
+# Exits with the code of the command if the command can be answered without starting Java.
+try_without_java() {
+    real=$(readlink -f "$dist")
+    [ -x "$real/libexec/tamada-client" ] || return 0
+    for jar in "$real"/lib/tamada-cli-*.jar; do version=${jar##*/tamada-cli-}; done
+    code=0
+    "$real/libexec/tamada-client" "${version%.jar}" "${real##*/}" "$@" || code=$?
+    [ $code -gt 2 ] || exit $code
+}
+
 run_built() {
     is_built || die 2 "nothing is built yet, run ./tamada build first (in $root)"
+    is_service "$@" || try_without_java "$@"
     need_java jre
     run "$@"
 }

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Compiles the guard, and beside it the helper for a virtual IP address and the first process of a container: sh build.sh OUTPUT
+# Compiles the guard and, into the same directory, the other programs of libexec: sh build.sh OUTPUT
 set -eu
 
 output=$1
@@ -10,4 +10,5 @@ set -- -std=c11 -O2 -Wall -Wextra -Werror -Wshadow -Wconversion \
     -D_FORTIFY_SOURCE=2 -fstack-protector-strong
 "$compiler" "$@" -o "$output" main.c startup.c guard.c instance.c
 "$compiler" "$@" -o "$directory/tamada-address" address.c
+"$compiler" "$@" -o "$directory/tamada-client" client.c locate.c
 exec "$compiler" "$@" -o "$directory/tamada-init" init.c owner.c

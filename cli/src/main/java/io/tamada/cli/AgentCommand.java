@@ -1,7 +1,7 @@
 package io.tamada.cli;
 
-import io.tamada.agent.Wiring;
 import io.tamada.agent.guard.GuardBinary;
+import io.tamada.cli.socket.CommandSocket;
 import io.tamada.command.ExitCodes;
 import io.tamada.command.RootCommand;
 import io.tamada.config.AgentSettings;
@@ -101,8 +101,8 @@ final class AgentCommand implements Callable<Integer> {
             }
             TamadaSettings.Node node = settings.tamada().node();
             return node == null
-                    ? Wiring.run(settings, file)
-                    : ConfiguredNode.run(settings, node, file, Wiring::run);
+                    ? CommandSocket.runAgent(settings, file, null, null, _ -> {})
+                    : ConfiguredNode.run(settings, node, file, CommandSocket::runAgent);
         } catch (IOException e) {
             System.err.println(
                     "log.dir: found "

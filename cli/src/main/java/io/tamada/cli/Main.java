@@ -1,7 +1,7 @@
 package io.tamada.cli;
 
-import io.tamada.agent.Wiring;
 import io.tamada.cli.setup.ClusterService;
+import io.tamada.cli.socket.CommandSocket;
 import io.tamada.node.NodeProcess;
 import java.nio.file.Path;
 
@@ -27,7 +27,7 @@ public final class Main {
             return AgentCommand.run(Path.of(arguments[1]));
         }
         if (arguments.length == 1 && arguments[0].equals("node")) {
-            return NodeProcess.run(System.getenv(), Wiring::run);
+            return NodeProcess.run(System.getenv(), CommandSocket::runAgent);
         }
         if (arguments.length == 1 && arguments[0].equals("help-pages")) {
             System.out.print(HelpPages.text());

@@ -54,7 +54,11 @@ final class CommandAudit {
         this.scopes = scopes;
         this.agent = agent;
         this.entry = entry;
-        this.beginning = Thread.ofPlatform().daemon().name("audit").unstarted(this::store);
+        this.beginning =
+                Thread.ofPlatform()
+                        .daemon()
+                        .name("audit")
+                        .unstarted(AgentInvocation.inheritedBy(this::store));
     }
 
     /// Returns null if the command is not recorded here. The members record the requests of a
@@ -87,7 +91,7 @@ final class CommandAudit {
                                         : AuditCategory.CHANGE,
                                 command.qualifiedName())
                         .actor(OperatorIdentity.name())
-                        .verifiedBy("local user " + System.getProperty("user.name", ""))
+                        .verifiedBy("local user " + AgentInvocation.callerName())
                         .source("local")
                         .member(agent == null ? "" : agent.name().value())
                         .details(details(command.commandLine().getParseResult()))

@@ -8,6 +8,7 @@ import io.tamada.config.mapping.SettingsMapping;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.port.ClusterStore.WriteResult;
 import io.tamada.core.port.ControlStore;
+import io.tamada.dcs.EtcdClientSettings;
 import io.tamada.dcs.PatroniControlStore;
 import io.tamada.dcs.grpc.EtcdConnection;
 import io.tamada.rest.api.Problem;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -178,17 +180,19 @@ public final class DcsOptions {
 
     /// Whether the command uses a [RemoteCluster]. The options `-c` and `-d` override that.
     public boolean isRemote() {
-        return file == null && store == null && RemoteCluster.isNamedIn(System.getenv());
+        return file == null
+                && store == null
+                && RemoteCluster.isNamedIn(AgentInvocation.callerEnvironment());
     }
 
     public DcsSettings settings() throws CommandException {
         if (isRemote()) {
             if (remote == null) {
-                remote = RemoteCluster.settings(System.getenv(), insecure);
+                remote = RemoteCluster.settings(AgentInvocation.callerEnvironment(), insecure);
             }
             return remote;
         }
-        return switch (DcsSettings.read(place(), url(), System.getenv())) {
+        return switch (DcsSettings.read(place(), url(), AgentInvocation.callerEnvironment())) {
             case DcsSettings.DcsSettingsResult.Loaded(var settings) ->
                     insecure ? settings.insecure() : settings;
             case DcsSettings.DcsSettingsResult.Refused(var errors) ->
@@ -215,7 +219,7 @@ public final class DcsOptions {
         if (place == null) {
             return null;
         }
-        SettingsResult read = SettingsReader.read(place, System.getenv());
+        SettingsResult read = SettingsReader.read(place, AgentInvocation.callerEnvironment());
         boolean operators =
                 read instanceof SettingsResult.Refused(var errors, _)
                         && errors.stream().anyMatch(line -> line.contains(": name: found nothing"))
@@ -225,7 +229,8 @@ public final class DcsOptions {
     }
 
     private @Nullable String url() {
-        String named = System.getenv("DCS_URL");
+        Map<String, String> environment = AgentInvocation.callerEnvironment();
+        String named = environment.get("DCS_URL");
         return store != null || named == null || named.isEmpty() ? store : named;
     }
 
@@ -273,7 +278,8 @@ public final class DcsOptions {
         if (file != null || isRemote()) {
             return file;
         }
-        String named = System.getenv("PATRONICTL_CONFIG_FILE");
+        Map<String, String> environment = AgentInvocation.callerEnvironment();
+        String named = environment.get("PATRONICTL_CONFIG_FILE");
         if (named != null && !named.isEmpty()) {
             return Path.of(named);
         }
@@ -395,7 +401,10 @@ public final class DcsOptions {
             throw RemoteCluster.needsNode();
         }
         try {
-            return EtcdConnection.openForCommand(SettingsMapping.etcd(settings.etcd3()));
+            EtcdClientSettings etcd = SettingsMapping.etcd(settings.etcd3());
+            return AgentInvocation.current() == null
+                    ? EtcdConnection.openForCommand(etcd)
+                    : EtcdConnection.openForCommand(etcd, AgentInvocation.MAX_ETCD_RESPONSE_BYTES);
         } catch (IllegalArgumentException wrong) {
             throw CommandException.usage("etcd3: " + wrong.getMessage());
         }

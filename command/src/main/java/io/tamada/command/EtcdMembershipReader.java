@@ -27,8 +27,15 @@ public final class EtcdMembershipReader {
 
     /// Returns null if etcd is unreachable, or if the user may not list its members.
     public static @Nullable EtcdMembership read(DcsSettings settings) {
-        try (EtcdConnection etcd = DcsOptions.open(settings)) {
-            return read(etcd, settings);
+        try (StoreConnection store = StoreConnection.open(settings)) {
+            EtcdConnection etcd = store.etcd();
+            EtcdMembership membership = etcd == null ? null : read(etcd, settings);
+            AgentInvocation invocation = AgentInvocation.current();
+            // The records may only have been too large for the agent.
+            if (membership == null && invocation != null) {
+                invocation.abandon();
+            }
+            return membership;
         } catch (DcsOptions.CommandException _) {
             return null;
         }

@@ -206,7 +206,7 @@ public final class MemberApi {
                                 operator == null ? OperatorIdentity.name() : operator)
                         .withHeader("Authorization", authorization);
         try {
-            WebResponse response = client.send(request, timeout);
+            WebResponse response = exchange(request, timeout);
             // A member that knows tokens explains why it refuses one.
             boolean predatesTokens =
                     usesToken
@@ -228,6 +228,25 @@ public final class MemberApi {
                     describe(failure, timeout)
                             + (late ? "; the request may still have been carried out" : ""),
                     sent);
+        }
+    }
+
+    private WebResponse exchange(WebRequest request, Duration timeout) throws IOException {
+        AgentInvocation invocation = AgentInvocation.current();
+        if (invocation == null) {
+            return client.send(request, timeout);
+        }
+        try {
+            WebResponse response =
+                    client.withBodyLimitBytes(invocation.memberBytesLeft()).send(request, timeout);
+            invocation.countMemberBytes(response.body().length());
+            return response;
+        } catch (IOException failure) {
+            // The response may only have been too large for the agent.
+            if (!WebFailures.wasNotSent(failure)) {
+                invocation.abandon();
+            }
+            throw failure;
         }
     }
 }

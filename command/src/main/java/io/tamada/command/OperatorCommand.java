@@ -43,7 +43,7 @@ public abstract class OperatorCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        if (spec != null) {
+        if (spec != null && AgentInvocation.current() == null) {
             OperatorLog.to(spec.commandLine().getErr());
         }
         DcsOptions store = inheritedOptions();

@@ -11,7 +11,7 @@ public final class OperatorIdentity {
 
     /// Returns a name such as `alice@ops1`. Under sudo, the user is the one who invoked sudo.
     public static String name() {
-        return name(System.getenv(), System.getProperty("user.name", ""), host());
+        return name(AgentInvocation.callerEnvironment(), AgentInvocation.callerName(), host());
     }
 
     public static String name(Map<String, String> environment, String user, String host) {

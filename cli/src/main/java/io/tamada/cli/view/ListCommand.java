@@ -8,6 +8,7 @@ import io.tamada.command.FormatOption;
 import io.tamada.command.LeaderChangeReader;
 import io.tamada.command.MemberNameHint;
 import io.tamada.command.MemberRows;
+import io.tamada.command.StoreConnection;
 import io.tamada.command.WatchOptions;
 import io.tamada.config.DcsSettings;
 import io.tamada.core.failover.LeaderChange;
@@ -73,34 +74,40 @@ public final class ListCommand extends DcsCommand {
 
     @Mixin private WatchOptions watch = new WatchOptions();
 
+    private boolean isFirstRound = true;
+
     @Override
     public void run(DcsOptions store) throws DcsOptions.CommandException {
         DcsSettings settings = store.settings();
         List<String> wanted = scopes.isEmpty() ? List.of(DcsOptions.scope(null, settings)) : scopes;
-        boolean isFirstRound = true;
         do {
             StringBuilder text = new StringBuilder(watch.clear());
             if (timestamp) {
                 text.append(LocalDateTime.now(java.time.ZoneId.systemDefault()).format(STAMP));
                 text.append('\n');
             }
-            for (DcsOptions.Cluster cluster : DcsOptions.readAll(settings, wanted)) {
-                if (isFirstRound && cluster.view().members().isEmpty()) {
-                    warnAboutMemberName(settings, cluster.scope());
-                }
-                text.append(new MemberRows(cluster).write(output.format(), extended, site));
-                if (output.format().isForPeople()) {
-                    LeaderChange change =
-                            LeaderChangeReader.read(settings, cluster.scope(), cluster.view());
-                    if (change != null) {
-                        text.append(' ').append(Quoting.printable(change.message())).append('\n');
-                    }
-                    text.append(warning(EtcdMembershipReader.read(settings), cluster));
-                }
-            }
+            StoreConnection.shared(settings, () -> appendClusters(text, settings, wanted));
             print(text.toString());
             isFirstRound = false;
         } while (watch.again());
+    }
+
+    private void appendClusters(StringBuilder text, DcsSettings settings, List<String> wanted)
+            throws DcsOptions.CommandException {
+        for (DcsOptions.Cluster cluster : DcsOptions.readAll(settings, wanted)) {
+            if (isFirstRound && cluster.view().members().isEmpty()) {
+                warnAboutMemberName(settings, cluster.scope());
+            }
+            text.append(new MemberRows(cluster).write(output.format(), extended, site));
+            if (output.format().isForPeople()) {
+                LeaderChange change =
+                        LeaderChangeReader.read(settings, cluster.scope(), cluster.view());
+                if (change != null) {
+                    text.append(' ').append(Quoting.printable(change.message())).append('\n');
+                }
+                text.append(warning(EtcdMembershipReader.read(settings), cluster));
+            }
+        }
     }
 
     /// A member's name in place of a cluster's would only show an empty, uninitialized cluster.

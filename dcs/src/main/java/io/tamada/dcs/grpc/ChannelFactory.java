@@ -36,15 +36,21 @@ final class ChannelFactory {
     private static final long PING_TIMEOUT_SECONDS = 3;
 
     /// A whole cluster fits in less than one tenth of this.
-    private static final int MAX_MESSAGE_BYTES = 16 << 20;
+    static final int MAX_MESSAGE_BYTES = 16 << 20;
 
     private final EventLoopGroup loops;
     private final EtcdClientSettings.EtcdProtocol protocol;
     private final @Nullable FileBackedValue<SslContext> tls;
+    private final int maxMessageBytes;
 
     /// @throws UnusableCertificateException naming the file that cannot be used and why.
     ChannelFactory(EtcdClientSettings settings, EventLoopGroup loops) {
+        this(settings, loops, MAX_MESSAGE_BYTES);
+    }
+
+    ChannelFactory(EtcdClientSettings settings, EventLoopGroup loops, int maxMessageBytes) {
         this.loops = loops;
+        this.maxMessageBytes = maxMessageBytes;
         protocol = settings.protocol();
         // The SRV records of a domain determine whether its endpoints use TLS.
         boolean mayNeed =
@@ -56,7 +62,9 @@ final class ChannelFactory {
     private ChannelFactory(
             EventLoopGroup loops,
             EtcdClientSettings.EtcdProtocol protocol,
-            @Nullable FileBackedValue<SslContext> tls) {
+            @Nullable FileBackedValue<SslContext> tls,
+            int maxMessageBytes) {
+        this.maxMessageBytes = maxMessageBytes;
         this.loops = loops;
         this.protocol = protocol;
         this.tls = tls;
@@ -112,7 +120,7 @@ final class ChannelFactory {
 
     /// Returns a factory for endpoints that use the given protocol.
     ChannelFactory withProtocol(EtcdClientSettings.EtcdProtocol wanted) {
-        return wanted == protocol ? this : new ChannelFactory(loops, wanted, tls);
+        return wanted == protocol ? this : new ChannelFactory(loops, wanted, tls, maxMessageBytes);
     }
 
     EtcdClientSettings.EtcdProtocol protocol() {
@@ -143,7 +151,7 @@ final class ChannelFactory {
                         .proxyDetector(_ -> null)
                         .keepAliveTime(PING_INTERVAL_SECONDS, TimeUnit.SECONDS)
                         .keepAliveTimeout(PING_TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                        .maxInboundMessageSize(MAX_MESSAGE_BYTES);
+                        .maxInboundMessageSize(maxMessageBytes);
         return (tls == null || protocol == EtcdClientSettings.EtcdProtocol.HTTP
                         ? builder.usePlaintext()
                         : builder.sslContext(tls.current()))

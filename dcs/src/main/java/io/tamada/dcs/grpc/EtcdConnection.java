@@ -80,7 +80,13 @@ public final class EtcdConnection implements AutoCloseable {
     ///
     /// @throws IllegalArgumentException naming the certificate file that cannot be used.
     public static EtcdConnection openForCommand(EtcdClientSettings settings) {
-        EtcdConnection connection = open(settings);
+        return openForCommand(settings, ChannelFactory.MAX_MESSAGE_BYTES);
+    }
+
+    /// @param maxResponseBytes a request with a larger response fails.
+    public static EtcdConnection openForCommand(EtcdClientSettings settings, int maxResponseBytes) {
+        EtcdConnection connection =
+                open(settings, new EndpointLog(), new ServiceRecords(null), maxResponseBytes);
         connection.endpoints.keepConnectionsFor(COMMAND_CONNECTION_KEPT_FOR);
         return connection;
     }
@@ -94,6 +100,14 @@ public final class EtcdConnection implements AutoCloseable {
 
     static EtcdConnection open(
             EtcdClientSettings settings, EndpointLog endpointLog, ServiceRecords records) {
+        return open(settings, endpointLog, records, ChannelFactory.MAX_MESSAGE_BYTES);
+    }
+
+    private static EtcdConnection open(
+            EtcdClientSettings settings,
+            EndpointLog endpointLog,
+            ServiceRecords records,
+            int maxResponseBytes) {
         EventLoopGroup loops =
                 new MultiThreadIoEventLoopGroup(
                         1,
@@ -104,7 +118,7 @@ public final class EtcdConnection implements AutoCloseable {
                     new EtcdConnection(
                             settings,
                             loops,
-                            new ChannelFactory(settings, loops),
+                            new ChannelFactory(settings, loops, maxResponseBytes),
                             endpointLog,
                             records);
             connection.search.start();

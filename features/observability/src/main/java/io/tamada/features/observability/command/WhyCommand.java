@@ -14,6 +14,7 @@ import io.tamada.command.MemberApi;
 import io.tamada.command.MembersWithoutDcs;
 import io.tamada.command.PatroniMember;
 import io.tamada.command.SingleMemberOption;
+import io.tamada.command.StoreConnection;
 import io.tamada.config.DcsSettings;
 import io.tamada.core.cluster.LeaderKey;
 import io.tamada.core.cluster.LeaderTerm;
@@ -82,17 +83,7 @@ public final class WhyCommand extends DcsCommand {
         MemberApi api = new MemberApi(settings);
         WhyResponses answers = new WhyResponses(new HashMap<>(), new HashMap<>());
         try {
-            DcsOptions.Cluster cluster = DcsOptions.read(settings, scope);
-            List<LeaderTerm> terms = LeaderHistory.read(settings, scope);
-            LeaderChange change = LeaderChangeReader.read(settings, scope, cluster.view());
-            if (change != null) {
-                introduce(Quoting.printable(change.message()) + "\n\n");
-            }
-            answers.query(api, cluster.view().members());
-            explain(
-                    api,
-                    new WhyText(
-                            scope, cluster.view(), terms, answers.responses, answers.unreachable));
+            StoreConnection.shared(settings, () -> explainWithEtcd(settings, scope, api, answers));
         } catch (DcsOptions.CommandException failure) {
             List<Member> members = MembersWithoutDcs.after(failure, store);
             introduce(MembersWithoutDcs.header(failure, store));
@@ -107,6 +98,21 @@ public final class WhyCommand extends DcsCommand {
                             answers.unreachable,
                             /* withoutEtcd= */ true));
         }
+    }
+
+    private void explainWithEtcd(
+            DcsSettings settings, String scope, MemberApi api, WhyResponses answers)
+            throws DcsOptions.CommandException {
+        DcsOptions.Cluster cluster = DcsOptions.read(settings, scope);
+        List<LeaderTerm> terms = LeaderHistory.read(settings, scope);
+        LeaderChange change = LeaderChangeReader.read(settings, scope, cluster.view());
+        if (change != null) {
+            introduce(Quoting.printable(change.message()) + "\n\n");
+        }
+        answers.query(api, cluster.view().members());
+        explain(
+                api,
+                new WhyText(scope, cluster.view(), terms, answers.responses, answers.unreachable));
     }
 
     /// People get this text at once, because an unreachable member delays the rest.
