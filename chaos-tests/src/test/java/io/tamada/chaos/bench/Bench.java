@@ -32,6 +32,7 @@ public final class Bench {
                     + "       bench --idle-nodes MINUTES BASELINE_LAUNCHER PATRONI\n"
                     + "       bench --needless-takeovers MINUTES\n"
                     + "       bench --databases COUNT\n"
+                    + "       bench --commands ROUNDS PATRONICTL BASELINE_LAUNCHER\n"
                     + "       bench --import GIGABYTES\n"
                     + "       bench --health DATABASES\n"
                     + "       bench --tuning GIGABYTES\n"
@@ -161,6 +162,10 @@ public final class Bench {
         }
         if (arguments.length == 2 && arguments[0].equals("--databases")) {
             DatabaseSpeed.run(Integer.parseInt(arguments[1]));
+            return;
+        }
+        if (arguments.length == 4 && arguments[0].equals("--commands")) {
+            CommandSpeed.run(Integer.parseInt(arguments[1]), arguments[2], arguments[3]);
             return;
         }
         if (arguments.length == 2 && arguments[0].equals("--health")) {
