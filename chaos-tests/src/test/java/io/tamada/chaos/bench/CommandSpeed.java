@@ -145,7 +145,7 @@ final class CommandSpeed {
     /// The command is pointed at a listener of the benchmark, so it cannot change the cluster.
     private double untilConnect(String launcher, String arguments)
             throws IOException, InterruptedException {
-        try (var listener = new ServerSocket(0, 0, InetAddress.getByName("127.0.0.1"))) {
+        try (var listener = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
             listener.setSoTimeout((int) TIMEOUT.toMillis());
             long startNanos = System.nanoTime();
             Process process =
