@@ -1,7 +1,6 @@
 package io.tamada.cli;
 
 import io.tamada.agent.guard.GuardBinary;
-import io.tamada.cli.socket.CommandSocket;
 import io.tamada.command.ExitCodes;
 import io.tamada.command.RootCommand;
 import io.tamada.config.AgentSettings;

@@ -54,11 +54,11 @@ public final class CommandLines {
     /// Returns a command line for one top-level command, without loading any other command.
     ///
     /// @param next the argument that follows the name of the command; empty if there is none.
-    public static CommandLine forCommand(Class<?> command, String next) {
+    static CommandLine forCommand(Class<?> command, String next) {
         return configured(CommandTree.declaredBy(command, next));
     }
 
-    public static List<String> withoutLeadingConfigOptions(List<String> arguments) {
+    static List<String> withoutLeadingConfigOptions(List<String> arguments) {
         int index = 0;
         while (index < arguments.size() && CONFIG_OPTIONS.contains(arguments.get(index))) {
             index += 2;

@@ -1,7 +1,6 @@
 package io.tamada.cli;
 
 import io.tamada.cli.setup.ClusterService;
-import io.tamada.cli.socket.CommandSocket;
 import io.tamada.node.NodeProcess;
 import java.nio.file.Path;
 

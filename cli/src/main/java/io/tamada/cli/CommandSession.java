@@ -1,4 +1,4 @@
-package io.tamada.cli.socket;
+package io.tamada.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

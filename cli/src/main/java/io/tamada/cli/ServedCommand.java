@@ -1,6 +1,5 @@
-package io.tamada.cli.socket;
+package io.tamada.cli;
 
-import io.tamada.cli.CommandLines;
 import io.tamada.cli.view.ListCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.config.DcsSettings;

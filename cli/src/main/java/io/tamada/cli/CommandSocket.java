@@ -1,4 +1,4 @@
-package io.tamada.cli.socket;
+package io.tamada.cli;
 
 import io.tamada.agent.Wiring;
 import io.tamada.config.AgentSettings;
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /// Accepts the connections of `tamada-client`, and serves one at a time. Between them, the only
 /// cost is one thread that is blocked in `accept(2)`.
-public final class CommandSocket implements AutoCloseable {
+final class CommandSocket implements AutoCloseable {
 
     /// `locate.c` has the same name.
     static final String NAME = "commands.sock";
@@ -52,7 +52,7 @@ public final class CommandSocket implements AutoCloseable {
 
     /// Works like [Wiring#run], and serves commands meanwhile. The training of the AOT cache does
     /// not use the launcher, which names the build, so the cache has no classes of commands.
-    public static int runAgent(
+    static int runAgent(
             AgentSettings settings,
             @Nullable Path configFile,
             @Nullable NodeServices node,

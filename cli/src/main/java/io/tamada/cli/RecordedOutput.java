@@ -1,4 +1,4 @@
-package io.tamada.cli.socket;
+package io.tamada.cli;
 
 import io.tamada.command.AgentInvocation;
 import java.io.PrintWriter;

@@ -1,4 +1,4 @@
-package io.tamada.cli.socket;
+package io.tamada.cli;
 
 import java.util.logging.Filter;
 import java.util.logging.Handler;
