@@ -18,6 +18,7 @@
   </licenses>
 
   <modules>
+    <module>jdbc</module>
     <module>core</module>
     <module>platform</module>
     <module>dcs</module>

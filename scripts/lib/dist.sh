@@ -53,7 +53,7 @@ build() {
 }
 
 # Only what is shipped needs the SBOM, whose Maven plugin is a large download.
-package_program() { compile package --threads 2 -pl cli -am -Dmaven.test.skip=true -Dunchecked ${shipping:+-Psbom} "$@"; }
+package_program() { compile package --threads 2 -pl jdbc,cli -am -Dmaven.test.skip=true -Dunchecked ${shipping:+-Psbom} "$@"; }
 
 # Copies Maven's output to target/dist-STAMP and switches the link to it atomically. The previous build is kept,
 # because an agent may still be running from it.
