@@ -166,7 +166,10 @@ public final class DbCommand extends DcsCommand {
     @RevealsPassword
     @Command(
             name = "url",
-            description = "Print the URL of a database, including its password.",
+            description = {
+                "Print the URL of a database, including its password.",
+                "For an application that cannot be changed, run tamada config haproxy on its machine."
+            },
             footerHeading = "%nExamples:%n",
             footer = {
                 "  tamada db url shop",
@@ -199,6 +202,8 @@ public final class DbCommand extends DcsCommand {
             if (wanted != null && format == null) {
                 print(wanted.urlOrExample(document, choice.variable(document)) + "\n");
                 wanted.notes(document, choice.variable(document))
+                        .forEach(text -> note("Note: " + text));
+                ClientDriver.proxyNotes(document, choice.variable(document))
                         .forEach(text -> note("Note: " + text));
             } else if (format == null || format == VariableFormat.JDBC) {
                 Map<String, String> urls =

@@ -4,7 +4,9 @@ import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.features.databases.connection.ClientDriver;
 import io.tamada.features.databases.connection.ConnectionDocument;
 import io.tamada.features.databases.connection.ConnectionStrings;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -13,7 +15,8 @@ import picocli.CommandLine.Option;
 /// The option that adapts the URLs to a driver.
 final class DriverOption {
 
-    private static final String NAMES = "libpq, psycopg, jdbc, node-postgres, asyncpg or pgx";
+    private static final String NAMES =
+            "libpq, psycopg, jdbc, node-postgres, asyncpg, pgx or pgxpool";
 
     @Option(
             names = "--for",
@@ -48,10 +51,12 @@ final class DriverOption {
             return document;
         }
         Map<String, String> variables = new LinkedHashMap<>(document.variables());
+        List<String> notes = new ArrayList<>();
         for (String name : document.jdbcUrls().keySet()) {
             String url = driver.url(document, name);
             if (url != null) {
                 variables.put(name, url);
+                notes.addAll(driver.notes(document, name));
             } else if (document.reserves(name)) {
                 throw CommandException.usage(
                         "--for: found %1$s, which needs more than a URL in this cluster, expected another driver. To get the code, run tamada db url DATABASE --for %1$s."
@@ -59,12 +64,13 @@ final class DriverOption {
             }
         }
         return new ConnectionDocument(
-                variables,
-                document.jdbcUrls(),
-                document.drivers(),
-                document.caCertificate(),
-                document.notes().stream()
-                        .filter(note -> !note.contains(ConnectionStrings.DRIVER_ADVICE))
-                        .toList());
+                        variables,
+                        document.jdbcUrls(),
+                        document.drivers(),
+                        document.caCertificate(),
+                        document.notes().stream()
+                                .filter(note -> !note.contains(ConnectionStrings.DRIVER_ADVICE))
+                                .toList())
+                .noting(notes);
     }
 }

@@ -17,11 +17,9 @@ public enum ClientDriver {
     JDBC,
     NODE_POSTGRES,
     ASYNCPG,
-    PGX;
-
-    /// Java and Node.js cannot limit the time for which data stays unacknowledged, so they notice a
-    /// failed machine only by a timeout for every response.
-    private static final int RESPONSE_TIMEOUT_SECONDS = 30;
+    PGX,
+    /// The code for pgx has a name of its own, because scripts expect a URL for [#PGX].
+    PGXPOOL;
 
     /// asyncpg knows the second one only from 0.28 on.
     private static final String UNKNOWN_TO_ASYNCPG = "connect_timeout|target_session_attrs";
@@ -80,7 +78,6 @@ public enum ClientDriver {
     /// Returns the variable's URL for this driver, or null if the driver needs code.
     public @Nullable String url(ConnectionDocument document, String variable) {
         LibpqUrl url = plain(document, variable);
-        boolean isDirect = isDirect(document, variable);
         boolean isPooled = mayBePooled(document, variable);
         String jdbc = Objects.requireNonNull(document.jdbcUrls().get(variable));
         boolean isSingle = url.hosts().size() == 1;
@@ -93,14 +90,9 @@ public enum ClientDriver {
                     jdbc
                             + (isPooled && !jdbc.contains(UNPREPARED) ? UNPREPARED : "")
                             + "&tcpKeepAlive=true"
-                            + (isDirect ? "" : "&socketTimeout=" + RESPONSE_TIMEOUT_SECONDS);
-            case NODE_POSTGRES ->
-                    isSingle
-                            ? url.text()
-                                    + (isDirect
-                                            ? ""
-                                            : "&query_timeout=" + 1000 * RESPONSE_TIMEOUT_SECONDS)
-                            : null;
+                            + (isPatient(document, variable) ? JdbcJar.PATIENT : "");
+            case NODE_POSTGRES -> isSingle ? url.text() : null;
+            case PGXPOOL -> null;
             case ASYNCPG -> isSingle && !isPooled ? url.without(UNKNOWN_TO_ASYNCPG).text() : null;
         };
     }
@@ -113,7 +105,7 @@ public enum ClientDriver {
     /// Returns code that connects, or the URL for a driver that needs nothing else.
     public String example(ConnectionDocument document, String variable) {
         LibpqUrl url = plain(document, variable);
-        boolean isDirect = isDirect(document, variable);
+        int timeoutMillis = LibpqUrl.timeoutMillis(isPatient(document, variable));
         return switch (this) {
             case LIBPQ, JDBC, PGX -> Objects.requireNonNull(url(document, variable));
             case PSYCOPG ->
@@ -125,33 +117,25 @@ public enum ClientDriver {
                                                             single, isPatient(document, variable)))
                                     .toList(),
                             mayBePooled(document, variable) ? ", prepare_threshold=None" : "");
-            case NODE_POSTGRES ->
-                    DriverCode.nodePostgres(url, isDirect ? 0 : 1000 * RESPONSE_TIMEOUT_SECONDS);
+            case NODE_POSTGRES -> DriverCode.nodePostgres(url, timeoutMillis);
+            case PGXPOOL -> DriverCode.pgxpool(PGX.example(document, variable), timeoutMillis);
             case ASYNCPG ->
                     DriverCode.asyncpg(
                             url.without(UNKNOWN_TO_ASYNCPG),
                             url.needsPrimary(),
                             mayBePooled(document, variable) ? 0 : 100,
-                            LibpqUrl.timeoutMillis(isPatient(document, variable)));
+                            timeoutMillis);
         };
     }
 
     /// Returns what the user of [#urlOrExample] has to know.
     public List<String> notes(ConnectionDocument document, String variable) {
         List<String> notes = new ArrayList<>();
-        boolean hasTimeout = !isDirect(document, variable);
         boolean isPooled = mayBePooled(document, variable);
         boolean isUrl = url(document, variable) != null;
         switch (this) {
-            case JDBC -> {
-                if (hasTimeout) {
-                    notes.add(timeoutNote("socketTimeout"));
-                }
-            }
+            case JDBC -> notes.add(JdbcJar.note());
             case NODE_POSTGRES -> {
-                if (hasTimeout) {
-                    notes.add(timeoutNote("query_timeout"));
-                }
                 if (isUrl) {
                     notes.add(
                             "Also pass keepAlive: true and keepAliveInitialDelayMillis: 1000, so that the driver notices at once when the address moves.");
@@ -166,13 +150,20 @@ public enum ClientDriver {
                             "With PgBouncer before 1.21, also pass prepare_threshold=None to psycopg 3.");
                 }
             }
-            case LIBPQ, ASYNCPG, PGX -> {}
+            case PGX ->
+                    notes.add(
+                            "With this URL alone, pgx can wait many minutes for a machine that has lost power. For code that notices it within seconds, run tamada db url DATABASE --for pgxpool.");
+            case LIBPQ, ASYNCPG, PGXPOOL -> {}
         }
         return notes;
     }
 
-    private static String timeoutNote(String parameter) {
-        return "%s ends every query that takes longer than %d s, because the driver has no other way to notice a machine that has lost power. Set it a little above your longest query."
-                .formatted(parameter, RESPONSE_TIMEOUT_SECONDS);
+    /// Returns the advice for an application that accepts only a URL; empty if the cluster has one
+    /// address.
+    public static List<String> proxyNotes(ConnectionDocument document, String variable) {
+        return plain(document, variable).hosts().size() == 1
+                ? List.of()
+                : List.of(
+                        "If the application cannot be changed, or its driver accepts only one host, run HAProxy on the application's machine, and connect to that. See tamada config haproxy --help.");
     }
 }

@@ -4,45 +4,133 @@ import io.tamada.rest.api.ApiJson;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// The code that tries each host of a URL, for the drivers that cannot do so themselves.
+/// The code for the drivers that cannot try each host of a URL, or cannot notice a failed machine.
 final class DriverCode {
 
     private DriverCode() {}
 
-    static String nodePostgres(LibpqUrl url, int queryTimeoutMillis) {
+    /// Node.js cannot set `TCP_USER_TIMEOUT`, so the code checks the machine of a query that waits.
+    /// A machine whose listen queue is full answers no probe, but it does answer keepalives.
+    static String nodePostgres(LibpqUrl url, int tcpTimeoutMillis) {
         return """
+            import fs from "node:fs/promises";
+            import net from "node:net";
             import pg from "pg";
 
-            const urls = [
+            let urls = [
               %s,
             ];
+            const keepAlive = { keepAlive: true, keepAliveInitialDelayMillis: 1000 };
+            const clients = new Set();
+            const tryLast = (url) => (urls = [...urls.filter((it) => it !== url), url]);
 
             // Call this again when the connection has failed.
             export async function connect() {
-              for (const connectionString of urls) {
-                const client = new pg.Client({
-                  connectionString,
-                  connectionTimeoutMillis: 3000,
-                  keepAlive: true,
-                  keepAliveInitialDelayMillis: 1000,
-                  query_timeout: %d,
-                });
+              for (const url of urls) {
+                const client = new pg.Client({ connectionString: url, connectionTimeoutMillis: 3000, ...keepAlive });
                 client.on("error", (error) => console.error(error.message));
                 try {
                   await client.connect();
+                  watch(client, url);
                   const { rows } = await client.query("SELECT pg_is_in_recovery() AS standby");
                   if (%s) return client;
                 } catch (error) {
                   console.error(error.message);
+                  tryLast(url);
                 }
                 await client.end();
               }
               throw new Error("no server is available");
+            }
+
+            // For a pool: new pg.Pool({ Client }).on("error", console.error)
+            export class Client extends pg.Client {
+              constructor(options) {
+                super({ ...options, connectionString: urls[0], connectionTimeoutMillis: 3000, ...keepAlive });
+                this.on("error", () => {});
+              }
+              connect(callback) {
+                const connected = connect().then(async (found) => {
+                  Object.assign(this, { host: found.host, port: found.port });
+                  await Promise.all([found.end(), super.connect()]);
+                  watch(this, found.url);
+                });
+                return callback ? connected.then(() => callback(), callback) : connected;
+              }
+            }
+
+            // Closes all connections to a machine that has stopped responding. A query may take any time.
+            function watch(client, url) {
+              const socket = client.connection.stream;
+              clients.add(Object.assign(client, { url }).on("end", () => clients.delete(client)));
+              socket.setTimeout(500).on("timeout", async () => {
+                if (client.readyForQuery) return;
+                const alive = (await acknowledges(socket)) || (await answers(client)) || (await acknowledges(socket));
+                if (alive || client.readyForQuery || socket.destroyed) return socket.setTimeout(500);
+                tryLast(url);
+                for (const it of clients) if (it.url === url) it.connection.stream.destroy(new Error("the server does not respond"));
+              });
+            }
+
+            // Linux shows whether all data and the last keepalive were acknowledged.
+            async function acknowledges({ localPort = 0, remotePort = 0, remoteFamily }) {
+              const table = await fs.readFile(`/proc/net/tcp${remoteFamily === "IPv6" ? 6 : ""}`, "ascii").catch(() => "");
+              return RegExp(`:0*${localPort.toString(16)} \\\\w+:0*${remotePort.toString(16)} 01 0+:\\\\w+ 02:\\\\w+ 0+ +\\\\d+ +0 `, "i").test(table);
+            }
+
+            function answers({ host, port }) {
+              const probe = net.connect({ host, port, timeout: %d });
+              return new Promise((done) => {
+                probe.on("connect", () => done(true)).on("timeout", () => done(false));
+                probe.on("error", (error) => done(error.code !== "EHOSTUNREACH"));
+              }).finally(() => probe.destroy());
             }"""
                 .formatted(
                         literals(url.singles(), ",\n  "),
-                        queryTimeoutMillis,
-                        url.needsPrimary() ? "!rows[0].standby" : "rows.length > 0");
+                        url.needsPrimary() ? "!rows[0].standby" : "rows.length > 0",
+                        tcpTimeoutMillis);
+    }
+
+    /// pgx has no parameter for the options of TCP.
+    static String pgxpool(String url, int tcpTimeoutMillis) {
+        return """
+            package database
+
+            import (
+            \t"context"
+            \t"net"
+            \t"runtime"
+            \t"syscall"
+            \t"time"
+
+            \t"github.com/jackc/pgx/v5/pgxpool"
+            )
+
+            const url = %s
+
+            const tcpUserTimeout = 18 // TCP_USER_TIMEOUT of Linux
+
+            // NewPool returns a pool that notices a failed machine. A query may take any time.
+            func NewPool(ctx context.Context) (*pgxpool.Pool, error) {
+            \tconfig, err := pgxpool.ParseConfig(url)
+            \tif err != nil {
+            \t\treturn nil, err
+            \t}
+            \tdialer := net.Dialer{
+            \t\tTimeout:         1500 * time.Millisecond,
+            \t\tKeepAliveConfig: net.KeepAliveConfig{Enable: true, Idle: time.Second, Interval: time.Second, Count: 3},
+            \t\tControl: func(_, _ string, socket syscall.RawConn) error {
+            \t\t\treturn socket.Control(func(fd uintptr) {
+            \t\t\t\tif runtime.GOOS == "linux" {
+            \t\t\t\t\tsyscall.SetsockoptInt(int(fd), syscall.IPPROTO_TCP, tcpUserTimeout, %d)
+            \t\t\t\t}
+            \t\t\t})
+            \t\t},
+            \t}
+            \tconfig.ConnConfig.DialFunc = dialer.DialContext
+            \treturn pgxpool.NewWithConfig(ctx, config)
+            }"""
+                .formatted(ApiJson.text(url), tcpTimeoutMillis);
     }
 
     /// Before 3.1.13, psycopg gives up at a host that does not respond.
@@ -62,7 +150,15 @@ final class DriverCode {
                         return psycopg.connect(url%s, **options)
                     except psycopg.OperationalError as error:
                         failure = error
-                raise failure"""
+                raise failure
+
+
+            class Connection(psycopg.Connection):
+                \"""For a pool: ConnectionPool(connection_class=Connection)\"""
+
+                @classmethod
+                def connect(cls, _="", **options):
+                    return connect(**options)"""
                 .formatted(literals(urls, ",\n    "), options);
     }
 

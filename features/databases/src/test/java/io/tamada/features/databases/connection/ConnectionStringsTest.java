@@ -71,13 +71,10 @@ class ConnectionStringsTest {
                 .contains("&tcp_user_timeout=30000", "&keepalives_idle=1")
                 .isEqualTo(ClientDriver.LIBPQ.url(single, "DATABASE_URL"));
         assertThat(ClientDriver.PGX.url(single, "DATABASE_URL")).isEqualTo(plain);
-        assertThat(ClientDriver.NODE_POSTGRES.url(single, "DATABASE_URL"))
-                .isEqualTo(plain + "&query_timeout=30000");
+        assertThat(ClientDriver.NODE_POSTGRES.url(single, "DATABASE_URL")).isEqualTo(plain);
         assertThat(ClientDriver.ASYNCPG.url(single, "DATABASE_URL"))
                 .isEqualTo(plain.replace("target_session_attrs=read-write&connect_timeout=3&", ""));
-        assertThat(ClientDriver.JDBC.url(single, "DATABASE_URL")).endsWith("socketTimeout=30");
-        assertThat(ClientDriver.JDBC.url(single, "DATABASE_DIRECT_URL"))
-                .doesNotContain("socketTimeout");
+        assertThat(ClientDriver.JDBC.url(single, "DATABASE_URL")).endsWith("deadHostTimeout=30");
 
         ConnectionDocument pooled = document(NO_PROXY, true, OWN_CA);
         assertThat(ClientDriver.NODE_POSTGRES.urlOrExample(pooled, "DATABASE_URL"))
@@ -101,6 +98,31 @@ class ConnectionStringsTest {
                 .map(it -> ClientDriver.JDBC.url(it, "DATABASE_URL"))
                 .allSatisfy(url -> assertThat(url).containsOnlyOnce("prepareThreshold=0"));
         assertThat(ClientDriver.named(" Node_Postgres")).isEqualTo(ClientDriver.NODE_POSTGRES);
+    }
+
+    @Test
+    void nothingThatIsPrintedEndsALongQueryOrNeedsTheJar() {
+        ConnectionDocument several = document(NO_PROXY, false, OWN_CA);
+        for (ConnectionDocument document : List.of(several, ofOneNode("DATABASE"))) {
+            for (String variable : document.jdbcUrls().keySet()) {
+                assertThat(ClientDriver.values())
+                        .extracting(driver -> driver.urlOrExample(document, variable))
+                        .noneMatch(it -> it.matches("(?s).*(socketTimeout|query_timeout).*"))
+                        .noneMatch(it -> it.contains("socketFactory"));
+            }
+        }
+        assertThat(ClientDriver.JDBC.url(several, "DATABASE_URL")).endsWith("&tcpKeepAlive=true");
+        assertThat(ClientDriver.JDBC.notes(several, "DATABASE_URL"))
+                .singleElement()
+                .asString()
+                .contains("/jdbc/tamada-jdbc.jar ");
+        assertThat(ClientDriver.PGXPOOL.urlOrExample(several, "DATABASE_URL"))
+                .contains(ClientDriver.PGX.url(several, "DATABASE_URL"), "tcpUserTimeout, 2500");
+        assertThat(ClientDriver.proxyNotes(several, "DATABASE_URL"))
+                .singleElement()
+                .asString()
+                .contains("tamada config haproxy");
+        assertThat(ClientDriver.proxyNotes(ofOneNode("DATABASE"), "DATABASE_URL")).isEmpty();
     }
 
     @Test
