@@ -1,5 +1,6 @@
 package io.tamada.chaos.bench;
 
+import io.tamada.chaos.bench.LabCluster.LabClient;
 import io.tamada.chaos.cluster.Await;
 import io.tamada.chaos.cluster.LabApplication;
 import io.tamada.chaos.cluster.LabApplication.LabDriver;
@@ -10,8 +11,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -42,63 +43,43 @@ final class ApplicationRecovery {
         HOLDER
     }
 
-    private final MachineLab lab;
     private final LabCluster cluster;
+    private final Map<LabClient, LabApplication> applications;
 
-    private ApplicationRecovery(MachineLab lab, LabCluster cluster) {
-        this.lab = lab;
+    private ApplicationRecovery(LabCluster cluster, Map<LabClient, LabApplication> applications) {
         this.cluster = cluster;
+        this.applications = applications;
     }
 
     /// @param setups the names of the clusters, which are measured in turn.
     static void run(List<String> setups, int rounds, Path patroni) {
         for (String setup : setups) {
-            try (var lab = new MachineLab()) {
-                System.out.println("Measuring the setup " + setup + ".");
-                new ApplicationRecovery(lab, cluster(setup, lab, patroni)).measure(rounds);
+            try (LabCluster cluster = LabSetups.create(setup, patroni)) {
+                cluster.query("CREATE TABLE sale (id uuid)");
+                new ApplicationRecovery(cluster, LabSetups.startApplications(cluster))
+                        .measure(rounds);
             } catch (IOException failure) {
                 throw new UncheckedIOException(failure);
             }
         }
     }
 
-    private static LabCluster cluster(String setup, MachineLab lab, Path patroni) {
-        return switch (setup) {
-            case "virtual-ip" ->
-                    new TamadaLabCluster(
-                            lab, "--fast-failover --virtual-ip " + MachineLab.VIRTUAL_IP + "/24");
-            case "fast-failover" -> new TamadaLabCluster(lab, "--fast-failover");
-            case "default" -> new TamadaLabCluster(lab, "");
-            case "patroni" -> new PatroniLabCluster(lab, patroni);
-            default ->
-                    throw new IllegalArgumentException(
-                            "found %s, expected virtual-ip, fast-failover, default or patroni"
-                                    .formatted(setup));
-        };
-    }
-
-    private void measure(int rounds) throws IOException {
-        cluster.create();
-        cluster.awaitReady();
-        cluster.query("CREATE TABLE sale (id uuid)");
-        Map<LabDriver, LabApplication> applications = new EnumMap<>(LabDriver.class);
-        for (LabDriver driver : LabDriver.values()) {
-            applications.put(
-                    driver, new LabApplication(lab, driver, cluster.printedFor(driver.label())));
-        }
+    private void measure(int rounds) {
         Set<Victim> victims =
                 EnumSet.range(
-                        Victim.PRIMARY, lab.holders().isEmpty() ? Victim.STANDBY : Victim.HOLDER);
+                        Victim.PRIMARY,
+                        cluster.holders().isEmpty() ? Victim.STANDBY : Victim.HOLDER);
         SortedMap<String, List<Duration>> times = new TreeMap<>();
         long bootedAt = System.nanoTime();
         for (int round = 1; round <= rounds; round++) {
             for (Victim victim : victims) {
                 // Ten logins a second take much of a processor, and only one target needs them.
-                Map<LabDriver, LabApplication> running = new EnumMap<>(applications);
+                Map<LabClient, LabApplication> running = new LinkedHashMap<>(applications);
                 if (victim != Victim.HOLDER) {
-                    running.remove(LabDriver.PSYCOPG_NEW_CONNECTIONS);
+                    running.keySet()
+                            .removeIf(it -> it.driver() == LabDriver.PSYCOPG_NEW_CONNECTIONS);
                 }
-                applications.forEach((driver, it) -> it.setRunning(running.containsKey(driver)));
+                applications.forEach((client, it) -> it.setRunning(running.containsKey(client)));
                 cluster.awaitReady();
                 if (victim == Victim.PRIMARY) {
                     pauseUntil(
@@ -110,7 +91,7 @@ final class ApplicationRecovery {
                 long readyAt = System.nanoTime();
                 running.values().forEach(it -> it.awaitCommitAfter(readyAt));
                 int node = choose(victim);
-                long failedAt = lab.powerOff(node);
+                long failedAt = cluster.powerOff(node);
                 pauseUntil(failedAt, OUTAGE);
                 long observedAt = System.nanoTime();
                 var line =
@@ -126,12 +107,12 @@ final class ApplicationRecovery {
                     boolean hasRecovered = application.hasCommittedAfter(observedAt);
                     Duration time =
                             hasRecovered ? application.longestInterruptionAfter(failedAt) : LIMIT;
-                    times.computeIfAbsent(victim + " | " + entry.getKey(), _ -> new ArrayList<>())
+                    times.computeIfAbsent(
+                                    victim + " | " + entry.getKey().name(), _ -> new ArrayList<>())
                             .add(time);
-                    line.add(entry.getKey() + " " + seconds(time));
+                    line.add(entry.getKey().name() + " " + seconds(time));
                 }
                 System.out.println(line.toString().toLowerCase(Locale.ROOT));
-                lab.powerOn(node);
                 cluster.boot(node);
                 bootedAt = System.nanoTime();
             }
@@ -176,7 +157,7 @@ final class ApplicationRecovery {
 
     private int choose(Victim victim) {
         int primary = cluster.primary();
-        List<Integer> holders = lab.holders();
+        List<Integer> holders = cluster.holders();
         return switch (victim) {
             case PRIMARY -> primary;
             case HOLDER -> holders.getFirst();

@@ -24,7 +24,9 @@ public final class Bench {
                     + "             [--baseline LAUNCHER] [--idle yes|no]\n"
                     + "             [--patroni EXECUTABLE] [--fast-failover yes|no]\n"
                     + "       bench --pooling tamada|patroni SWITCHOVERS RESTARTS_AND_DEATHS\n"
-                    + "       bench --application virtual-ip|fast-failover|default|patroni[,...] ROUNDS [PATRONI]\n"
+                    + "       bench --application SETUP[,...] ROUNDS [PATRONI]\n"
+                    + "       bench --long-query SETUP[,...] SECONDS\n"
+                    + "             SETUP: virtual-ip|fast-failover|default|compose|chart|patroni\n"
                     + "       bench --backups GIGABYTES ROUNDS\n"
                     + "       bench --archiving GIGABYTES\n"
                     + "       bench --reclone GIGABYTES\n"
@@ -127,6 +129,12 @@ public final class Bench {
                     List.of(arguments[1].split(",", -1)),
                     Integer.parseInt(arguments[2]),
                     arguments.length > 3 ? Path.of(arguments[3]) : AgentProgram.patroniPath());
+            return;
+        }
+        if (arguments.length == 3 && arguments[0].equals("--long-query")) {
+            LongQueries.run(
+                    List.of(arguments[1].split(",", -1)),
+                    Duration.ofSeconds(Integer.parseInt(arguments[2])));
             return;
         }
         if (arguments.length == 2 && arguments[0].equals("--idle-load")) {

@@ -1,5 +1,7 @@
 package io.tamada.chaos.bench;
 
+import io.tamada.chaos.cluster.ApplicationMachine;
+import io.tamada.chaos.cluster.LabApplication.LabDriver;
 import io.tamada.chaos.cluster.MachineLab;
 import io.tamada.chaos.cluster.TestBinaries;
 import io.tamada.command.ShellWord;
@@ -76,10 +78,14 @@ record PatroniLabCluster(MachineLab lab, Path patroni) implements LabCluster {
     }
 
     @Override
-    public String printedFor(String driver) {
-        return driver.equals("jdbc")
-                ? "jdbc:postgresql://127.0.0.1:5000/shop?user=shop&password=shop"
-                : URL;
+    public String printedFor(LabDriver driver) {
+        return new PlainAddress("127.0.0.1:5000", "shop", "shop", /* usesTls= */ false)
+                .forDriver(driver);
+    }
+
+    @Override
+    public boolean usesJar() {
+        return false;
     }
 
     @Override
@@ -96,7 +102,23 @@ record PatroniLabCluster(MachineLab lab, Path patroni) implements LabCluster {
     }
 
     @Override
+    public ApplicationMachine machine() {
+        return lab;
+    }
+
+    @Override
+    public long powerOff(int node) {
+        return lab.powerOff(node);
+    }
+
+    @Override
+    public void close() throws IOException {
+        lab.close();
+    }
+
+    @Override
     public void boot(int node) {
+        lab.powerOn(node);
         String members =
                 MachineLab.NODES.stream()
                         .map("n%1$d=http://192.0.2.1%1$d:2380"::formatted)

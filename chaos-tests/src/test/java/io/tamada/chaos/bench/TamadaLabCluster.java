@@ -1,7 +1,12 @@
 package io.tamada.chaos.bench;
 
+import io.tamada.chaos.cluster.ApplicationMachine;
+import io.tamada.chaos.cluster.LabApplication.LabDriver;
 import io.tamada.chaos.cluster.MachineLab;
+import io.tamada.command.ShellWord;
 import io.tamada.rest.api.ApiJson;
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 
 /// Three nodes of `tamada setup`.
@@ -9,14 +14,63 @@ import java.util.List;
 /// @param options those of the first node.
 record TamadaLabCluster(MachineLab lab, String options) implements LabCluster {
 
+    static final String OF_LAST_RELEASE = " of the last release";
+
     @Override
     public void create() {
         lab.createCluster(options);
     }
 
     @Override
-    public String printedFor(String driver) {
-        return lab.tamada(1, "db url shop --for " + driver);
+    public String printedFor(LabDriver driver) {
+        return lab.tamada(1, "db url shop --for " + driver.label());
+    }
+
+    /// With one address, neither HAProxy nor the earlier release would make a difference, and their
+    /// applications would only take processor time from a short failover.
+    @Override
+    public List<LabClient> otherClients() {
+        if (!holders().isEmpty()) {
+            return List.of();
+        }
+        PlainAddress proxy = startProxy();
+        String earlier = System.getProperty("tamada.checkout");
+        List<LabClient> clients = new ArrayList<>();
+        for (LabDriver driver : List.of(LabDriver.HIKARI_WITHOUT_JAR, LabDriver.NODE_POSTGRES)) {
+            clients.add(
+                    new LabClient(
+                            driver.label() + " behind haproxy", driver, proxy.forDriver(driver)));
+            if (earlier != null) {
+                String line =
+                        "%s/tamada -c n1/main.yml db url shop --for %s 2>notes || { cat notes; false; }";
+                clients.add(
+                        new LabClient(
+                                driver.label() + OF_LAST_RELEASE,
+                                driver,
+                                lab.run(1, line.formatted(ShellWord.of(earlier), driver.label()))));
+            }
+        }
+        return clients;
+    }
+
+    /// Follows the manual's steps for HAProxy on the application's machine.
+    private PlainAddress startProxy() {
+        lab.tamada(1, "access ca-certificate >ca.pem");
+        lab.run(
+                MachineLab.APPLICATION,
+                "tamada config haproxy --from https://192.0.2.11:8008 --ca-file $PWD/ca.pem --check-plain"
+                        + " --runtime-socket $PWD/haproxy.sock >haproxy.cfg");
+        var _ = lab.startOnApplicationMachine("exec haproxy -db -f haproxy.cfg");
+        String[] login =
+                printedFor(LabDriver.PSYCOPG)
+                        .replaceFirst("(?s).*?://([^@]+)@.*", "$1")
+                        .split(":", 2);
+        return new PlainAddress("127.0.0.1:5432", login[0], login[1], /* usesTls= */ true);
+    }
+
+    @Override
+    public List<Integer> holders() {
+        return lab.holders();
     }
 
     @Override
@@ -30,7 +84,23 @@ record TamadaLabCluster(MachineLab lab, String options) implements LabCluster {
     }
 
     @Override
+    public ApplicationMachine machine() {
+        return lab;
+    }
+
+    @Override
+    public long powerOff(int node) {
+        return lab.powerOff(node);
+    }
+
+    @Override
+    public void close() throws IOException {
+        lab.close();
+    }
+
+    @Override
     public void boot(int node) {
+        lab.powerOn(node);
         lab.startAgent(node);
     }
 

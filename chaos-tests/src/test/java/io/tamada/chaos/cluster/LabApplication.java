@@ -3,6 +3,7 @@ package io.tamada.chaos.cluster;
 import com.zaxxer.hikari.HikariDataSource;
 import io.tamada.command.ShellWord;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -10,21 +11,25 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// An application that has only what `tamada db url --for` prints. It inserts up to twenty rows a
 /// second, and tries again after any error. For each commit, it prints the row and two readings of
-/// the monotonic clock.
+/// the monotonic clock. A pool has its default size, and is kept full.
 public final class LabApplication {
 
     public enum LabDriver {
         PSYCOPG("psycopg"),
         PSYCOPG_NEW_CONNECTIONS("psycopg"),
+        PSYCOPG_POOL("psycopg"),
         HIKARI("jdbc"),
+        HIKARI_WITHOUT_JAR("jdbc"),
         NODE_POSTGRES("node-postgres"),
-        ASYNCPG("asyncpg");
+        ASYNCPG("asyncpg"),
+        PGX("pgxpool");
 
         private final String label;
 
@@ -38,123 +43,87 @@ public final class LabApplication {
         }
     }
 
-    private static final String PSYCOPG =
+    /// Stands in for the printed code where an application has only a URL.
+    private static final String PLAIN_PGX =
             """
-            import sys, time, uuid, psycopg
-            printed = open(sys.argv[1]).read().strip()
-            if printed.startswith("postgresql:"):
-                connect = lambda **options: psycopg.connect(printed, prepare_threshold=None, **options)
-            else:
-                exec(printed)
-            while True:
-                try:
-                    with connect(autocommit=True) as connection:
-                        for _ in range(int(sys.argv[2])):
-                            row, sent = uuid.uuid4(), time.monotonic_ns()
-                            connection.execute("INSERT INTO sale VALUES (%s)", [row])
-                            print(row, sent, time.monotonic_ns(), flush=True)
-                            time.sleep(float(sys.argv[3]))
-                except psycopg.Error as error:
-                    print("failed:", repr(error), flush=True)
-                    time.sleep(0.05)
+            package database
+            import ("context"; "github.com/jackc/pgx/v5/pgxpool")
+            func NewPool(ctx context.Context) (*pgxpool.Pool, error) { return pgxpool.New(ctx, "%s") }
             """;
 
-    private static final String ASYNCPG =
-            """
-            import asyncio, sys, time, uuid, asyncpg
-            printed = open(sys.argv[1]).read().strip()
-            if printed.startswith("postgresql:"):
-                connect = lambda: asyncpg.connect(printed)
-            else:
-                exec(printed)
-            async def main():
-                while True:
-                    try:
-                        connection = await connect()
-                        while True:
-                            row, sent = uuid.uuid4(), time.monotonic_ns()
-                            await connection.execute("INSERT INTO sale VALUES ($1)", row)
-                            print(row, sent, time.monotonic_ns(), flush=True)
-                            await asyncio.sleep(0.05)
-                    except Exception as error:
-                        print(repr(error), file=sys.stderr, flush=True)
-                        await asyncio.sleep(0.05)
-            asyncio.run(main())
-            """;
-
-    private static final String NODE_POSTGRES =
-            """
-            import fs from "node:fs";
-            import crypto from "node:crypto";
-            import pg from "pg";
-            const printed = fs.readFileSync(process.argv[2], "utf8").trim();
-            const pause = () => new Promise((done) => setTimeout(done, 50));
-            async function single() {
-              const client = new pg.Client({ connectionString: printed, keepAlive: true, keepAliveInitialDelayMillis: 1000 });
-              client.on("error", () => {});
-              await client.connect();
-              return client;
-            }
-            const connect = printed.startsWith("postgresql:") ? single : (await import(process.argv[2])).connect;
-            for (;;) {
-              let client;
-              try {
-                client = await connect();
-                for (;;) {
-                  const [row, sent] = [crypto.randomUUID(), process.hrtime.bigint()];
-                  await client.query("INSERT INTO sale VALUES ($1)", [row]);
-                  console.log(`${row} ${sent} ${process.hrtime.bigint()}`);
-                  await pause();
-                }
-              } catch (error) {
-                console.error(error.message);
-                client?.end().catch(() => {});
-                await pause();
-              }
-            }
-            """;
+    /// Debian's packages of Go libraries are not modules.
+    private static final String GO = "GO111MODULE=off GOPATH=${GOPATH:-/usr/share/gocode} go ";
 
     private static final Pattern COMMIT = Pattern.compile("(?m)^([0-9a-f-]{36}) (\\d+) (\\d+)\\n");
 
     private final Launched process;
 
-    /// The table `sale (id uuid)` must exist. node-postgres is taken from `NODE_PATH`.
-    public LabApplication(MachineLab lab, LabDriver driver, String urlOrCode) throws IOException {
-        Path printed = lab.place().resolve(driver + "-printed.mjs");
-        Files.writeString(printed, urlOrCode);
-        Path program = lab.place().resolve(driver + ".mjs");
-        String python = "exec /usr/bin/python3 %s %s ".formatted(program, printed);
+    /// The table `sale (id uuid)` must exist. node-postgres is taken from `NODE_PATH`, and pgx from
+    /// `GOPATH`.
+    public LabApplication(ApplicationMachine machine, LabDriver driver, String urlOrCode)
+            throws IOException {
+        Path directory = Files.createTempDirectory(machine.place(), driver.label());
+        Files.writeString(directory.resolve("printed.mjs"), urlOrCode);
         String line =
                 switch (driver) {
-                    case PSYCOPG -> python + Integer.MAX_VALUE + " 0.05";
-                    case PSYCOPG_NEW_CONNECTIONS -> python + "1 0.1";
-                    case ASYNCPG -> python;
+                    case PSYCOPG ->
+                            python(directory, "psycopg-connection.py")
+                                    + Integer.MAX_VALUE
+                                    + " 0.05";
+                    case PSYCOPG_NEW_CONNECTIONS ->
+                            python(directory, "psycopg-connection.py") + "1 0.1";
+                    case PSYCOPG_POOL -> python(directory, "psycopg-pool.py");
+                    case ASYNCPG -> python(directory, "asyncpg-pool.py");
                     case NODE_POSTGRES ->
-                            "ln -sfn \"$NODE_PATH\" node_modules; exec node %s %s"
-                                    .formatted(program, printed);
+                            "ln -s \"$NODE_PATH\" node_modules; exec node %s $PWD/printed.mjs"
+                                    .formatted(copy(directory, "node-pool.mjs"));
                     case HIKARI ->
-                            "exec $JAVA_HOME/bin/java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp %s %s %s"
-                                    .formatted(
-                                            ShellWord.of(System.getProperty("java.class.path")),
-                                            LabApplication.class.getName(),
-                                            printed);
+                            java(
+                                    AgentProgram.launcher().resolveSibling("target/dist/jdbc")
+                                            + "/*:");
+                    case HIKARI_WITHOUT_JAR -> java("");
+                    case PGX -> go(directory, urlOrCode);
                 };
+        process = machine.startOnApplicationMachine("cd " + ShellWord.of(directory) + "; " + line);
+    }
+
+    /// Returns whether Go and version 5 of pgx are installed.
+    public static boolean hasPgx(ApplicationMachine machine) {
+        return machine.startOnApplicationMachine(GO + "list github.com/jackc/pgx/v5/pgxpool")
+                        .exitWithin(MachineLab.TIMEOUT)
+                == 0;
+    }
+
+    private static String copy(Path directory, String program) throws IOException {
+        try (InputStream source =
+                LabApplication.class.getResourceAsStream("applications/" + program)) {
+            Files.copy(Objects.requireNonNull(source), directory.resolve(program));
+        }
+        return program;
+    }
+
+    private static String python(Path directory, String program) throws IOException {
+        return "exec /usr/bin/python3 %s printed.mjs ".formatted(copy(directory, program));
+    }
+
+    private static String java(String moreJars) {
+        return "exec $JAVA_HOME/bin/java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp %s %s printed.mjs"
+                .formatted(
+                        ShellWord.of(moreJars + System.getProperty("java.class.path")),
+                        LabApplication.class.getName());
+    }
+
+    private static String go(Path directory, String urlOrCode) throws IOException {
         Files.writeString(
-                program,
-                switch (driver) {
-                    case PSYCOPG, PSYCOPG_NEW_CONNECTIONS -> PSYCOPG;
-                    case ASYNCPG -> ASYNCPG;
-                    case NODE_POSTGRES -> NODE_POSTGRES;
-                    case HIKARI -> "";
-                });
-        this.process = lab.start(MachineLab.APPLICATION, line);
+                Files.createDirectory(directory.resolve("database")).resolve("database.go"),
+                urlOrCode.startsWith("postgresql:") ? PLAIN_PGX.formatted(urlOrCode) : urlOrCode);
+        return GO + "build -o program %s; exec ./program".formatted(copy(directory, "pgx-pool.go"));
     }
 
     /// The application that uses JDBC.
     static void main(String[] arguments) throws IOException, InterruptedException {
         try (var pool = new HikariDataSource()) {
             pool.setJdbcUrl(Files.readString(Path.of(arguments[0])).strip());
-            pool.setMaximumPoolSize(2);
             while (!Thread.currentThread().isInterrupted()) {
                 try (Connection connection = pool.getConnection();
                         Statement statement = connection.createStatement()) {
@@ -163,7 +132,7 @@ public final class LabApplication {
                     statement.execute("INSERT INTO sale VALUES ('%s')".formatted(row));
                     System.out.println(row + " " + sent + " " + System.nanoTime());
                 } catch (SQLException failure) {
-                    System.err.println(failure.getMessage());
+                    System.out.println("failed: " + failure.getMessage());
                 }
                 Thread.sleep(50);
             }
@@ -221,7 +190,7 @@ public final class LabApplication {
         return COMMIT.matcher(process.output()).results().map(it -> it.group(1));
     }
 
-    /// Returns the errors that psycopg has reported.
+    /// Returns the errors that the driver has reported.
     public List<String> failures() {
         return process.output().lines().filter(line -> line.startsWith("failed:")).toList();
     }

@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
 /// The machines that `tamada setup` has made into a cluster, and another one for applications.
 /// Each is a network namespace on one bridge, so a machine that fails resets no connection. It
 /// needs root.
-public final class MachineLab implements AutoCloseable {
+public final class MachineLab implements ApplicationMachine, AutoCloseable {
 
     public static final int APPLICATION = 0;
 
@@ -98,8 +98,14 @@ public final class MachineLab implements AutoCloseable {
         }
     }
 
+    @Override
     public Path place() {
         return place;
+    }
+
+    @Override
+    public Launched startOnApplicationMachine(String line) {
+        return start(APPLICATION, line);
     }
 
     /// Creates the cluster with these options of `tamada setup`, and the database `shop`.
