@@ -82,13 +82,20 @@ class SiteFailureTest {
         lab.setUp(2, JOIN + "b");
         lab.setUp(3, JOIN + "c --witness");
         startApplication();
+        var pooled = new LabApplication(lab, LabApplication.LabDriver.HIKARI, lab.tamada(1, "db url shop --for jdbc"));
+        pooled.awaitCommitAfter(System.nanoTime());
         assertThat(lab.processes(3, "postgres -D")).isEmpty();
         assertThat(lab.tamada(3, "list")).contains("Witness: n3");
 
         // The witness fails first, then the primary, and then the standby.
         for (int node : List.of(3, 1, 1)) {
             lab.awaitSafeSites(lab.primary(), 3);
+            long nanos = System.nanoTime();
             lose(node);
+            pooled.awaitCommitAfter(System.nanoTime());
+            assertThat(pooled.longestInterruptionAfter(nanos))
+                    .as("the interruption for JDBC with the jar")
+                    .isLessThan(application.longestInterruptionAfter(nanos).plusSeconds(10));
             assertNoRowIsLost(lab.primary());
             boot(node);
         }

@@ -203,6 +203,7 @@ class PackagesTest {
                         "tamada.1.gz",
                         "completions/tamada",
                         "tamada-guard",
+                        "/usr/lib/tamada/jdbc/tamada-jdbc.jar",
                         "tamada.aot",
                         "commands.aot",
                         "docs/getting-started/tutorial.md",
