@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tamada.chaos.Thorough;
+import io.tamada.postgres.pooler.PgBouncerRelease;
 import io.tamada.postgres.server.Sessions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -162,7 +163,8 @@ class PoolingTest {
     }
 
     @Test
-    void noClientHangsOnALeaderThatIsDeadOrSilent() throws SQLException {
+    void noClientHangsOnALeaderThatIsDeadOrSilent() throws SQLException, IOException {
+        boolean sparesWaiting = PgBouncerRelease.find(PooledClients.PGBOUNCER).killsSingleClients();
         for (boolean silent : List.of(false, true)) {
             TestNode old = whole();
             TestNode survivor = cluster.others(old).getFirst();
@@ -187,7 +189,9 @@ class PoolingTest {
                 }
                 cluster.awaitPrimaryOtherThan(old, TIMEOUT);
                 clients.awaitAll(Duration.ofSeconds(5));
-                assertThat(clients.takeFailedTransactions()).hasSizeLessThanOrEqualTo(12);
+                // The pool and its reserve have at most nine connections to the silent server.
+                assertThat(clients.takeFailedTransactions())
+                        .hasSizeLessThanOrEqualTo(silent && sparesWaiting ? 9 : 12);
                 assertThat(clients.takeFailures()).hasSizeLessThanOrEqualTo(12);
                 if (!silent || PooledClients.PREPARES) {
                     execute(idle, "INSERT INTO orders VALUES (0)");

@@ -161,7 +161,7 @@ final class PgBouncer implements SupervisedProgram, PoolerProcess {
         boolean paused = expiry != null && !pauseEnd.hasPassed();
         // After a server failure, pause first, because clients that arrive until then get errors.
         if (!paused && !serverLives) {
-            console.execute("PAUSE");
+            console.executeAtOnce("PAUSE");
         }
         limitPause(process, limit);
         try {
@@ -304,7 +304,15 @@ final class PgBouncer implements SupervisedProgram, PoolerProcess {
         if (process == null || limits == null) {
             return;
         }
+        if (killsSingleClients()) {
+            // Until the pause, another client could get a connection to the former server. It would
+            // also be refused once the pool has lost its last connection.
+            pause(limit, /* serverLives= */ false);
+            killClientsOf(_ -> true);
+            return;
+        }
         try {
+            // PgBouncer refuses KILL during a pause.
             killClientsOf(_ -> true);
             // Resuming the databases first would let their clients reach the former server again.
             console.execute("PAUSE");
@@ -335,12 +343,16 @@ final class PgBouncer implements SupervisedProgram, PoolerProcess {
                 continue;
             }
             String database = client.getOrDefault("database", "");
-            if (config != null && config.release().killsSingleClients()) {
+            if (killsSingleClients()) {
                 console.execute("KILL_CLIENT " + client.get("id"));
             } else if (!killedDatabases.contains(database)) {
                 killDatabase(database);
             }
         }
+    }
+
+    private boolean killsSingleClients() {
+        return config != null && config.release().killsSingleClients();
     }
 
     private void killDatabase(String database) throws IOException {

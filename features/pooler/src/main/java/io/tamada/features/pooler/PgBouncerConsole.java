@@ -60,6 +60,19 @@ final class PgBouncerConsole {
         }
     }
 
+    /// Like [#execute], but gives up the open session for it, and so does not wait for a login.
+    synchronized void executeAtOnce(String command) throws IOException {
+        try {
+            if (session == null || session.hasEnded()) {
+                execute(command);
+            } else {
+                session.send(command);
+            }
+        } finally {
+            close();
+        }
+    }
+
     /// Closes the session. The next query opens a new one.
     synchronized void close() {
         if (session != null) {

@@ -31,7 +31,7 @@ interface PoolerProcess {
     /// @param serverLives whether logins that are in progress can still succeed.
     void pause(Duration limit, boolean serverLives) throws IOException;
 
-    /// Aborts all transactions, and then pauses like [#pause]. Their clients can reconnect while
+    /// Aborts all transactions, and pauses like [#pause]. Their clients can reconnect while
     /// the next server is being promoted. The process must not be paused.
     void abortAndPause(Duration limit) throws IOException;
 

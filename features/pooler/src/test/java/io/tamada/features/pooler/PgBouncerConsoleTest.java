@@ -56,6 +56,35 @@ class PgBouncerConsoleTest {
     }
 
     @Test
+    void anUrgentCommandNeedsNoLogin() throws Exception {
+        Path socket = directory.resolve("s");
+        PgBouncerConsole console = new PgBouncerConsole(socket);
+        try (ExecutorService thread = Executors.newSingleThreadExecutor();
+                ServerSocketChannel listener =
+                        ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+            listener.bind(UnixDomainSocketAddress.of(socket));
+            Future<String> received =
+                    thread.submit(
+                            () -> {
+                                try (SocketChannel client = listener.accept()) {
+                                    var in = new DataInputStream(Channels.newInputStream(client));
+                                    in.skipNBytes(in.readInt() - 4);
+                                    send(client, 'Z', "I");
+                                    in.skipNBytes(1);
+                                    in.skipNBytes(in.readInt() - 4);
+                                    send(client, 'Z', "I");
+                                    return new String(in.readAllBytes(), UTF_8);
+                                }
+                            });
+            assertThat(console.query("RELOAD")).isEmpty();
+
+            console.executeAtOnce("PAUSE");
+
+            assertThat(received.get()).endsWith("PAUSE\0");
+        }
+    }
+
+    @Test
     void oneConnectionServesAllQuestionsUntilPgBouncerRestarts() throws Exception {
         Path socket = directory.resolve("s");
         PgBouncerConsole console = new PgBouncerConsole(socket);
