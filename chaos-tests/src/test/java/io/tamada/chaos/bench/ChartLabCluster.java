@@ -16,7 +16,7 @@ final class ChartLabCluster implements LabCluster {
     private static final String KUBECTL = "kubectl -n " + NAMESPACE + " ";
     private static final String TAMADA = KUBECTL + "exec db-0 -- tamada ";
 
-    private final HostMachine host;
+    private final BenchMachine host;
 
     ChartLabCluster() throws IOException {
         // The default context of kubectl may be a production cluster.
@@ -24,7 +24,7 @@ final class ChartLabCluster implements LabCluster {
             throw new IllegalArgumentException(
                     "found no KUBECONFIG, expected the configuration of a Kubernetes cluster for tests");
         }
-        host = new HostMachine();
+        host = new BenchMachine();
     }
 
     @Override
@@ -38,7 +38,7 @@ final class ChartLabCluster implements LabCluster {
                 ("helm install db %s/charts/tamada -n %s --create-namespace --wait --set storage.size=2Gi"
                                 + " --set image.repository=tamada,image.tag=latest"
                                 + " --set database.name=shop")
-                        .formatted(HostMachine.checkout(), NAMESPACE));
+                        .formatted(BenchMachine.checkout(), NAMESPACE));
         String address = host.run(KUBECTL + "get service db -o jsonpath={.spec.clusterIP}");
         host.run(TAMADA + "access ca-certificate >ca.pem");
         host.run(

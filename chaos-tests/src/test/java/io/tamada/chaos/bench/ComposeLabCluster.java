@@ -13,13 +13,13 @@ final class ComposeLabCluster implements LabCluster {
 
     private static final String PASSWORD = "only-for-the-benchmark";
 
-    private final HostMachine host = new HostMachine();
+    private final BenchMachine host = new BenchMachine();
     private final int port = FreePorts.next();
     private final String compose =
             ("POSTGRES_SUPERUSER_PASSWORD=%1$s POSTGRES_REPLICATION_PASSWORD=%1$s CLUSTER_SECRET=%1$s"
                             + " PRIMARY_PORT=127.0.0.1:%2$d STANDBY_PORT=127.0.0.1:%3$d docker compose -p tamadabench"
                             + " --env-file %4$s/compose/.env.example -f %4$s/compose/three-node.yaml ")
-                    .formatted(PASSWORD, port, FreePorts.next(), HostMachine.checkout());
+                    .formatted(PASSWORD, port, FreePorts.next(), BenchMachine.checkout());
 
     ComposeLabCluster() throws IOException {}
 

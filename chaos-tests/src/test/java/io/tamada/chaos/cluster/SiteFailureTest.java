@@ -82,7 +82,11 @@ class SiteFailureTest {
         lab.setUp(2, JOIN + "b");
         lab.setUp(3, JOIN + "c --witness");
         startApplication();
-        var pooled = new LabApplication(lab, LabApplication.LabDriver.HIKARI, lab.tamada(1, "db url shop --for jdbc"));
+        var pooled =
+                new LabApplication(
+                        lab,
+                        LabApplication.LabDriver.HIKARI,
+                        lab.tamada(1, "db url shop --for jdbc"));
         pooled.awaitCommitAfter(System.nanoTime());
         assertThat(lab.processes(3, "postgres -D")).isEmpty();
         assertThat(lab.tamada(3, "list")).contains("Witness: n3");

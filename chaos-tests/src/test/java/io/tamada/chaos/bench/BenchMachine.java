@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 
 /// This machine, on which applications and the containers of a cluster run. It needs root.
-final class HostMachine implements ApplicationMachine, AutoCloseable {
+final class BenchMachine implements ApplicationMachine, AutoCloseable {
 
     private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(8);
 
@@ -25,7 +25,7 @@ final class HostMachine implements ApplicationMachine, AutoCloseable {
     private final List<Launched> applications = new ArrayList<>();
     private List<ProcessHandle> frozen = List.of();
 
-    HostMachine() throws IOException {}
+    BenchMachine() throws IOException {}
 
     /// Returns the root of the checkout as a word of the shell.
     static String checkout() {
