@@ -86,7 +86,6 @@ final class SocketWatch {
         if (!waiting.isEmpty()) {
             TcpTable table = TcpTable.read(tables, open);
             for (WatchedSocket socket : waiting) {
-                List<WatchedSocket> siblings = siblingsOf(socket, open);
                 TcpState state = table.stateOf(socket);
                 Duration unanswered =
                         socket.activity().noteRetransmission(state == TcpState.RETRANSMITTING, now);
@@ -94,7 +93,8 @@ final class SocketWatch {
                     socket.activity().noteDelivered(now);
                 } else if (state != TcpState.RETRANSMITTING && !socket.isClosed()) {
                     ConnectProbe probe = probes.computeIfAbsent(socket.server(), ConnectProbe::new);
-                    if (probe.isAnswered() || haveReceivedSince(siblings, probe.startedAt())) {
+                    if (probe.isAnswered()
+                            || haveReceivedSince(siblingsOf(socket, open), probe.startedAt())) {
                         noteAnswer(socket, state, now);
                     } else {
                         stillProbed.add(socket.server());
@@ -102,7 +102,7 @@ final class SocketWatch {
                     }
                 }
                 if (unanswered.compareTo(limit(socket, state)) >= 0) {
-                    abort(socket, siblings, table);
+                    abort(socket, siblingsOf(socket, open), table);
                 }
             }
         }

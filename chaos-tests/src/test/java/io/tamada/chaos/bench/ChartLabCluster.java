@@ -6,8 +6,8 @@ import io.tamada.chaos.cluster.MachineLab;
 import java.io.IOException;
 
 /// The Helm chart with its default values, in the Kubernetes cluster that `KUBECONFIG` names. That
-/// cluster must run on this machine, and must have the image `tamada:latest`. The applications have
-/// what `tamada db url` prints, with the IP address of the service.
+/// cluster must run on this machine, and must have the image `tamada:${IMAGE_TAG:-latest}`. The
+/// applications have what `tamada db url` prints, with the IP address of the service.
 ///
 /// The kubelet survives a failure, so the pod leaves the service sooner than if its machine fails.
 final class ChartLabCluster implements LabCluster {
@@ -36,7 +36,7 @@ final class ChartLabCluster implements LabCluster {
     public void create() {
         host.run(
                 ("helm install db %s/charts/tamada -n %s --create-namespace --wait --set storage.size=2Gi"
-                                + " --set image.repository=tamada,image.tag=latest"
+                                + " --set image.repository=tamada,image.tag=${IMAGE_TAG:-latest}"
                                 + " --set database.name=shop")
                         .formatted(BenchMachine.checkout(), NAMESPACE));
         String address = host.run(KUBECTL + "get service db -o jsonpath={.spec.clusterIP}");
