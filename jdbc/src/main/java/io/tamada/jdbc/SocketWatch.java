@@ -106,11 +106,13 @@ final class SocketWatch {
                 }
             }
         }
-        for (InetSocketAddress server : List.copyOf(probes.keySet())) {
-            if (!stillProbed.contains(server)) {
-                probes.remove(server).close();
-            }
-        }
+        probes.forEach(
+                (server, probe) -> {
+                    if (!stillProbed.contains(server)) {
+                        probe.close();
+                    }
+                });
+        probes.keySet().retainAll(stillProbed);
     }
 
     private static List<WatchedSocket> siblingsOf(WatchedSocket socket, List<WatchedSocket> open) {
