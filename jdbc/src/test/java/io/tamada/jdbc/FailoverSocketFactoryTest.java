@@ -234,9 +234,11 @@ class FailoverSocketFactoryTest {
 
     @Test
     void theDriverFindsTheFactoryWithoutAParameterAndABadTimeoutIsNotShown() {
-        String url = "jdbc:postgresql://127.0.0.1:%d/shop?deadHostTimeout=3password=hush";
-
-        assertThatThrownBy(() -> DriverManager.getConnection(url.formatted(server.getLocalPort())))
+        assertThatThrownBy(
+                        () ->
+                                DriverManager.getConnection(
+                                        "jdbc:postgresql://127.0.0.1:%d/shop?deadHostTimeout=3password=hush"
+                                                .formatted(server.getLocalPort())))
                 .hasMessageContaining(FailoverSocketFactory.class.getName())
                 .hasRootCauseMessage("deadHostTimeout must be a number of seconds from 2 to 120");
     }

@@ -47,28 +47,36 @@ final class ChartLabCluster implements LabCluster {
                                 .formatted(address));
         host.run(
                 "timeout 180 sh -c 'until psql \"$0\" -c SELECT; do sleep 1; done' '%s'"
-                        .formatted(printedFor(LabDriver.PSYCOPG)));
+                        .formatted(libpqUrl()));
     }
 
     @Override
     public String printedFor(LabDriver driver) {
         return host.run(
                 TAMADA
-                        + "db url shop --ca-file $PWD/ca.pem --for %s 2>notes"
+                        + "db url shop --ca-file $PWD/ca.pem --for %s --code 2>notes"
                                 .formatted(driver.label()));
+    }
+
+    private String libpqUrl() {
+        return host.run(TAMADA + "db url shop --ca-file $PWD/ca.pem --for libpq 2>notes");
     }
 
     @Override
     public String query(String sql) {
-        return host.run("psql '%s' -XAtc '%s'".formatted(printedFor(LabDriver.PSYCOPG), sql));
+        return host.run("psql '%s' -XAtc '%s'".formatted(libpqUrl(), sql));
     }
 
     @Override
     public int primary() {
-        String check =
-                "exec db-%d -- curl -sfko /dev/null https://localhost:8008/primary && echo yes || true";
         return MachineLab.NODES.stream()
-                .filter(node -> host.run(KUBECTL + check.formatted(node - 1)).endsWith("yes"))
+                .filter(
+                        node ->
+                                host.run(
+                                                KUBECTL
+                                                        + "exec db-%d -- curl -sfko /dev/null https://localhost:8008/primary && echo yes || true"
+                                                                .formatted(node - 1))
+                                        .endsWith("yes"))
                 .findFirst()
                 .orElse(0);
     }

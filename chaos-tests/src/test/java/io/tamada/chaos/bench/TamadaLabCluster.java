@@ -41,13 +41,15 @@ record TamadaLabCluster(MachineLab lab, String options) implements LabCluster {
                     new LabClient(
                             driver.label() + " behind haproxy", driver, proxy.forDriver(driver)));
             if (earlier != null) {
-                String line =
-                        "%s/tamada -c n1/main.yml db url shop --for %s 2>notes || { cat notes; false; }";
                 clients.add(
                         new LabClient(
                                 driver.label() + OF_LAST_RELEASE,
                                 driver,
-                                lab.run(1, line.formatted(ShellWord.of(earlier), driver.label()))));
+                                lab.run(
+                                        1,
+                                        "%s/tamada -c n1/main.yml db url shop --for %s 2>notes || { cat notes; false; }"
+                                                .formatted(
+                                                        ShellWord.of(earlier), driver.label()))));
             }
         }
         return clients;

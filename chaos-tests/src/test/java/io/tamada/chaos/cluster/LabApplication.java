@@ -43,14 +43,6 @@ public final class LabApplication {
         }
     }
 
-    /// Stands in for the printed code where an application has only a URL.
-    private static final String PLAIN_PGX =
-            """
-            package database
-            import ("context"; "github.com/jackc/pgx/v5/pgxpool")
-            func NewPool(ctx context.Context) (*pgxpool.Pool, error) { return pgxpool.New(ctx, "%s") }
-            """;
-
     /// Debian's packages of Go libraries are not modules.
     private static final String GO = "GO111MODULE=off GOPATH=${GOPATH:-/usr/share/gocode} go ";
 
@@ -113,10 +105,20 @@ public final class LabApplication {
                         LabApplication.class.getName());
     }
 
+    /// Stands in for the printed code where an application has only a URL.
+    private static String plainPgx(String url) {
+        return """
+            package database
+            import ("context"; "github.com/jackc/pgx/v5/pgxpool")
+            func NewPool(ctx context.Context) (*pgxpool.Pool, error) { return pgxpool.New(ctx, "%s") }
+            """
+                .formatted(url);
+    }
+
     private static String go(Path directory, String urlOrCode) throws IOException {
         Files.writeString(
                 Files.createDirectory(directory.resolve("database")).resolve("database.go"),
-                urlOrCode.startsWith("postgresql:") ? PLAIN_PGX.formatted(urlOrCode) : urlOrCode);
+                urlOrCode.startsWith("postgresql:") ? plainPgx(urlOrCode) : urlOrCode);
         return GO + "build -o program %s; exec ./program".formatted(copy(directory, "pgx-pool.go"));
     }
 

@@ -192,6 +192,12 @@ public final class DbCommand extends DcsCommand {
 
         @Mixin private DriverOption driver = new DriverOption();
 
+        @Option(
+                names = "--code",
+                description =
+                        "With --for psycopg, node-postgres or asyncpg, print code even if the cluster has one address. Default: print code only if no URL can find the primary.")
+        private boolean wantsCode;
+
         @Mixin private CaFileOption caFile = new CaFileOption();
 
         @Override
@@ -199,7 +205,13 @@ public final class DbCommand extends DcsCommand {
             ConnectionDocument document =
                     client.get(caFile.addTo(choice.path(), options), ConnectionDocument.class);
             ClientDriver wanted = driver.chosen();
-            if (wanted != null && format == null) {
+            if (wantsCode) {
+                if (wanted == null || format != null) {
+                    throw CommandException.usage(
+                            "--code: found no --for, or found --format, expected only --for DRIVER.");
+                }
+                print(wanted.example(document, choice.variable(document)) + "\n");
+            } else if (wanted != null && format == null) {
                 print(wanted.urlOrExample(document, choice.variable(document)) + "\n");
                 wanted.notes(document, choice.variable(document))
                         .forEach(text -> note("Note: " + text));

@@ -155,6 +155,11 @@ public enum ClientDriver {
                             "With this URL alone, pgx can wait many minutes for a machine that has lost power. For code that notices it within seconds, run tamada db url DATABASE --for pgxpool.");
             case LIBPQ, ASYNCPG, PGXPOOL -> {}
         }
+        if (isUrl && (this == NODE_POSTGRES || this == ASYNCPG)) {
+            notes.add(
+                    "If the address is a Kubernetes service or a load balancer that keeps the connections of a failed machine open, the driver can wait many minutes with this URL. For code that notices the failure within seconds, run tamada db url DATABASE --for %s --code."
+                            .formatted(label()));
+        }
         return notes;
     }
 

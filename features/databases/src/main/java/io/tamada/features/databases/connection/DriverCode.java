@@ -65,17 +65,21 @@ final class DriverCode {
               clients.add(Object.assign(client, { url }).on("end", () => clients.delete(client)));
               socket.setTimeout(500).on("timeout", async () => {
                 if (client.readyForQuery) return;
-                const alive = (await acknowledges(socket)) || (await answers(client)) || (await acknowledges(socket));
+                const alive = (await acknowledges(socket)) ?? ((await answers(client)) || (await acknowledges(socket)));
                 if (alive || client.readyForQuery || socket.destroyed) return socket.setTimeout(500);
                 tryLast(url);
-                for (const it of clients) if (it.url === url) it.connection.stream.destroy(new Error("the server does not respond"));
+                for (const { connection: { stream } } of [...clients].filter((it) => it.url === url)) {
+                  acknowledges(stream).then((yes) => yes || stream.destroy(new Error("the server does not respond")));
+                }
               });
             }
 
-            // Linux shows whether all data and the last keepalive were acknowledged.
+            // Linux shows whether the server acknowledges packets. The result is null if that is unknown.
             async function acknowledges({ localPort = 0, remotePort = 0, remoteFamily }) {
               const table = await fs.readFile(`/proc/net/tcp${remoteFamily === "IPv6" ? 6 : ""}`, "ascii").catch(() => "");
-              return RegExp(`:0*${localPort.toString(16)} \\\\w+:0*${remotePort.toString(16)} 01 0+:\\\\w+ 02:\\\\w+ 0+ +\\\\d+ +0 `, "i").test(table);
+              const row = RegExp(`:0*${localPort.toString(16)} \\\\w+:0*${remotePort.toString(16)} 01 (.*)`, "i").exec(table);
+              const [queued, , timer, , retransmits, , probes] = row?.[1].split(/[ :]+/).map((it) => parseInt(it, 16)) ?? [];
+              return retransmits >= %d ? false : (timer === 2 && queued + probes === 0) || null;
             }
 
             function answers({ host, port }) {
@@ -88,7 +92,13 @@ final class DriverCode {
                 .formatted(
                         literals(url.singles(), ",\n  "),
                         url.needsPrimary() ? "!rows[0].standby" : "rows.length > 0",
+                        retransmissionsAfter(tcpTimeoutMillis),
                         tcpTimeoutMillis);
+    }
+
+    /// Linux first retransmits after at least 200 ms, and then doubles the interval.
+    private static int retransmissionsAfter(int millis) {
+        return (int) Math.ceil(Math.log(millis / 200.0 + 1) / Math.log(2));
     }
 
     /// pgx has no parameter for the options of TCP.

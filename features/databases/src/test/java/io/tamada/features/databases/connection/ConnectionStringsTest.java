@@ -118,6 +118,10 @@ class ConnectionStringsTest {
                 .contains("/jdbc/tamada-jdbc.jar ");
         assertThat(ClientDriver.PGXPOOL.urlOrExample(several, "DATABASE_URL"))
                 .contains(ClientDriver.PGX.url(several, "DATABASE_URL"), "tcpUserTimeout, 2500");
+        assertThat(ClientDriver.NODE_POSTGRES.example(several, "DATABASE_URL"))
+                .contains("retransmits >= 4 ", "timeout: 2500 ");
+        assertThat(ClientDriver.ASYNCPG.notes(ofOneNode("DATABASE"), "DATABASE_URL"))
+                .anyMatch(note -> note.endsWith("--for asyncpg --code."));
         assertThat(ClientDriver.proxyNotes(several, "DATABASE_URL"))
                 .singleElement()
                 .asString()
