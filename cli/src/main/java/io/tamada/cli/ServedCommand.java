@@ -47,6 +47,7 @@ record ServedCommand(Path configFile, List<String> givenFiles, List<String> argu
                             "--direct",
                             "--format",
                             "--for",
+                            "--code",
                             "--ca-file"));
 
     /// Returns the exit code of the command, or [#DECLINED].

@@ -23,16 +23,16 @@ final class SocketActivity {
     private long retransmitsSince = beganAt;
     private boolean retransmits;
 
+    /// A read that times out does not end the wait, because a replication client polls that way.
     void beginRead() {
-        beganAt = System.nanoTime();
-        isReading = true;
+        if (!isReading) {
+            beganAt = System.nanoTime();
+            isReading = true;
+        }
     }
 
     void noteReceipt() {
         receivedAt = System.nanoTime();
-    }
-
-    void endRead() {
         isReading = false;
     }
 

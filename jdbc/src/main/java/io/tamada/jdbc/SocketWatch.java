@@ -140,14 +140,18 @@ final class SocketWatch {
     }
 
     /// A pool would otherwise validate its other connections in turn, and wait for each of them.
-    /// A connection whose keepalives are answered stays, because the address may have moved to
-    /// another machine, or the network may have lost only one connection.
+    /// A connection stays if the kernel shows that it has lost nothing, because the address may
+    /// have moved to another machine, or the network may have lost only one connection.
     private void abort(WatchedSocket failed, List<WatchedSocket> siblings, TcpTable table) {
         unreachable.add(failed.server());
+        failed.abort();
         for (WatchedSocket sibling : siblings) {
-            boolean isAnswered =
-                    table.stateOf(sibling) == TcpState.ACKNOWLEDGED && sibling.sendsKeepalives();
-            if (!isAnswered && sibling.timeout().compareTo(failed.timeout()) <= 0) {
+            TcpState state = table.stateOf(sibling);
+            boolean mayWork =
+                    (state == TcpState.ACKNOWLEDGED && sibling.sendsKeepalives())
+                            || state == TcpState.IN_FLIGHT
+                            || state == TcpState.WINDOW_CLOSED;
+            if (!mayWork && sibling.timeout().compareTo(failed.timeout()) <= 0) {
                 sibling.abort();
             }
         }

@@ -25,6 +25,8 @@ final class TcpTable {
         WINDOW_CLOSED,
         /// Data or a keepalive is on its way.
         IN_FLIGHT,
+        /// The peer has not answered the last two keepalives.
+        KEEPALIVES_LOST,
         /// The system has no such table, or the table lacks the connection or its timers.
         UNKNOWN
     }
@@ -102,9 +104,11 @@ final class TcpTable {
                     ? TcpState.IN_FLIGHT
                     : TcpState.RETRANSMITTING;
         }
-        return timer.equals(KEEPALIVE_TIMER) && row.group("probes").equals("0")
-                ? TcpState.ACKNOWLEDGED
-                : TcpState.IN_FLIGHT;
+        int probes = Integer.parseInt(row.group("probes"));
+        if (!timer.equals(KEEPALIVE_TIMER) || probes == 1) {
+            return TcpState.IN_FLIGHT;
+        }
+        return probes == 0 ? TcpState.ACKNOWLEDGED : TcpState.KEEPALIVES_LOST;
     }
 
     TcpState stateOf(Socket socket) {

@@ -154,8 +154,6 @@ final class WatchedSocket extends Socket {
                     return count;
                 } catch (IOException failure) {
                     throw explained(failure);
-                } finally {
-                    activity.endRead();
                 }
             }
         };

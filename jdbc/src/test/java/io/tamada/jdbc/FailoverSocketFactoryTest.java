@@ -138,6 +138,27 @@ class FailoverSocketFactoryTest {
         assertIsEnded(largeWrite(ends));
     }
 
+    @Test
+    @Tag("slow")
+    void aClientThatPollsNoticesTheFailureToo() throws IOException {
+        Socket client = connect(factory(noTables)).client();
+        fillListenQueue();
+        client.setSoTimeout(50);
+        client.getOutputStream().write(1);
+
+        assertIsEnded(
+                start(
+                        () -> {
+                            while (true) {
+                                try {
+                                    return client.getInputStream().read();
+                                } catch (SocketTimeoutException _) {
+                                    // Nothing has arrived yet.
+                                }
+                            }
+                        }));
+    }
+
     /// After an address has moved, its new machine answers probes and later connections.
     @Test
     @Tag("slow")
@@ -145,6 +166,10 @@ class FailoverSocketFactoryTest {
         FailoverSocketFactory factory = factory(noTables);
         Ends lost = connect(factory);
         Ends healthy = connect(factory);
+        Ends uploading = connect(factory);
+        String uploadRow =
+                ":%04X \\w+:%04X 01 "
+                        .formatted(uploading.client().getLocalPort(), server.getLocalPort());
         String row =
                 ":%04X \\w+:%04X 01 "
                         .formatted(lost.client().getLocalPort(), server.getLocalPort());
@@ -155,14 +180,19 @@ class FailoverSocketFactoryTest {
                         Files.readString(KERNEL.resolve(name))
                                 .replaceAll(
                                         "(?<ports>" + row + ")\\S+ \\S+ \\S+",
-                                        "${ports}00000001:00000000 01:00000028 00000002"));
+                                        "${ports}00000001:00000000 01:00000028 00000002")
+                                .replaceAll(
+                                        "(?<ports>" + uploadRow + ")\\S+ \\S+ \\S+",
+                                        "${ports}00010000:00000000 01:00000028 00000000"));
             }
         }
         Future<Integer> longQuery = query(healthy);
+        Future<Integer> upload = query(uploading);
 
         assertIsEnded(query(lost));
 
         assertIsAnswered(longQuery, healthy);
+        assertIsAnswered(upload, uploading);
     }
 
     @Test

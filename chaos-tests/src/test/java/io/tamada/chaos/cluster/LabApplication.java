@@ -119,7 +119,7 @@ public final class LabApplication {
         Files.writeString(
                 Files.createDirectory(directory.resolve("database")).resolve("database.go"),
                 urlOrCode.startsWith("postgresql:") ? plainPgx(urlOrCode) : urlOrCode);
-        return GO + "build -o program %s; exec ./program".formatted(copy(directory, "pgx-pool.go"));
+        return GO + "build -o program " + copy(directory, "pgx-pool.go") + "; exec ./program";
     }
 
     /// The application that uses JDBC.

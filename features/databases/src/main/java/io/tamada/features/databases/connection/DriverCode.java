@@ -38,7 +38,7 @@ final class DriverCode {
                   console.error(error.message);
                   tryLast(url);
                 }
-                await client.end();
+                client.end().catch(() => {});
               }
               throw new Error("no server is available");
             }
@@ -59,30 +59,43 @@ final class DriverCode {
               }
             }
 
-            // Closes all connections to a machine that has stopped responding. A query may take any time.
+            // Closes all connections to a machine that has stopped responding. A query may take any
+            // time.
             function watch(client, url) {
               const socket = client.connection.stream;
+              let failures = 0;
               clients.add(Object.assign(client, { url }).on("end", () => clients.delete(client)));
               socket.setTimeout(500).on("timeout", async () => {
                 if (client.readyForQuery) return;
-                const alive = (await acknowledges(socket)) ?? ((await answers(client)) || (await acknowledges(socket)));
-                if (alive || client.readyForQuery || socket.destroyed) return socket.setTimeout(500);
+                const { answered, lost, full } = await kernel(socket);
+                const alive = answered || (!lost && ((await answers(socket)) || (await kernel(socket)).answered));
+                failures = alive || client.readyForQuery ? 0 : failures + 1;
+                // A server that does not read is busy, so it gets more time.
+                if (failures < (full ? 4 : 1) || socket.destroyed) return socket.setTimeout(500);
                 tryLast(url);
                 for (const { connection: { stream } } of [...clients].filter((it) => it.url === url)) {
-                  acknowledges(stream).then((yes) => yes || stream.destroy(new Error("the server does not respond")));
+                  const works = stream !== socket && (await kernel(stream).then((it) => it.answered || it.sending));
+                  if (!works) stream.destroy(new Error("the server does not respond"));
                 }
               });
             }
 
-            // Linux shows whether the server acknowledges packets. The result is null if that is unknown.
-            async function acknowledges({ localPort = 0, remotePort = 0, remoteFamily }) {
-              const table = await fs.readFile(`/proc/net/tcp${remoteFamily === "IPv6" ? 6 : ""}`, "ascii").catch(() => "");
-              const row = RegExp(`:0*${localPort.toString(16)} \\\\w+:0*${remotePort.toString(16)} 01 (.*)`, "i").exec(table);
-              const [queued, , timer, , retransmits, , probes] = row?.[1].split(/[ :]+/).map((it) => parseInt(it, 16)) ?? [];
-              return retransmits >= %d ? false : (timer === 2 && queued + probes === 0) || null;
+            // Linux shows whether the server acknowledges packets. All queries share one read of
+            // its table.
+            const tables = {};
+            async function kernel({ localPort = 0, remotePort = 0, remoteFamily }) {
+              const file = `/proc/net/tcp${remoteFamily === "IPv6" ? 6 : ""}`;
+              const forget = () => setTimeout(() => delete tables[file], 200).unref();
+              const table = await (tables[file] ??= fs.readFile(file, "ascii").catch(() => "").finally(forget));
+              const rows = [...table.matchAll(RegExp(`:0*${localPort.toString(16)} \\\\w+:0*${remotePort.toString(16)} 01 (.*)`, "gi"))];
+              if (rows.length !== 1) return {};
+              const [queued, , timer, , retransmits, , probes] = rows[0][1].split(/[ :]+/).map((it) => parseInt(it, 16));
+              const answered = timer === 2 && queued + probes === 0;
+              return { answered, lost: retransmits >= %d && timer !== 4, full: timer === 4, sending: queued > 0 && retransmits === 0 };
             }
 
-            function answers({ host, port }) {
+            function answers({ remoteAddress: host, remotePort: port }) {
+              if (!host) return true;
               const probe = net.connect({ host, port, timeout: %d });
               return new Promise((done) => {
                 probe.on("connect", () => done(true)).on("timeout", () => done(false));
@@ -104,6 +117,8 @@ final class DriverCode {
     /// pgx has no parameter for the options of TCP.
     static String pgxpool(String url, int tcpTimeoutMillis) {
         return """
+            //go:build unix
+
             package database
 
             import (
@@ -120,7 +135,7 @@ final class DriverCode {
 
             const tcpUserTimeout = 18 // TCP_USER_TIMEOUT of Linux
 
-            // NewPool returns a pool that notices a failed machine. A query may take any time.
+            // NewPool returns a pool that notices a failed machine, and has no timeout for queries.
             func NewPool(ctx context.Context) (*pgxpool.Pool, error) {
             \tconfig, err := pgxpool.ParseConfig(url)
             \tif err != nil {
