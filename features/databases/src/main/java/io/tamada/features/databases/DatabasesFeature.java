@@ -160,7 +160,10 @@ final class DatabasesFeature implements Feature, ImportTargets.ImportHost {
     /// The ports behind a virtual IP address change without a change of the snapshot.
     @Override
     public Duration observationInterval() {
-        return hasSharedAddress ? Duration.ZERO : UNTIL_CHANGE;
+        if (hasSharedAddress) {
+            return Duration.ZERO;
+        }
+        return nodes.hasAbsentMember() ? Duration.ofMinutes(1) : UNTIL_CHANGE;
     }
 
     private void announceNewAddresses() {

@@ -51,6 +51,11 @@ public final class KnownAddresses {
                                                         seen.absentSince().plus(RETENTION))));
     }
 
+    /// Whether a later observation may drop a member although the cluster has not changed.
+    public synchronized boolean hasAbsentMember() {
+        return nodes.values().stream().anyMatch(seen -> seen.absentSince() != null);
+    }
+
     /// Returns the nodes in the order of their names.
     public synchronized List<NodeAddresses> all() {
         return nodes.values().stream().map(Sighting::addresses).toList();

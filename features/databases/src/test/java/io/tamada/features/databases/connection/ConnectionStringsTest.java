@@ -281,6 +281,7 @@ class ConnectionStringsTest {
         scene.pass(Duration.ofHours(23).toSeconds());
         nodes.observe(scene.view, scene.now());
         assertThat(nodes.all()).map(NodeAddresses::name).containsExactly("a", "b");
+        assertThat(nodes.hasAbsentMember()).isTrue();
 
         scene.pass(Duration.ofHours(1).toSeconds());
         nodes.observe(scene.view, scene.now());
