@@ -266,6 +266,10 @@ public final class Sessions {
         }
         Properties plain = (Properties) properties.clone();
         plain.setProperty("sslmode", "disable");
+        if (role.options().containsKey("sslmode")) {
+            // Another user could bind the port just after a crash, and ask for the password.
+            plain.setProperty("requireAuth", "scram-sha-256,none");
+        }
         try {
             return openByTcp(plain, responseTimeout, database);
         } catch (SQLException refused) {
