@@ -26,7 +26,7 @@ provide_earlier_checkout() {
     if in_last_release build; then options="$options -Dtamada.checkout=$earlier_checkout"; else note_no_last_release; fi
 }
 
-earlier_package() { find "$earlier_checkout/target/packages" -name '*.deb' 2>/dev/null | grep .; }
+earlier_package() { find "$earlier_checkout/target/packages" -name 'tamada_*.deb' 2>/dev/null | grep .; }
 
 provide_earlier_package() {
     case $options in *-Dtamada.earlier=*) return 0 ;; esac

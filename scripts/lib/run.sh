@@ -3,7 +3,7 @@
 
 # Succeeds if the arguments run an agent. The subcommands of `node` do not.
 is_service() {
-    case $1+${2:--} in agent+* | node+-*) ;; *) return 1 ;; esac
+    case $1+${2:--} in agent+* | node+-* | patroni+[!-]*) ;; *) return 1 ;; esac
 }
 
 # Replaces this shell with Java. It uses the directory behind the link target/dist, so that a later build does not

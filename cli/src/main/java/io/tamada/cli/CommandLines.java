@@ -88,7 +88,7 @@ public final class CommandLines {
     }
 
     /// Refers to the help instead of printing it, because it would scroll the error off the screen.
-    private static int reportUsageError(ParameterException invalid) {
+    static int reportUsageError(ParameterException invalid) {
         CommandLine command = invalid.getCommandLine();
         PrintWriter err = command.getErr();
         // An argument that is out of place can be the URL of a server.

@@ -16,7 +16,8 @@ final class CommandTraining {
                     "operation list",
                     "db list",
                     "backup list",
-                    "rotate");
+                    "rotate",
+                    "switchover --leader nobody --yes");
 
     private CommandTraining() {}
 

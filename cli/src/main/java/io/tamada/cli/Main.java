@@ -1,8 +1,10 @@
 package io.tamada.cli;
 
+import io.tamada.cli.patroni.PatroniPackage;
 import io.tamada.cli.setup.ClusterService;
 import io.tamada.node.NodeProcess;
 import java.nio.file.Path;
+import java.util.Arrays;
 
 /// The entry point.
 ///
@@ -27,6 +29,15 @@ public final class Main {
         }
         if (arguments.length == 1 && arguments[0].equals("node")) {
             return NodeProcess.run(System.getenv(), CommandSocket::runAgent);
+        }
+        if (arguments.length > 0 && arguments[0].equals("patroni")) {
+            return PatroniProgram.run(Arrays.copyOfRange(arguments, 1, arguments.length));
+        }
+        if (arguments.length > 0 && arguments[0].equals("patronictl")) {
+            return PatroniProgram.runControl(Arrays.copyOfRange(arguments, 1, arguments.length));
+        }
+        if (arguments.length == 2 && arguments[0].equals("patroni-package")) {
+            return PatroniPackage.run(arguments[1]);
         }
         if (arguments.length == 1 && arguments[0].equals("help-pages")) {
             System.out.print(HelpPages.text());

@@ -10,6 +10,7 @@ import io.tamada.command.MemberApi;
 import io.tamada.command.MemberOption;
 import io.tamada.command.RoleChoice;
 import io.tamada.config.DcsSettings;
+import io.tamada.config.mapping.SettingsMapping;
 import io.tamada.core.member.Member;
 import io.tamada.rest.api.Unaudited;
 import java.util.ArrayList;
@@ -33,6 +34,8 @@ import picocli.CommandLine.Parameters;
         footer = {"  tamada version", "  tamada version --all", "  tamada version --member db2"})
 final class VersionCommand extends DcsCommand {
 
+    private static boolean isPatronictl;
+
     @Parameters(
             arity = "0..*",
             paramLabel = "[CLUSTER [MEMBER...]]",
@@ -55,10 +58,18 @@ final class VersionCommand extends DcsCommand {
     /// @param members the versions that each queried member reports, or the reason why it has not.
     record VersionDocument(String tamada, String java, Map<String, String> members) {}
 
+    /// Playbooks take the third word of `patronictl version` as the version of Patroni.
+    static void reportAsPatronictl() {
+        isPatronictl = true;
+    }
+
     @Override
     public void run(DcsOptions store) throws DcsOptions.CommandException {
         Map<String, String> members = new LinkedHashMap<>();
-        printForPeople("tamada " + Version.text() + " (Java " + Runtime.version() + ")\n");
+        printForPeople(
+                isPatronictl
+                        ? "patronictl version " + SettingsMapping.PATRONI_VERSION + "\n"
+                        : "tamada " + Version.text() + " (Java " + Runtime.version() + ")\n");
         if (!arguments.isEmpty() || all || memberOption.isGiven()) {
             printForPeople("\n");
             query(store, members);

@@ -30,6 +30,10 @@ public final class DcsOptions {
     /// The file that `tamada setup` writes when it runs as root.
     public static final Path MACHINES_FILE = Path.of("/etc/tamada/tamada.yml");
 
+    /// The files of `patroni.service` in the packages of Red Hat and of Debian.
+    private static final List<Path> PATRONI_FILES =
+            List.of(Path.of("/etc/patroni/patroni.yml"), Path.of("/etc/patroni/config.yml"));
+
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     @Option(
@@ -283,7 +287,7 @@ public final class DcsOptions {
         if (named != null && !named.isEmpty()) {
             return Path.of(named);
         }
-        return Stream.of(usersFile(), MACHINES_FILE, usual())
+        return Stream.concat(Stream.of(usersFile(), MACHINES_FILE, usual()), PATRONI_FILES.stream())
                 .filter(Files::isReadable)
                 .findFirst()
                 .orElse(null);

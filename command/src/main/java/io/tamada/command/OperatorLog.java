@@ -10,7 +10,7 @@ import java.util.logging.SimpleFormatter;
 
 /// The log handler of operator commands, which prints Tamada's own warnings as plain messages. It
 /// omits what libraries log about a failure, because the command reports the failure itself.
-final class OperatorLog extends Handler {
+public final class OperatorLog extends Handler {
 
     private static final List<String> SHOWN_LOGGERS =
             List.of(

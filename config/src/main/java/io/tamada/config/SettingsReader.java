@@ -25,20 +25,32 @@ public final class SettingsReader {
     /// Reads a file, or a directory of files, and lets the environment override it.
     public static SettingsResult read(Path file, Map<String, String> environment) {
         SettingsReader reader = new SettingsReader();
-        YamlValue.Mapping tree = new YamlReader(reader.problems).file(file);
-        YamlValue.Mapping over = new Environment(reader.problems).read(environment);
-        return reader.result(tree == null ? null : tree.overlaidWith(over));
+        return reader.result(reader.tree(file, environment));
     }
 
     /// Reads the environment alone, as Patroni does when it is started without a file.
     public static SettingsResult read(Map<String, String> environment) {
         SettingsReader reader = new SettingsReader();
+        return reader.result(reader.tree(null, environment));
+    }
+
+    /// Returns the values that `read` would interpret, including the passwords.
+    public static Map<String, Object> document(
+            @Nullable Path file, Map<String, String> environment) {
+        YamlValue.Mapping tree = new SettingsReader().tree(file, environment);
+        return tree == null ? Map.of() : YamlValue.plainMap(tree);
+    }
+
+    private YamlValue.@Nullable Mapping tree(@Nullable Path file, Map<String, String> environment) {
+        if (file != null) {
+            YamlValue.Mapping tree = new YamlReader(problems).file(file);
+            YamlValue.Mapping over = new Environment(problems).read(environment);
+            return tree == null ? null : tree.overlaidWith(over);
+        }
         String whole = environment.getOrDefault(WHOLE_CONFIGURATION, "");
-        YamlValue.Mapping tree =
-                whole.isEmpty()
-                        ? new Environment(reader.problems).read(environment)
-                        : new YamlReader(reader.problems).text(whole, WHOLE_CONFIGURATION);
-        return reader.result(tree);
+        return whole.isEmpty()
+                ? new Environment(problems).read(environment)
+                : new YamlReader(problems).text(whole, WHOLE_CONFIGURATION);
     }
 
     private SettingsResult result(YamlValue.@Nullable Mapping tree) {

@@ -59,7 +59,7 @@ final class Machines implements AfterEachCallback {
     /// @param packages are installed in addition to the usual ones.
     List<BareMachine> bootWithPackage(int count, String packages) {
         List<BareMachine> booted = boot(count, USUAL + " " + packages);
-        Path deb = BareMachine.shipped("*.deb");
+        Path deb = BareMachine.shipped("tamada_*.deb");
         booted.forEach(machine -> machine.install(deb));
         return booted;
     }

@@ -22,9 +22,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(value = 12, unit = TimeUnit.MINUTES)
 class MovingInTest {
 
+    static final String WITH_PATRONI = "postgresql etcd-server patroni python3-etcd iproute2 rpm";
+
     @RegisterExtension final Machines machines = new Machines();
 
-    private final Path deb = BareMachine.shipped("*.deb");
+    private final Path deb = BareMachine.shipped("tamada_*.deb");
 
     @Test
     void debiansOwnServerBecomesTheFirstNode() {
@@ -62,8 +64,7 @@ class MovingInTest {
 
     @Test
     void debiansPatroniMovesNodeByNodeAndBack() {
-        List<BareMachine> all =
-                machines.boot(3, "postgresql etcd-server patroni python3-etcd iproute2");
+        List<BareMachine> all = machines.boot(3, WITH_PATRONI);
         BareMachine first = all.getFirst();
         String etcd = shareEtcd(first);
         String major = first.run("ls /etc/postgresql").strip();
@@ -105,7 +106,7 @@ class MovingInTest {
                         .orElseThrow());
     }
 
-    private static void awaitStandbys(BareMachine primary) {
+    static void awaitStandbys(BareMachine primary) {
         primary.await(
                 "runuser -u postgres -- psql -Atc 'SELECT state FROM pg_stat_replication'",
                 Machines.TWO_STREAM);
@@ -121,7 +122,7 @@ class MovingInTest {
     }
 
     /// @return the address of the etcd that Debian runs on this machine.
-    private static String shareEtcd(BareMachine machine) {
+    static String shareEtcd(BareMachine machine) {
         String address = machine.address() + ":2379";
         machine.run(
                 "printf 'ETCD_%%s_CLIENT_URLS=http://%s\\n' LISTEN ADVERTISE >/etc/default/etcd && systemctl restart etcd"

@@ -19,7 +19,7 @@ class PackagesTest {
 
     private static final String ALL_VOTE = "OK +votes";
 
-    private final Path deb = BareMachine.shipped("*.deb");
+    private final Path deb = BareMachine.shipped("tamada_*.deb");
 
     @Test
     void threeMachinesAreSetUpUpgradedKilledAndPurged() {
@@ -184,7 +184,7 @@ class PackagesTest {
     @Thorough
     void theRpmInstallsIntoARootOfItsOwn() {
         BareMachine machine = machines.boot(1, "rpm").getFirst();
-        machine.copy(BareMachine.shipped("*.rpm"), "/tamada.rpm");
+        machine.copy(BareMachine.shipped("tamada-[0-9]*.rpm"), "/tamada.rpm");
         assertThat(machine.run("rpm -qp --requires --recommends /tamada.rpm"))
                 .contains("postgresql-server", "openssl", "glibc >= 2.", "etcd")
                 .doesNotContain("java");

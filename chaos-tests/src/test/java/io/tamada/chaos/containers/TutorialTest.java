@@ -50,7 +50,7 @@ class TutorialTest {
         assertThat(steps).contains(new TutorialStep.Power("db1", false));
         // With this package, Debian starts the services that it installs, as on a real machine.
         all = machines.boot(3, "systemd-sysv");
-        Path deb = BareMachine.shipped("*.deb");
+        Path deb = BareMachine.shipped("tamada_*.deb");
         all.forEach(machine -> machine.copy(deb, "/root/" + deb.getFileName()));
         String[] addresses = all.stream().map(BareMachine::address).toArray(String[]::new);
 

@@ -124,7 +124,7 @@ public final class StressBenchmark {
             case "plain" -> new DebianServer();
             case "patroni-1", "patroni-3" -> new PatroniNodes(path("tamada.patroni.sources"));
             case "earlier-3" -> new TamadaNodes(path("tamada.earlier"));
-            default -> new TamadaNodes(BareMachine.shipped("*.deb"));
+            default -> new TamadaNodes(BareMachine.shipped("tamada_*.deb"));
         };
     }
 

@@ -51,14 +51,9 @@ record FromPatroni(Consumer<String> out, Consumer<String> warnings) {
                         users.stream().map(UnixUser::home).toList());
         AgentSettings settings = settings(source, variables);
         write(source, service, force, settings, variables);
-        List<String> lost = PatroniEnvironment.notPassedOn(patroni);
-        if (!lost.isEmpty()) {
-            warnings.accept(
-                    "unlike Patroni, Tamada does not pass these variables on to PostgreSQL and to"
-                            + " scripts: "
-                            + String.join(", ", lost)
-                            + ". If archive_command, restore_command or a script needs one of them,"
-                            + " set it in that command or in the tool's own configuration file");
+        String lost = patroni.lostVariablesWarning();
+        if (lost != null) {
+            warnings.accept(lost);
         }
         service.installUnit(out);
         UnitSafeguards.install(

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param unit the systemd unit without `.service`; null if Patroni has no unit of its own.
 /// @param variables Patroni's whole environment.
-record PatroniService(
+public record PatroniService(
         @Nullable String unit, boolean isRunning, SortedMap<String, String> variables) {
 
     /// One assignment in the property `Environment`, which quotes those with special characters.
@@ -58,6 +58,24 @@ record PatroniService(
                             .formatted(process.pid()));
             return new PatroniService(unit, true, declared(file, unit, machine));
         }
+    }
+
+    /// Returns the environment that a unit gives to its program at the next start.
+    public static SortedMap<String, String> variablesOf(String unit) throws IOException {
+        return declared(null, unit, HostServices.local());
+    }
+
+    /// Returns a warning if PostgreSQL and scripts get variables from Patroni that they will not
+    /// get from the agent.
+    public @Nullable String lostVariablesWarning() {
+        List<String> lost = PatroniEnvironment.notPassedOn(this);
+        return lost.isEmpty()
+                ? null
+                : "unlike Patroni, Tamada does not pass these variables on to PostgreSQL and to"
+                        + " scripts: "
+                        + String.join(", ", lost)
+                        + ". If archive_command, restore_command or a script needs one of them,"
+                        + " set it in that command or in the tool's own configuration file";
     }
 
     /// What the files of this machine say, whether or not Patroni runs.
@@ -122,7 +140,7 @@ record PatroniService(
 
     /// As in systemd, environment files override the unit's own assignments.
     private static SortedMap<String, String> declared(
-            Path file, @Nullable String unit, HostServices machine) throws IOException {
+            @Nullable Path file, @Nullable String unit, HostServices machine) throws IOException {
         SortedMap<String, String> variables = new TreeMap<>();
         List<String> files = List.of();
         if (unit != null) {
@@ -144,7 +162,7 @@ record PatroniService(
                     EnvironmentFile.read(
                             Path.of(line.replaceFirst(" \\(ignore_errors=\\w+\\)$", ""))));
         }
-        if (files.isEmpty()) {
+        if (files.isEmpty() && file != null) {
             variables.putAll(
                     EnvironmentFile.read(
                             isSingle(file)

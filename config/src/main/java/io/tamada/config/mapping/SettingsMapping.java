@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 public final class SettingsMapping {
 
     /// The Patroni version whose documents and rules this agent implements.
-    static final String PATRONI_VERSION = "4.1.0";
+    public static final String PATRONI_VERSION = "4.1.0";
 
     private SettingsMapping() {}
 

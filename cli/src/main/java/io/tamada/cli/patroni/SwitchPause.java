@@ -1,0 +1,121 @@
+package io.tamada.cli.patroni;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tamada.command.DcsOptions;
+import io.tamada.command.DcsOptions.CommandException;
+import io.tamada.command.OperatorIdentity;
+import io.tamada.config.DcsSettings;
+import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.cluster.ConfigChange;
+import io.tamada.core.cluster.PauseNote;
+import io.tamada.core.member.Member;
+import io.tamada.core.port.ClusterStore;
+import io.tamada.core.port.ControlStore;
+import io.tamada.rest.control.ConfigPatch;
+import io.tamada.rest.control.JsonBody;
+import io.tamada.rest.control.PausePatch;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/// Pauses the cluster while the program of one member is replaced.
+///
+/// Neither Patroni nor the agent stops PostgreSQL when it exits during a pause. Nobody fences a
+/// primary between the two programs, but no other member is promoted either.
+///
+/// The reason of the pause names the member. The pause is thus also a lock, for a playbook that
+/// installs the package on all nodes at once.
+final class SwitchPause {
+
+    private static final String REASON = "tamada-patroni replaces the program of ";
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    /// Who has paused the cluster.
+    enum PauseHolder {
+        NOBODY,
+        THIS_MEMBER,
+        ANOTHER_MEMBER,
+        OPERATOR
+    }
+
+    private final DcsSettings store;
+    private final String scope;
+    private final String member;
+
+    SwitchPause(DcsSettings store, String scope, String member) {
+        this.store = store;
+        this.scope = scope;
+        this.member = member;
+    }
+
+    static PauseHolder holder(@Nullable ClusterConfig config, String member) {
+        if (config == null || !config.pause()) {
+            return PauseHolder.NOBODY;
+        }
+        String reason = Objects.requireNonNullElse(config.pauseNote().reason(), "");
+        if (!reason.startsWith(REASON)) {
+            return PauseHolder.OPERATOR;
+        }
+        return reason.equals(REASON + member)
+                ? PauseHolder.THIS_MEMBER
+                : PauseHolder.ANOTHER_MEMBER;
+    }
+
+    PauseHolder holder() throws CommandException {
+        return holder(view().config(), member);
+    }
+
+    ClusterView view() throws CommandException {
+        return DcsOptions.read(store, scope).view();
+    }
+
+    /// Returns whether the cluster is now paused for this member or by an operator.
+    boolean tryToBegin() throws CommandException {
+        DcsOptions.Cluster cluster = DcsOptions.read(store, scope);
+        Member self = cluster.view().member(member);
+        return switch (holder(cluster.view().config(), member)) {
+            case THIS_MEMBER, OPERATOR -> true;
+            case ANOTHER_MEMBER -> false;
+            // A member that still reports the previous pause may be about to act on its end.
+            case NOBODY ->
+                    self != null
+                            && !self.pause()
+                            && change(
+                                    cluster,
+                                    config ->
+                                            PausePatch.begin(
+                                                    config, new PauseNote(REASON + member, null)));
+        };
+    }
+
+    /// Returns whether this member's pause has ended. Any other pause stays.
+    boolean tryToEnd() throws CommandException {
+        DcsOptions.Cluster cluster = DcsOptions.read(store, scope);
+        return holder(cluster.view().config(), member) != PauseHolder.THIS_MEMBER
+                || change(cluster, PausePatch::end);
+    }
+
+    /// Returns false if the change may not have been made, as after a concurrent change.
+    private boolean change(DcsOptions.Cluster cluster, UnaryOperator<ObjectNode> patch)
+            throws CommandException {
+        ControlStore.StoredConfig stored = cluster.seen().config();
+        ObjectNode config = stored == null ? null : JsonBody.parse(stored.json());
+        if (stored == null || config == null) {
+            throw new CommandException(
+                    1, "etcd has no dynamic configuration for the cluster " + scope);
+        }
+        ConfigPatch.apply(config, patch.apply(config));
+        String changed = JsonBody.write(config);
+        var author =
+                new ConfigChange.Author(
+                        OperatorIdentity.name(), "tamada-patroni", System.currentTimeMillis());
+        return DcsOptions.query(
+                        store,
+                        scope,
+                        control ->
+                                control.replaceConfig(changed, stored.revision(), author, TIMEOUT))
+                instanceof ClusterStore.WriteResult.Done;
+    }
+}
