@@ -7,6 +7,7 @@ import io.tamada.command.Systemctl;
 import io.tamada.config.AgentSettings;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;
+import io.tamada.core.member.MemberRole;
 import io.tamada.core.member.MemberState;
 import io.tamada.platform.runtime.Deadline;
 import io.tamada.postgres.files.PostmasterPid;
@@ -68,21 +69,9 @@ final class ProgramSwitch {
             resume();
             return;
         }
-        if (pause.holder() == PauseHolder.ANOTHER_MEMBER) {
-            out.accept("%s waits until the package has finished on another node".formatted(member));
+        if (unit.isRunning()) {
+            beginPause(isUnfinished, out);
         }
-        await(
-                TURN_TIMEOUT,
-                pause::tryToBegin,
-                "the cluster could not be paused. If tamada list shows a pause that an installation on another node has left, repeat the installation there");
-        // A program that an unfinished switch has started has been paused from the beginning.
-        await(
-                STEP_TIMEOUT,
-                () ->
-                        isUnfinished
-                                || (pause.view().member(member) instanceof Member self
-                                        && self.pause()),
-                "the running program has not acknowledged the pause");
         ClusterView before = pause.view();
         long postmaster = PostmasterPid.holder(data);
         restart();
@@ -108,6 +97,25 @@ final class ProgramSwitch {
             out.accept(
                     "warning: Patroni before version 4.0 treats synchronous_mode: quorum as off; with such a version, run patronictl edit-config -s synchronous_mode=true");
         }
+    }
+
+    private void beginPause(boolean isUnfinished, Consumer<String> out)
+            throws CommandException, IOException, InterruptedException {
+        if (pause.holder() == PauseHolder.ANOTHER_MEMBER) {
+            out.accept("%s waits until the package has finished on another node".formatted(member));
+        }
+        await(
+                TURN_TIMEOUT,
+                pause::tryToBegin,
+                "the cluster could not be paused. If tamada list shows a pause that an installation on another node has left, repeat the installation there");
+        // The program that an unfinished switch has started may be unable to run at all.
+        Deadline patience = Deadline.after(STEP_TIMEOUT.dividedBy(2));
+        await(
+                STEP_TIMEOUT,
+                () ->
+                        (pause.view().member(member) instanceof Member self && self.pause())
+                                || (isUnfinished && patience.hasPassed()),
+                "the running program has not acknowledged the pause");
     }
 
     private void restart() throws IOException {
@@ -139,7 +147,8 @@ final class ProgramSwitch {
                 && (earlier == null
                         || earlier.state() != MemberState.RUNNING
                         || self.state() == MemberState.RUNNING)
-                && (!leads(before, name) || leads(now, name));
+                // During a pause, only a primary acquires a lock that has expired.
+                && (!leads(before, name) || self.role() != MemberRole.PRIMARY || leads(now, name));
     }
 
     private static boolean leads(ClusterView view, String name) {

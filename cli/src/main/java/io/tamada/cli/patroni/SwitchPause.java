@@ -30,6 +30,11 @@ import org.jspecify.annotations.Nullable;
 final class SwitchPause {
 
     private static final String REASON = "tamada-patroni replaces the program of ";
+
+    /// Both programs read this value of `pause` as true, and no command writes it. Patroni leaves
+    /// the reason behind when it ends a pause, so the reason alone could match a later one.
+    private static final String ON = "on";
+
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     /// Who has paused the cluster.
@@ -55,7 +60,10 @@ final class SwitchPause {
             return PauseHolder.NOBODY;
         }
         String reason = Objects.requireNonNullElse(config.pauseNote().reason(), "");
-        if (!reason.startsWith(REASON)) {
+        ObjectNode document = JsonBody.parse(config.json());
+        if (!reason.startsWith(REASON)
+                || document == null
+                || !ON.equals(document.path("pause").textValue())) {
             return PauseHolder.OPERATOR;
         }
         return reason.equals(REASON + member)
@@ -86,7 +94,9 @@ final class SwitchPause {
                                     cluster,
                                     config ->
                                             PausePatch.begin(
-                                                    config, new PauseNote(REASON + member, null)));
+                                                            config,
+                                                            new PauseNote(REASON + member, null))
+                                                    .put("pause", ON));
         };
     }
 

@@ -101,14 +101,25 @@ class PatroniPackageTest {
     }
 
     private static PauseHolder holder(@Nullable String reason) {
+        return holder(reason, "\"on\"");
+    }
+
+    private static PauseHolder holder(@Nullable String reason, String value) {
         return SwitchPause.holder(
-                ClusterConfig.DEFAULTS.withPause(true).withPauseNote(new PauseNote(reason, null)),
+                ClusterConfig.DEFAULTS
+                        .with()
+                        .pause(true)
+                        .pauseNote(new PauseNote(reason, null))
+                        .json("{\"pause\": " + value + "}")
+                        .build(),
                 "db1");
     }
 
     @Test
     void theReasonOfAPauseTellsWhoMayEndIt() {
         assertThat(SwitchPause.holder(ClusterConfig.DEFAULTS, "db1")).isEqualTo(PauseHolder.NOBODY);
+        assertThat(holder("tamada-patroni replaces the program of db1", "true"))
+                .isEqualTo(PauseHolder.OPERATOR);
         assertThat(holder(null)).isEqualTo(PauseHolder.OPERATOR);
         assertThat(holder("kernel upgrade")).isEqualTo(PauseHolder.OPERATOR);
         assertThat(holder("tamada-patroni replaces the program of db1"))
