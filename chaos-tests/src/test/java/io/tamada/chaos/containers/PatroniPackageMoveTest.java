@@ -13,7 +13,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /// The package `tamada-patroni` on machines where Patroni runs.
 @Thorough
 @Shipped
-@Timeout(value = 12, unit = TimeUnit.MINUTES)
+@Timeout(value = 20, unit = TimeUnit.MINUTES)
 class PatroniPackageMoveTest {
 
     private static final String APT =
@@ -134,7 +134,9 @@ class PatroniPackageMoveTest {
                                     output ->
                                             assertThat(output.join())
                                                     .contains("runs Tamada", KEPT));
-                    first.run(APT + "purge patroni");
+                    for (String change : List.of("remove", "install", "purge")) {
+                        first.run(APT + change + " patroni");
+                    }
                     assertRuns(first, "java");
                 });
         assertThat(all)
@@ -157,7 +159,7 @@ class PatroniPackageMoveTest {
         BareMachine machine = startPatroni(1).getFirst();
         machine.write("/patroni.spec", RPM_OF_PATRONI);
         machine.copy(BareMachine.shipped("tamada-patroni-*.rpm"), "/tamada-patroni.rpm");
-        String rpm = "exec 2>&1; rpm --force-debian --nodeps ";
+        String rpm = "exec 2>&1; rpm --nodeps ";
         machine.run(
                 """
                 set -e; mkdir /saved; cp --parents /usr/bin/patroni /usr/bin/patronictl /usr/lib/systemd/system/patroni.service /saved
