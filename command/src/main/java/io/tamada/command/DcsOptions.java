@@ -9,6 +9,7 @@ import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.port.ClusterStore.WriteResult;
 import io.tamada.core.port.ControlStore;
 import io.tamada.dcs.EtcdClientSettings;
+import io.tamada.dcs.EtcdGrant;
 import io.tamada.dcs.PatroniControlStore;
 import io.tamada.dcs.grpc.EtcdConnection;
 import io.tamada.rest.api.Problem;
@@ -340,7 +341,7 @@ public final class DcsOptions {
                             clusters.add(new Cluster(scope, seen));
                     case ControlStore.ClusterReadResult.Unreachable(String reason) ->
                             throw CommandException.ofStore(
-                                    settings.isRemote()
+                                    settings.isRemote() || EtcdGrant.isDenied(reason)
                                             ? reason
                                             : "etcd is unreachable: " + reason);
                 }

@@ -9,11 +9,16 @@ import io.tamada.dcs.codec.TakeoverCodec;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.dcs.kv.KeyRange;
 import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Where the keys of one cluster stand: `/NAMESPACE/SCOPE/…`, repeated slashes as one, as in
 /// Patroni.
 public final class ClusterKeys {
+
+    /// Follows the name of the cluster in every key that is outside the cluster's prefix.
+    public static final String OUTSIDE = ".tamada-";
 
     private static final String MEMBERS = "members/";
     private static final String DEPARTED = "tamada/departed/";
@@ -115,17 +120,37 @@ public final class ClusterKeys {
         activeOperations = key(OPERATIONS);
         maintenance = key("tamada/maintenance");
         virtualIp = key(VIRTUAL_IP);
-        String sibling = prefix.substring(0, prefix.length() - 1);
-        events = Bytes.utf8(sibling + ".tamada-events");
-        operationRecords = Bytes.utf8(sibling + ".tamada-operations/");
-        backupRecords = Bytes.utf8(sibling + ".tamada-backup/");
-        dedicatedClusters = Bytes.utf8(sibling + ".tamada-clusters");
-        forkApplications = Bytes.utf8(sibling + ".tamada-fork-applications");
-        secrets = Bytes.utf8(sibling + ".tamada-secrets");
-        declaredConfig = Bytes.utf8(sibling + ".tamada-declared");
-        joinTokens = Bytes.utf8(sibling + ".tamada-join/");
-        accessTokens = Bytes.utf8(sibling + ".tamada-access/");
-        auditLog = Bytes.utf8(sibling + ".tamada-audit/");
+        String sibling = prefix.substring(0, prefix.length() - 1) + OUTSIDE;
+        events = Bytes.utf8(sibling + "events");
+        operationRecords = Bytes.utf8(sibling + "operations/");
+        backupRecords = Bytes.utf8(sibling + "backup/");
+        dedicatedClusters = Bytes.utf8(sibling + "clusters");
+        forkApplications = Bytes.utf8(sibling + "fork-applications");
+        secrets = Bytes.utf8(sibling + "secrets");
+        declaredConfig = Bytes.utf8(sibling + "declared");
+        joinTokens = Bytes.utf8(sibling + "join/");
+        accessTokens = Bytes.utf8(sibling + "access/");
+        auditLog = Bytes.utf8(sibling + "audit/");
+    }
+
+    /// Returns the keys and the prefixes of the features that are outside the cluster's prefix.
+    public List<KeyRange> outside() {
+        return Stream.<KeyRange>concat(
+                        Stream.of(
+                                        events,
+                                        secrets,
+                                        dedicatedClusters,
+                                        forkApplications,
+                                        declaredConfig)
+                                .map(KeyRange.Key::new),
+                        Stream.of(
+                                        operationRecords,
+                                        backupRecords,
+                                        joinTokens,
+                                        accessTokens,
+                                        auditLog)
+                                .map(KeyRange.Prefix::new))
+                .toList();
     }
 
     public boolean isConfig(Bytes key) {

@@ -146,6 +146,7 @@ public final class DoctorCommand extends DcsCommand {
                 node.privileges(agent, server);
             }
             ToleranceCheck.run(diagnosis, view, votes);
+            EtcdPermissionCheck.run(diagnosis, settings, scope);
             LongerLeaseCheck.run(diagnosis, settings, scope);
             FastFailoverCheck.run(diagnosis, settings, view);
             ProxyChecks.coverage(diagnosis, settings, view);

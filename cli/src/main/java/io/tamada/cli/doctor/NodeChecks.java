@@ -10,6 +10,7 @@ import io.tamada.core.membership.EtcdMembership;
 import io.tamada.core.net.HostPort;
 import io.tamada.core.port.EtcdCluster.EtcdResult;
 import io.tamada.core.text.Quoting;
+import io.tamada.dcs.EtcdGrant;
 import io.tamada.dcs.EtcdMaintenance.Alarm;
 import io.tamada.dcs.grpc.EtcdConnection;
 import io.tamada.dcs.kv.Bytes;
@@ -139,6 +140,10 @@ final class NodeChecks {
                 long before = System.nanoTime();
                 switch (etcd.kv().range(new KeyRange.Key(Bytes.utf8("/tamada-doctor")), TIMEOUT)) {
                     case KvResult.Answered<RangeResult> _ ->
+                            bestNanos = Math.min(bestNanos, System.nanoTime() - before);
+                    // etcd checks the permission after the linearizable part of the read.
+                    case KvResult.NotApplied<RangeResult>(_, String reason)
+                            when EtcdGrant.isDenied(reason) ->
                             bestNanos = Math.min(bestNanos, System.nanoTime() - before);
                     case KvResult.NotApplied<RangeResult>(_, String reason) -> {
                         unreachable(about, reason);

@@ -39,6 +39,11 @@ final class EtcdAuthToken {
         settings = live;
     }
 
+    /// Returns null if the client has no user, or is identified by its certificate.
+    @Nullable String username() {
+        return settings.get().username();
+    }
+
     /// The headers of every call that the cluster has to answer.
     Metadata headers() {
         Metadata headers = token();

@@ -4,6 +4,7 @@ import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
 import io.grpc.MethodDescriptor;
+import io.tamada.dcs.EtcdGrant;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.dcs.kv.EtcdKv.Header;
 import io.tamada.dcs.kv.KeyRange;
@@ -92,6 +93,12 @@ final class EtcdCalls {
                     switch (call(endpoint, READING, tour, tour.timeout())) {
                         case null -> null;
                         case KvResult.Answered<Header> _ -> call(endpoint, call, tour, tour.left());
+                        // etcd checks the permission only after it has confirmed that it is
+                        // current. The response to the call itself identifies the cluster.
+                        case KvResult.NotApplied<Header>(_, String reason)
+                                when EtcdGrant.isDenied(reason)
+                                        && call.repetition() == Repetition.HARMLESS ->
+                                call(endpoint, call, tour, tour.left());
                         case KvResult.NotApplied<Header>(var cause, String reason) ->
                                 new KvResult.NotApplied<>(cause, reason);
                         case KvResult.Unknown<Header>(String reason) ->

@@ -64,7 +64,7 @@ public final class EtcdConnection implements AutoCloseable {
         search = new EndpointSearch(settings, records, endpoints, credentials, channels);
         this.channels = channels;
         EtcdCalls calls = new EtcdCalls(endpoints, credentials);
-        kv = new GrpcEtcdKv(calls);
+        kv = new GrpcEtcdKv(calls, new DenialAdvice(calls, credentials));
         leases = new LeaseQuery(calls);
         cluster = new GrpcEtcdCluster(calls, credentials, channels);
     }

@@ -10,10 +10,12 @@ import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
 import io.grpc.MethodDescriptor;
+import io.tamada.dcs.EtcdGrant;
 import io.tamada.dcs.kv.EtcdKv;
 import io.tamada.dcs.kv.KeyRange;
 import io.tamada.dcs.kv.KvResult;
 import io.tamada.dcs.kv.Txn;
+import io.tamada.platform.runtime.Deadline;
 import java.time.Duration;
 
 /// etcd's primitives over gRPC.
@@ -28,13 +30,20 @@ final class GrpcEtcdKv implements EtcdKv {
                             .build();
 
     private final EtcdCalls calls;
+    private final DenialAdvice advice;
 
-    GrpcEtcdKv(EtcdCalls calls) {
+    GrpcEtcdKv(EtcdCalls calls, DenialAdvice advice) {
+        this.advice = advice;
         this.calls = calls;
     }
 
     @Override
     public KvResult<RangeResult> range(KeyRange range, Duration timeout) {
+        Deadline deadline = Deadline.after(timeout);
+        return advice.added(send(range, timeout), () -> EtcdGrant.keysOf(range), deadline);
+    }
+
+    private KvResult<RangeResult> send(KeyRange range, Duration timeout) {
         return calls.call(
                 new EtcdCalls.EtcdCall<RangeRequest, RangeResponse, RangeResult>(
                         BoundedKvMethods.RANGE,
@@ -50,6 +59,11 @@ final class GrpcEtcdKv implements EtcdKv {
 
     @Override
     public KvResult<TxnResult> txn(Txn txn, Duration timeout) {
+        Deadline deadline = Deadline.after(timeout);
+        return advice.added(send(txn, timeout), () -> EtcdGrant.keysOf(txn), deadline);
+    }
+
+    private KvResult<TxnResult> send(Txn txn, Duration timeout) {
         return calls.call(
                 new EtcdCalls.EtcdCall<TxnRequest, TxnResponse, TxnResult>(
                         BoundedKvMethods.TXN,

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tamada.core.net.HostPort;
+import io.tamada.core.port.EtcdCluster.EtcdResult;
+import io.tamada.dcs.ClusterKeys;
 import io.tamada.dcs.EtcdClientSettings;
 import io.tamada.dcs.EtcdClientSettings.EtcdProtocol;
 import io.tamada.dcs.etcd.EtcdServer;
@@ -11,6 +13,7 @@ import io.tamada.dcs.kv.Bytes;
 import io.tamada.dcs.kv.EtcdKv.RangeResult;
 import io.tamada.dcs.kv.KeyRange;
 import io.tamada.dcs.kv.KvResult;
+import io.tamada.dcs.kv.Txn;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,6 +48,40 @@ final class AccessTest {
             server.kill();
             server.start();
             assertThat(read(connection, "/service/x")).isInstanceOf(KvResult.Answered.class);
+        }
+    }
+
+    @Test
+    void aDenialNamesTheGrantThatEndsIt() {
+        try (EtcdServer server = withUsers();
+                EtcdConnection connection =
+                        EtcdConnection.open(as(server.settings(), "tamada", "secret"))) {
+            String root = "--user=root:top";
+            server.ctl(
+                    root, "role", "grant-permission", "ha", "--prefix=true", "readwrite", "/pg/a/");
+            ClusterKeys keys = new ClusterKeys("pg", "a");
+            Txn write =
+                    new Txn(
+                            List.of(new Txn.Compare.ModRevisionIs(keys.config, 0)),
+                            List.of(new Txn.Op.Put(keys.secrets, Bytes.utf8("x"), 0)),
+                            List.of());
+            String grant = "role grant-permission ha --prefix=true readwrite /pg/a.tamada-";
+
+            assertThat(connection.cluster().members(TIMEOUT)).isInstanceOf(EtcdResult.Done.class);
+            assertThatThrownBy(() -> connection.kv().txn(write, TIMEOUT).orThrow())
+                    .hasMessageEndingWith("etcdctl " + grant);
+            for (KeyRange range : keys.outside()) {
+                assertThatThrownBy(() -> connection.kv().range(range, TIMEOUT).orThrow())
+                        .hasMessageEndingWith("etcdctl " + grant);
+            }
+            assertThatThrownBy(() -> read(connection, "/pg/b/config").orThrow())
+                    .hasMessageEndingWith("readwrite /pg/b/");
+
+            server.ctl((root + " " + grant).split(" ", -1));
+            assertThat(connection.kv().txn(write, TIMEOUT)).isInstanceOf(KvResult.Answered.class);
+            assertThat(keys.outside())
+                    .allMatch(
+                            it -> connection.kv().range(it, TIMEOUT) instanceof KvResult.Answered);
         }
     }
 

@@ -2,6 +2,7 @@ package io.tamada.features.api;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tamada.dcs.EtcdGrant;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.dcs.kv.EtcdKv;
 import io.tamada.dcs.kv.KeyRange;
@@ -133,6 +134,8 @@ public record EtcdRecord<T>(ClusterAccess cluster, Bytes key, Class<T> type, int
     private static <R> R answer(KvResult<R> result) throws UnavailableException {
         return switch (result) {
             case KvResult.Answered<R>(R value) -> value;
+            case KvResult.NotApplied<R>(_, String reason) when EtcdGrant.isDenied(reason) ->
+                    throw new UnavailableException("etcd has refused the request: " + reason);
             case KvResult.NotApplied<R>(_, String reason) ->
                     throw UnavailableException.ofEtcd(reason);
             case KvResult.Unknown<R>(String reason) -> throw UnavailableException.ofEtcd(reason);

@@ -5,6 +5,7 @@ import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.WatchOptions;
 import io.tamada.config.DcsSettings;
 import io.tamada.core.text.Quoting;
+import io.tamada.dcs.EtcdGrant;
 import io.tamada.dcs.PatroniControlStore;
 import io.tamada.dcs.kv.KvResult;
 import io.tamada.features.api.RecordedEvents;
@@ -46,8 +47,14 @@ public final class ClusterEvents implements RecordedEvents {
     }
 
     public static EventLog read(DcsSettings settings) throws CommandException {
-        return DcsOptions.query(settings, DcsOptions.scope(null, settings), ClusterEvents::read)
-                .orElseThrow(() -> CommandException.ofStore("etcd is unreachable"));
+        String scope = DcsOptions.scope(null, settings);
+        return switch (DcsOptions.query(settings, scope, store -> store.events(TIMEOUT))) {
+            case KvResult.Answered(var stored) -> EventLog.of(stored.json());
+            case KvResult.NotApplied(_, String reason) when EtcdGrant.isDenied(reason) ->
+                    throw CommandException.ofStore("etcd has refused the request: " + reason);
+            case KvResult.NotApplied<?> _, KvResult.Unknown<?> _ ->
+                    throw CommandException.ofStore("etcd is unreachable");
+        };
     }
 
     private static Optional<EventLog> read(PatroniControlStore store) {

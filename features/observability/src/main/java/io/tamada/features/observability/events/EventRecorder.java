@@ -160,9 +160,7 @@ public final class EventRecorder {
             if (!warned
                     && result instanceof KvResult.NotApplied<?>(var cause, String reason)
                     && cause == KvResult.NotAppliedCause.REJECTED) {
-                LOG.info(
-                        "etcd refuses to return the cluster's events ({}); if it uses authentication, its user needs access to the key SCOPE.tamada-events",
-                        reason);
+                LOG.info("no events are recorded, because etcd refuses to return them: {}", reason);
                 warned = true;
             }
             return false;
