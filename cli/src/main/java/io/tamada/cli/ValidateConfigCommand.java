@@ -29,7 +29,7 @@ final class ValidateConfigCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        SettingsResult result = AgentCommand.read(file);
+        SettingsResult result = AgentCommand.read(file).strict();
         result.warnings().forEach(warning -> System.err.println("warning: " + warning));
         return switch (result) {
             case SettingsResult.Loaded(var settings, var _) -> {

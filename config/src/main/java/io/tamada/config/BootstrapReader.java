@@ -16,6 +16,7 @@ final class BootstrapReader {
 
     private BootstrapReader() {}
 
+    /// The section `postgresql` must have been read, because its settings can prevent a bootstrap.
     static BootstrapSettings read(Section root) {
         Section section = root.section("bootstrap");
         CustomBootstrap custom = ScriptsReader.bootstrap(section);
@@ -32,7 +33,8 @@ final class BootstrapReader {
                         section.texts(BootstrapSchema.PG_HBA),
                         users(section.section(BootstrapSchema.USERS)),
                         post == null ? postInit : post,
-                        custom);
+                        custom,
+                        root.problems().unsupported());
         for (String name : section.names()) {
             if (section.tree().entries().get(name) instanceof YamlValue.Mapping other
                     && other.entries().containsKey(BootstrapSchema.METHOD_COMMAND.name())) {

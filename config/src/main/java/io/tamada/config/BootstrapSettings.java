@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// @param hba the lines for `pg_hba.conf` if `postgresql.pg_hba` is not set.
 /// @param postBootstrap a command to run once on the new cluster.
 /// @param custom the method that creates the data directory; null for initdb.
+/// @param unsupported the settings anywhere in the file with which no cluster may be created.
 public record BootstrapSettings(
         boolean isThere,
         Map<String, Object> dynamic,
@@ -22,7 +23,8 @@ public record BootstrapSettings(
         List<String> hba,
         List<User> users,
         @Nullable String postBootstrap,
-        @Nullable CustomBootstrap custom) {
+        @Nullable CustomBootstrap custom,
+        List<UnsupportedSetting> unsupported) {
 
     /// A database role to create.
     ///
@@ -37,5 +39,6 @@ public record BootstrapSettings(
         initdbOptions = List.copyOf(initdbOptions);
         hba = List.copyOf(hba);
         users = List.copyOf(users);
+        unsupported = List.copyOf(unsupported);
     }
 }

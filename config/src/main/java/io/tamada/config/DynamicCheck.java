@@ -36,6 +36,7 @@ final class DynamicCheck {
                 ClusterSettings.PRIMARY_RACE_BACKOFF,
                 "not supported, ignored; the leader race always begins immediately");
         pause(section);
+        UnsupportedCheck.dynamic(section);
         section.section(ClusterSettings.STANDBY_CLUSTER).warnAboutTheRest();
         postgresql(section.section("postgresql"));
         SlotCheck.check(section);
@@ -128,9 +129,7 @@ final class DynamicCheck {
                 section.scalars(ClusterSettings.PARAMETERS).entrySet()) {
             ParameterCheck.check(section, entry.getKey(), entry.getValue());
         }
-        for (var setting : ClusterSettings.SETTINGS_BY_ROLE) {
-            section.warn(setting, "settings by role are not supported, ignored");
-        }
+        var _ = RoleSettingsReader.parameters(section);
         Scripts _ = ScriptsReader.read(section);
         List<String> _ = PostgresqlReader.baseBackup(section);
         section.warnAboutTheRest();

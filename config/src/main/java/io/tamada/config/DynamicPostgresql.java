@@ -10,14 +10,17 @@ import java.util.List;
 ///
 /// @param basebackup options in the form for the command line.
 /// @param warnings a message for each setting of the whole configuration that is ignored.
-public record DynamicPostgresql(Scripts scripts, List<String> basebackup, List<String> warnings) {
+/// @param unsupported a message for each [UnsupportedSetting] of the whole configuration.
+public record DynamicPostgresql(
+        Scripts scripts, List<String> basebackup, List<String> warnings, List<String> unsupported) {
 
     public static final DynamicPostgresql NOTHING =
-            new DynamicPostgresql(Scripts.NONE, List.of(), List.of());
+            new DynamicPostgresql(Scripts.NONE, List.of(), List.of(), List.of());
 
     public DynamicPostgresql {
         basebackup = List.copyOf(basebackup);
         warnings = List.copyOf(warnings);
+        unsupported = List.copyOf(unsupported);
     }
 
     /// @param json the dynamic configuration; if it is not an object, it contains no settings.
@@ -26,7 +29,8 @@ public record DynamicPostgresql(Scripts scripts, List<String> basebackup, List<S
         if (whole == null) {
             return NOTHING;
         } else if (!(whole.entries().get("postgresql") instanceof YamlValue.Mapping)) {
-            return new DynamicPostgresql(Scripts.NONE, List.of(), UnknownKeys.in(whole));
+            return new DynamicPostgresql(
+                    Scripts.NONE, List.of(), UnknownKeys.in(whole), UnsupportedCheck.in(whole));
         }
         Problems problems = new Problems();
         Section section =
@@ -35,6 +39,6 @@ public record DynamicPostgresql(Scripts scripts, List<String> basebackup, List<S
         List<String> basebackup = PostgresqlReader.baseBackup(section);
         List<String> warnings = new ArrayList<>(problems.errors());
         warnings.addAll(UnknownKeys.in(whole));
-        return new DynamicPostgresql(scripts, basebackup, warnings);
+        return new DynamicPostgresql(scripts, basebackup, warnings, UnsupportedCheck.in(whole));
     }
 }

@@ -19,8 +19,8 @@ final class ParameterCheck {
 
     private ParameterCheck() {}
 
-    static void check(Section section, String name, YamlValue.Scalar value) {
-        String key = section.key("parameters." + name);
+    /// Returns whether the name is valid, and reports an error if it is not.
+    static boolean checkName(Section section, String key, String name, YamlValue.Scalar value) {
         if (!name.matches("[A-Za-z_][A-Za-z0-9_$]*+(?:\\.[A-Za-z_][A-Za-z0-9_$]*+)*+")) {
             section.problems()
                     .error(
@@ -28,6 +28,14 @@ final class ParameterCheck {
                             key,
                             "an invalid name",
                             "the name of a PostgreSQL parameter");
+            return false;
+        }
+        return true;
+    }
+
+    static void check(Section section, String name, YamlValue.Scalar value) {
+        String key = section.key("parameters." + name);
+        if (!checkName(section, key, name, value)) {
             return;
         }
         Integer minimum = MINIMUM.get(name);

@@ -77,6 +77,7 @@ final class PostgresqlReader {
                         parameters(section),
                         section.find(ClusterSettings.PG_HBA),
                         section.find(ClusterSettings.PG_IDENT),
+                        RoleSettingsReader.read(section),
                         path(section, PostgresqlSchema.PGPASS),
                         section.get(PostgresqlSchema.USE_UNIX_SOCKET),
                         section.get(PostgresqlSchema.USE_UNIX_SOCKET_REPL),
@@ -86,6 +87,7 @@ final class PostgresqlReader {
                         (int) section.get(ClusterSettings.PG_CTL_TIMEOUT).toSeconds(),
                         overrides(section),
                         ScriptsReader.read(section));
+        UnsupportedCheck.postgresql(section);
         authentication.warnAboutTheRest();
         section.warnAboutTheRest();
         return settings;

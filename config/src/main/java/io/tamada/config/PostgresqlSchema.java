@@ -182,6 +182,12 @@ final class PostgresqlSchema {
                                 ClusterSettings.CALLBACKS),
                         ClusterSettings.CALLBACK_COMMANDS.stream())
                 .forEach(shared -> CATALOG.add(shared.inNodeFile()));
+        Stream.of(
+                        ClusterSettings.PARAMETERS_BY_ROLE,
+                        ClusterSettings.PG_HBA_BY_ROLE,
+                        ClusterSettings.PG_IDENT_BY_ROLE)
+                .<SettingDefinition<?>>flatMap(byRole -> byRole.values().stream())
+                .forEach(shared -> CATALOG.add(shared.inNodeFile()));
     }
 
     static final SettingDefinition<Boolean> USE_SLOTS =

@@ -2,7 +2,9 @@ package io.tamada.config;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
 import io.tamada.core.cluster.ClusterConfig.PostgresSection;
+import io.tamada.core.cluster.ConfiguredRole;
 import io.tamada.core.cluster.RemoteSource;
+import io.tamada.core.cluster.SettingsByRole;
 import io.tamada.core.net.HostPort;
 import io.tamada.postgres.hooks.Scripts;
 import io.tamada.postgres.hooks.Scripts.ReplicaMethod;
@@ -25,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// @param database the database to which the agent connects.
 /// @param hba the lines of `pg_hba.conf`; null if the file does not set them.
 /// @param ident the lines of `pg_ident.conf`; null if the file does not set them.
+/// @param byRole the settings by role that the file sets.
 /// @param passfile where the password file is written; null for the default location.
 /// @param baseBackupOptions the options of pg_basebackup in command-line form.
 /// @param customConf a file that is included instead of `postgresql.base.conf`.
@@ -45,6 +48,7 @@ public record PostgresqlSettings(
         SortedMap<String, String> parameters,
         @Nullable List<String> hba,
         @Nullable List<String> ident,
+        SettingsByRole byRole,
         @Nullable Path passfile,
         boolean useUnixSocket,
         boolean useUnixSocketForReplication,
@@ -144,12 +148,25 @@ public record PostgresqlSettings(
                 .parameters(merged)
                 .hba(hba == null ? dynamic.hba() : hba)
                 .ident(ident == null ? dynamic.ident() : ident)
+                .byRole(byRole.over(withoutClusterWide(dynamic.byRole())))
                 .recoveryConf(recoveryConf.isEmpty() ? dynamic.recoveryConf() : recoveryConf)
                 .customConf(customConf == null ? dynamic.customConf() : customConf.toString())
                 .copiesWithoutLeader(
                         scripts.replicaMethods(remote).stream()
                                 .anyMatch(ReplicaMethod::needsNoLeader))
                 .build();
+    }
+
+    private static SettingsByRole withoutClusterWide(SettingsByRole dynamic) {
+        Map<ConfiguredRole, Map<String, String>> kept = new TreeMap<>();
+        dynamic.parameters()
+                .forEach(
+                        (role, values) -> {
+                            Map<String, String> own = new TreeMap<>(values);
+                            own.keySet().removeAll(CLUSTER_WIDE);
+                            kept.put(role, own);
+                        });
+        return new SettingsByRole(kept, dynamic.hba(), dynamic.ident());
     }
 
     /// Returns the settings after a reload. A new listen address takes effect only when the agent

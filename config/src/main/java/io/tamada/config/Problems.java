@@ -27,6 +27,7 @@ public final class Problems {
     private final Set<String> wrongKeys = new HashSet<>();
     private final List<Line> warnings = new ArrayList<>();
     private final List<Unknown> unknown = new ArrayList<>();
+    private final List<UnsupportedSetting> unsupported = new ArrayList<>();
     private final KnownKeys known = new KnownKeys();
 
     void error(Origin origin, String key, YamlValue found, String expected) {
@@ -48,6 +49,17 @@ public final class Problems {
                 new Line(
                         origin,
                         prefix(key) + "found " + found + ", which is not supported: " + why));
+    }
+
+    /// Reports an [UnsupportedSetting]. For the agent of an existing cluster, it is a warning.
+    void unsupported(Origin origin, String key, String found, String why) {
+        String text = prefix(key) + "found " + found + ", which is not supported: " + why;
+        unsupported.add(new UnsupportedSetting(origin.toString(), key, text));
+        warnings.add(new Line(origin, text));
+    }
+
+    List<UnsupportedSetting> unsupported() {
+        return List.copyOf(unsupported);
     }
 
     void warning(Origin origin, String key, String text) {

@@ -1,5 +1,6 @@
 package io.tamada.config;
 
+import io.tamada.core.cluster.ConfiguredRole;
 import io.tamada.platform.settings.ClusterSettings;
 import io.tamada.platform.settings.SettingDefinition;
 import io.tamada.platform.settings.SettingEffect;
@@ -83,6 +84,10 @@ public record SettingsChange(List<String> changed, List<String> needRestart) {
                     setting(PostgresqlSchema.PARAMETERS, s -> s.postgresql().parameters()),
                     setting(ClusterSettings.PG_HBA, s -> s.postgresql().hba()),
                     setting(ClusterSettings.PG_IDENT, s -> s.postgresql().ident()),
+                    new ComparedValue(
+                            "postgresql.parameters_*, pg_hba_*, pg_ident_*",
+                            ConfiguredRole.PRIMARY.keyOf(ClusterSettings.PG_HBA.key()),
+                            s -> s.postgresql().byRole()),
                     setting(ClusterSettings.BASEBACKUP, s -> s.postgresql().baseBackupOptions()),
                     setting(ClusterSettings.RECOVERY_CONF, s -> s.postgresql().recoveryConf()),
                     new ComparedValue(

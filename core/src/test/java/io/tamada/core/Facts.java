@@ -2,8 +2,10 @@ package io.tamada.core;
 
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterConfig.PostgresSection;
+import io.tamada.core.cluster.ConfiguredRole;
 import io.tamada.core.cluster.PauseNote;
 import io.tamada.core.cluster.RemoteSource;
+import io.tamada.core.cluster.SettingsByRole;
 import io.tamada.core.cluster.SiteSettings;
 import io.tamada.core.cluster.SlotSettings;
 import io.tamada.core.cluster.SynchronousMode;
@@ -427,6 +429,15 @@ public final class Facts {
 
         public ConfigBuilder preferredSites(String... sites) {
             return with(c -> c.withSites(new SiteSettings(true, List.of(sites))));
+        }
+
+        public ConfigBuilder hbaOf(ConfiguredRole role, String line) {
+            var byRole = new SettingsByRole(Map.of(), Map.of(role, List.of(line)), Map.of());
+            return withPostgres(p -> p.withByRole(byRole));
+        }
+
+        public ConfigBuilder unsupported(String message) {
+            return with(c -> c.withUnsupported(List.of(message)));
         }
 
         public ConfigBuilder pooling() {

@@ -144,6 +144,8 @@ public final class LinuxPostgresControl implements PostgresControl, AutoCloseabl
                         progressCounter,
                         scripts,
                         new Callbacks(scripts, settings.scope(), restarting));
+        PromotionRequest promotion = promotions.request();
+        instance.configuration().promotesWhile(() -> promotion.isExpectedOf(monitor.postmaster()));
         this.leader = new LeaderTimelineQuery(instance, wake);
         this.commands = new ServerCommands(instance);
         this.link = new StandbyLink(instance, commands, time, wake);

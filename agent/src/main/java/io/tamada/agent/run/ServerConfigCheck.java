@@ -5,14 +5,18 @@ import io.tamada.config.UnknownKeys;
 import io.tamada.config.mapping.SettingsAsWritten;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterConfig.PostgresSection;
+import io.tamada.core.cluster.ConfiguredRole;
 import io.tamada.core.cluster.RemoteSource;
 import io.tamada.postgres.LinuxPostgresControl;
 import io.tamada.postgres.LocalParameters;
+import io.tamada.postgres.config.RoleMessages;
 import io.tamada.rest.control.ConfigCheck;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -113,13 +117,30 @@ public final class ServerConfigCheck implements ConfigCheck {
                                                         name,
                                                         config.postgres().parameters().get(name),
                                                         expected)));
-        PostgresSection wanted = here(config, config.postgres());
+        errors.addAll(ofRemote(config.remote()));
+        errors.addAll(server.tooLittle(here(config, config.postgres())));
+        // A role without settings of its own gives the same result as every other such role.
+        Set<PostgresSection> checked = new HashSet<>();
+        for (ConfiguredRole role : ConfiguredRole.values()) {
+            if (checked.add(here(config, config.postgres()).in(role))) {
+                ofRole(config, role).stream()
+                        .filter(error -> !errors.contains(error))
+                        .forEach(errors::add);
+            }
+        }
+        return errors;
+    }
+
+    private List<String> ofRole(ClusterConfig config, ConfiguredRole role) {
+        List<String> errors = new ArrayList<>();
+        PostgresSection general = here(config, config.postgres());
+        PostgresSection wanted = general.in(role);
         SortedMap<String, String> refused = server.refused(wanted);
         refused.forEach(
                 (name, reason) -> {
                     if (reason.contains(UNKNOWN)) {
                         LOG.warn("{}: the parameter is ignored on this member", reason);
-                    } else if (config.postgres().parameters().containsKey(name)) {
+                    } else if (config.postgres().in(role).parameters().containsKey(name)) {
                         errors.add(
                                 "postgresql.parameters."
                                         + name
@@ -127,16 +148,14 @@ public final class ServerConfigCheck implements ConfigCheck {
                                         + reason);
                     }
                 });
-        errors.addAll(ofRemote(config.remote()));
-        errors.addAll(server.tooLittle(wanted));
         List<String> reasons = new ArrayList<>(server.whyNoStart(wanted));
         if (!reasons.isEmpty()) {
             // Problems that come only from this member's local file are not errors of the cluster.
-            reasons.removeAll(server.whyNoStart(here(config, PostgresSection.DEFAULTS)));
+            reasons.removeAll(server.whyNoStart(here(config, PostgresSection.DEFAULTS).in(role)));
             reasons.removeIf(reason -> refused.values().stream().anyMatch(reason::contains));
         }
         errors.addAll(reasons);
-        return errors;
+        return errors.stream().map(it -> RoleMessages.renamed(it, general.byRole(), role)).toList();
     }
 
     /// Checks the only `standby_cluster` setting that is copied unchanged to `postgresql.conf`.

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ServerConfigCheckTest {
 
@@ -60,6 +61,9 @@ class ServerConfigCheckTest {
                         if (wanted.parameters().containsKey("ssl")) {
                             reasons.add("no certificate");
                         }
+                        if (wanted.hba().contains("typo")) {
+                            reasons.add("postgresql.pg_hba: line 1: invalid");
+                        }
                         return reasons;
                     }
                 });
@@ -71,6 +75,28 @@ class ServerConfigCheckTest {
                 .containsExactly(
                         "postgresql.parameters.work_mem: PostgreSQL would not start with it:"
                                 + " invalid value");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"primary", "replica", "standby_leader"})
+    void theSettingsOfEveryRoleAreChecked(String role) throws Exception {
+        String json =
+                """
+                {"postgresql": {"pg_hba_%1$s": ["typo"], "parameters_%1$s": {"work_mem": "x"}}}"""
+                        .formatted(role);
+        assertThat(check(Map.of("work_mem", "invalid value")).errors(json))
+                .containsExactly(
+                        "postgresql.parameters_%s.work_mem: PostgreSQL would not start with it: invalid value"
+                                .formatted(role),
+                        "postgresql.pg_hba_%s: line 1: invalid".formatted(role));
+    }
+
+    @Test
+    void anUnsupportedSettingIsRefusedOnlyByTheChangeThatAddsIt() throws Exception {
+        String stored = "{\"synchronous_cross_site\":\"local_only\"}";
+        assertThat(check(Map.of()).newErrors("{}", stored)).hasSize(1);
+        assertThat(check(Map.of()).newErrors(stored, stored.replace("}", ",\"pause\":true}")))
+                .isEmpty();
     }
 
     @Test

@@ -12,13 +12,17 @@ import io.tamada.rest.control.ConfigPatch;
 import io.tamada.rest.control.JsonBody;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Applies the changes that options or a file describe to a dynamic configuration.
 final class ConfigEdit {
 
     private static final ObjectMapper MAPPER = new ObjectMapper();
-    private static final List<String> PARAMETERS = List.of("postgresql", "parameters");
+
+    /// The sections whose keys may contain dots.
+    private static final Pattern PARAMETERS =
+            Pattern.compile("postgresql\\.parameters(_primary|_replica|_standby_leader)?");
 
     private ConfigEdit() {}
 
@@ -74,8 +78,9 @@ final class ConfigEdit {
             }
             List<String> path =
                     new ArrayList<>(List.of(pair.substring(0, equals).strip().split("\\.", -1)));
-            int deep = PARAMETERS.size();
-            if (path.size() > deep && path.subList(0, deep).equals(PARAMETERS)) {
+            int deep = 2;
+            if (path.size() > deep
+                    && PARAMETERS.matcher(String.join(".", path.subList(0, deep))).matches()) {
                 String name = String.join(".", path.subList(deep, path.size()));
                 path.subList(deep, path.size()).clear();
                 path.add(name);

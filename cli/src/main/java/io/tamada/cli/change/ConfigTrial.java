@@ -8,6 +8,7 @@ import io.tamada.config.mapping.SettingsAsWritten;
 import io.tamada.config.mapping.SettingsMapping;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterConfig.PostgresSection;
+import io.tamada.core.cluster.ConfiguredRole;
 import io.tamada.features.api.FeatureProvider;
 import io.tamada.features.api.InstalledFeatures;
 import io.tamada.postgres.LocalParameters;
@@ -51,11 +52,25 @@ final class ConfigTrial {
             warnings.add(
                     "postgresql.pg_hba has no effect on this member, because its configuration file has rules that override it. In a container, those rules are fixed.");
         }
+        for (ConfiguredRole role : ConfiguredRole.values()) {
+            String own = role.keyOf("pg_hba");
+            if (agent != null
+                    && agent.postgresql().byRole().hba().containsKey(role)
+                    && !lines(after, own).equals(lines(before, own))) {
+                warnings.add(
+                        "postgresql.%s has no effect on this member, because its configuration file overrides it."
+                                .formatted(own));
+            }
+        }
         return new TrialResult(errors, List.copyOf(notes), warnings);
     }
 
     private static JsonNode hba(String json) {
-        return ApiJson.parse(json).at("/postgresql/pg_hba");
+        return lines(json, "pg_hba");
+    }
+
+    private static JsonNode lines(String json, String name) {
+        return ApiJson.parse(json).path("postgresql").path(name);
     }
 
     private static @Nullable String errorOf(

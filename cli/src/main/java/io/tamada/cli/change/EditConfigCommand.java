@@ -214,8 +214,10 @@ public final class EditConfigCommand extends DcsCommand {
                 ConfigTrial.of(before, JsonBody.write(edit.document()), store.agent());
         // With a token, the member that receives the change checks it.
         if (!store.isRemote()
-                && (edit.document().at("/postgresql/parameters").isObject()
-                        || edit.document().at("/postgresql/pg_hba").isArray())) {
+                && edit.document()
+                        .path("postgresql")
+                        .propertyStream()
+                        .anyMatch(setting -> setting.getKey().matches("(parameters|pg_hba).*"))) {
             verdict.notes().forEach(this::warn);
         }
         verdict.warnings().forEach(this::warn);

@@ -217,6 +217,7 @@ public final class DoctorCommand extends DcsCommand {
         }
         MemberChecks checks = new MemberChecks(diagnosis, change);
         checks.times(view);
+        RoleSettingsCheck.run(diagnosis, view, api);
         checks.leader(view, reported);
         checks.absent(view, LeaderHistory.read(settings, scope), etcd, Instant.now());
         reported.forEach((name, answer) -> checks.member(view, name, answer));

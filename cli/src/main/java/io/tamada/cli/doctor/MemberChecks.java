@@ -5,6 +5,7 @@ import io.tamada.cli.view.EtcdVotes;
 import io.tamada.command.AbsentMembers;
 import io.tamada.command.PatroniMember;
 import io.tamada.config.UnknownKeys;
+import io.tamada.config.UnsupportedCheck;
 import io.tamada.config.mapping.SettingsAsWritten;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
@@ -62,6 +63,13 @@ record MemberChecks(Diagnosis diagnosis, @Nullable LeaderChange change) {
             return;
         }
         List<String> wrong = new ArrayList<>(SettingsAsWritten.of(config.json()).errors());
+        for (String unsupported : UnsupportedCheck.in(config.json())) {
+            wrong.remove(unsupported);
+            diagnosis.fail(
+                    "dynamic configuration",
+                    unsupported,
+                    "the members that run Tamada ignore the setting; remove it with tamada config edit");
+        }
         wrong.addAll(UnknownKeys.in(config.json()));
         wrong.forEach(
                 error ->

@@ -223,11 +223,21 @@ final class NodeChecks {
         if (read == null) {
             return;
         }
-        read.warnings()
-                .forEach(
-                        line ->
-                                diagnosis.warn(
-                                        "configuration", line, "correct the configuration file"));
+        // bootstrap.dcs has no effect on an existing cluster.
+        List<String> unsafe =
+                read instanceof SettingsResult.Loaded(var settings, _)
+                        ? settings.bootstrap().unsupported().stream()
+                                .filter(setting -> !setting.isInitial())
+                                .map(Object::toString)
+                                .toList()
+                        : List.of();
+        for (String line : read.warnings()) {
+            if (unsafe.contains(line)) {
+                diagnosis.fail("configuration", line, "correct the configuration file");
+            } else {
+                diagnosis.warn("configuration", line, "correct the configuration file");
+            }
+        }
         switch (read) {
             case SettingsResult.Loaded _ -> diagnosis.ok("configuration", "valid");
             case SettingsResult.Refused(List<String> errors, _) ->

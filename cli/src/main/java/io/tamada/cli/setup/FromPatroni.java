@@ -87,7 +87,7 @@ record FromPatroni(Consumer<String> out, Consumer<String> warnings) {
 
     private AgentSettings settings(Path source, SortedMap<String, String> variables)
             throws DcsOptions.CommandException {
-        SettingsResult result = SettingsReader.read(source, variables);
+        SettingsResult result = SettingsReader.read(source, variables).strict();
         result.warnings().forEach(warnings);
         return switch (result) {
             case SettingsResult.Loaded(var loaded, var _) -> loaded;

@@ -2,6 +2,7 @@ package io.tamada.cli.setup;
 
 import io.tamada.config.NewCluster;
 import io.tamada.config.SettingTrees;
+import io.tamada.core.cluster.ConfiguredRole;
 import io.tamada.features.api.SetupExtension.ProvidedData;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -44,9 +45,18 @@ final class RestoredConfig {
             }
             own.put("tamada", tamada);
         }
-        own.put(
-                "postgresql",
-                Map.of("pg_hba", hba(plan, initial, data), "parameters", data.parameters()));
+        Map<String, Object> postgresql = new LinkedHashMap<>();
+        postgresql.put("pg_hba", hba(plan, initial, data));
+        postgresql.put("parameters", data.parameters());
+        for (ConfiguredRole role : ConfiguredRole.values()) {
+            List<String> rules = linesOf(dynamic, role.keyOf("pg_hba"));
+            if (!rules.isEmpty()) {
+                postgresql.put(
+                        role.keyOf("pg_hba"),
+                        NodeConfig.hba(plan, rules).stream().distinct().toList());
+            }
+        }
+        own.put("postgresql", postgresql);
         Map<String, Object> result = new LinkedHashMap<>(file);
         result.put("bootstrap", Map.of("dcs", SettingTrees.overlaid(dynamic, own)));
         return result;
@@ -64,7 +74,11 @@ final class RestoredConfig {
     }
 
     private static List<String> hbaOf(Map<?, ?> dynamic) {
-        return SettingTrees.section(dynamic, "postgresql").get("pg_hba") instanceof List<?> rules
+        return linesOf(dynamic, "pg_hba");
+    }
+
+    private static List<String> linesOf(Map<?, ?> dynamic, String name) {
+        return SettingTrees.section(dynamic, "postgresql").get(name) instanceof List<?> rules
                 ? rules.stream().map(String::valueOf).toList()
                 : List.of();
     }

@@ -14,6 +14,7 @@ import io.tamada.core.cluster.LeaderKey;
 import io.tamada.core.cluster.LeaderTerm;
 import io.tamada.core.cluster.RestoreBarrier;
 import io.tamada.core.cluster.SyncState;
+import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberRole;
 import io.tamada.core.wal.Lsn;
@@ -92,6 +93,43 @@ class DoctorTest {
                 .contains(
                         "OK    a: is the leader\n",
                         "OK    b, clock: differs from this machine's clock by 200 ms\n");
+    }
+
+    private static ClusterView viewWith(String json, Member member) {
+        return ClusterViews.view(
+                "a", Objects.requireNonNull(SettingsAsWritten.of(json).config()), null, member);
+    }
+
+    @Test
+    void anUnsupportedSettingIsAFailure() {
+        new MemberChecks(diagnosis)
+                .times(
+                        viewWith(
+                                "{\"synchronous_cross_site\":\"local_only\"}",
+                                VIEW.members().getFirst()));
+        assertThat(diagnosis.text())
+                .contains("FAIL  dynamic configuration: synchronous_cross_site")
+                .doesNotContain("WARN  dynamic configuration");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        ", 4.1.4, false, 1",
+        ", 3.3.2, false, 1",
+        ", 4.2.0, false, 0",
+        ", 4.10.0, false, 0",
+        "id, 4.1.0, true, 1",
+        "id, 4.1.0, false, 0"
+    })
+    void aMemberThatIgnoresTheSettingsByRoleIsAFailure(
+            @Nullable String identity, String version, boolean isEarlier, int failures) {
+        Member member = VIEW.members().getFirst().withIdentity(identity).withVersion(version);
+        RoleSettingsCheck.report(diagnosis, viewWith("{}", member), _ -> isEarlier);
+        RoleSettingsCheck.report(
+                diagnosis,
+                viewWith("{\"postgresql\":{\"pg_hba_primary\":[\"x\"]}}", member),
+                _ -> isEarlier);
+        assertThat(diagnosis.count(Diagnosis.Grade.FAIL)).isEqualTo(failures);
     }
 
     @Test

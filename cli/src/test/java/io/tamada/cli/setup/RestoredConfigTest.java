@@ -65,6 +65,14 @@ class RestoredConfigTest {
     }
 
     @Test
+    void theRulesOfARoleAlsoFollowThoseThatTheMembersNeed() throws Exception {
+        JsonNode config = dynamic(ORIGINAL.replace("pg_hba", "pg_hba_primary"), "");
+
+        assertThat(config.at("/postgresql/pg_hba_primary").toString())
+                .containsSubsequence("hostssl replication tamada_replicator", "host app app");
+    }
+
+    @Test
     void optionsOverrideTheOriginal() throws Exception {
         JsonNode config = dynamic(ORIGINAL, "", "--ttl=8", "--synchronous=off", "--pooling");
 

@@ -2,7 +2,9 @@ package io.tamada.config.mapping;
 
 import io.tamada.config.AgentSettings;
 import io.tamada.config.DynamicPostgresql;
+import io.tamada.config.UnsupportedSetting;
 import io.tamada.core.cluster.ClusterConfig;
+import java.util.List;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,9 +42,22 @@ public final class EffectiveSettings implements Supplier<AgentSettings> {
             dynamic = DynamicPostgresql.of(json);
             effective = file.over(dynamic);
             dynamic.warnings().forEach(doubt -> LOG.warn("dynamic configuration: {}", doubt));
+            dynamic.unsupported().forEach(error -> LOG.error("dynamic configuration: {}", error));
         }
         var tuning = config.postgres().tuning().within(file.tamada().tuningMemoryMb());
         return config.withPostgres(
-                effective.postgresql().over(config.postgres(), config.remote()).withTuning(tuning));
+                        effective
+                                .postgresql()
+                                .over(config.postgres(), config.remote())
+                                .withTuning(tuning))
+                .withUnsupported(unsupported());
+    }
+
+    /// The messages about the file are preferred, because they name the line.
+    private List<String> unsupported() {
+        List<UnsupportedSetting> inFile = file.bootstrap().unsupported();
+        return inFile.isEmpty()
+                ? dynamic.unsupported()
+                : inFile.stream().map(Object::toString).toList();
     }
 }

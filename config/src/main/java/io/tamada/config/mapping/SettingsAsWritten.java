@@ -1,5 +1,6 @@
 package io.tamada.config.mapping;
 
+import io.tamada.config.UnsupportedCheck;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.dcs.codec.ClusterConfigCodec;
 import io.tamada.dcs.codec.Warnings;
@@ -44,6 +45,7 @@ public record SettingsAsWritten(@Nullable ClusterConfig config, List<String> err
         if (config == null) {
             errors.add("the configuration is not a JSON object");
         }
+        errors.addAll(UnsupportedCheck.in(json));
         return new SettingsAsWritten(config, List.copyOf(errors));
     }
 }

@@ -32,6 +32,8 @@ import org.jspecify.annotations.Nullable;
 /// @param automaticFailover whether a standby replaces a failed leader without a request.
 /// @param tlsNames host names and addresses that every node includes in its certificate.
 /// @param postgres settings under `postgresql`.
+/// @param unsupported a message for each setting of Patroni, here or in this member's file, with
+///     which no cluster may be created.
 /// @param json the document as it was read, for those who show it.
 @RecordBuilder
 public record ClusterConfig(
@@ -61,6 +63,7 @@ public record ClusterConfig(
         SiteSettings sites,
         List<String> tlsNames,
         PostgresSection postgres,
+        List<String> unsupported,
         String json)
         implements ClusterConfigBuilder.With {
 
@@ -152,6 +155,7 @@ public record ClusterConfig(
     ///     postgresql.base.conf; null for that.
     /// @param copiesWithoutLeader whether this member has a way of its own to make a copy while
     ///     nobody leads.
+    /// @param byRole what overrides `parameters`, `hba` and `ident` in each role; see [#in].
     @RecordBuilder
     public record PostgresSection(
             boolean usePgRewind,
@@ -164,7 +168,8 @@ public record ClusterConfig(
             SortedMap<String, String> recoveryConf,
             @Nullable String customConf,
             boolean copiesWithoutLeader,
-            TuningSettings tuning)
+            TuningSettings tuning,
+            SettingsByRole byRole)
             implements ClusterConfigPostgresSectionBuilder.With {
 
         public static final PostgresSection DEFAULTS =
@@ -179,13 +184,24 @@ public record ClusterConfig(
                         new TreeMap<>(),
                         null,
                         false,
-                        TuningSettings.OFF);
+                        TuningSettings.OFF,
+                        SettingsByRole.NONE);
 
         public PostgresSection {
             parameters = Collections.unmodifiableSortedMap(new TreeMap<>(parameters));
             hba = List.copyOf(hba);
             ident = List.copyOf(ident);
             recoveryConf = Collections.unmodifiableSortedMap(new TreeMap<>(recoveryConf));
+        }
+
+        /// Returns the settings that apply to a server in this role.
+        public PostgresSection in(ConfiguredRole role) {
+            return byRole.isUsed() ? byRole.applyTo(this, role) : this;
+        }
+
+        /// Returns the settings that apply to this member's server.
+        public PostgresSection ofServer(boolean inRecovery) {
+            return in(inRecovery ? byRole.standbyRole() : ConfiguredRole.PRIMARY);
         }
     }
 
@@ -217,6 +233,7 @@ public record ClusterConfig(
                     SiteSettings.DEFAULTS,
                     List.of(),
                     PostgresSection.DEFAULTS,
+                    List.of(),
                     "{}");
 
     /// Whether the cluster follows another one.
@@ -233,7 +250,8 @@ public record ClusterConfig(
     public boolean limitsSlotWal() {
         return slots.budget().bytes() != null
                 || slots.budget().percent() != null
-                || !postgres.parameters()
+                || !postgres.in(ConfiguredRole.PRIMARY)
+                        .parameters()
                         .getOrDefault("max_slot_wal_keep_size", "-1")
                         .startsWith("-");
     }

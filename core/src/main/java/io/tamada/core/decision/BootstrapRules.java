@@ -36,6 +36,9 @@ final class BootstrapRules {
     /// problem.
     private static final int INITDB_ATTEMPTS = 3;
 
+    /// With this exit code, systemd does not restart the agent.
+    private static final int BAD_CONFIGURATION = 2;
+
     /// Represents the remote cluster of a standby cluster wherever a member name is expected.
     static final MemberName REMOTE = new MemberName("standby_cluster");
 
@@ -190,6 +193,17 @@ final class BootstrapRules {
                     RuleId.BOOTSTRAP_AWAITED,
                     "the etcd key 'sync' remains from a cluster whose commits may be on %s; start those members, or to create a new cluster anyway, run tamada cluster remove"
                             .formatted(String.join(", ", holders)));
+        }
+        if (!seen.config().unsupported().isEmpty()) {
+            String reason = String.join("; ", seen.config().unsupported());
+            return new Decision(
+                    RuleId.BOOTSTRAP_FAILED,
+                    reason,
+                    List.of(
+                            new Action.Exit(
+                                    BAD_CONFIGURATION,
+                                    RuleId.BOOTSTRAP_FAILED.message() + ": " + reason)),
+                    Plans.NO_DELAY);
         }
         if (directory instanceof DataDirectory.Interrupted(String operation)
                 && (seen.config().remote() == null || operation.equals("rewind"))) {

@@ -483,7 +483,10 @@ final class SynchronousRules {
     /// Returns whether the agent can block client connections. It cannot if `hba_file` is set,
     /// because it never modifies a file that the user manages.
     private static boolean canBlockConnections(Observation seen) {
-        return !seen.config().postgres().parameters().containsKey("hba_file");
+        var settings = seen.config().postgres();
+        // A promoted server still reads the file with which it was started as a standby.
+        return !settings.ofServer(/* inRecovery= */ false).parameters().containsKey("hba_file")
+                && !settings.ofServer(/* inRecovery= */ true).parameters().containsKey("hba_file");
     }
 
     /// Returns whether enough members are eligible that a new leader can be elected if this one

@@ -2,6 +2,7 @@ package io.tamada.core.loop;
 
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.cluster.SettingsByRole;
 import io.tamada.core.lease.LeaseTiming;
 import io.tamada.core.member.MemberProfile;
 import io.tamada.core.port.PostgresControl;
@@ -69,6 +70,13 @@ final class EffectiveConfig {
     /// @param inStore the dynamic configuration; null if the DCS has none.
     ClusterConfig read(@Nullable ClusterConfig inStore, ClusterView view, MemberProfile self) {
         ClusterConfig wanted = localSettings.apply(inStore == null ? first() : inStore);
+        SettingsByRole byRole = wanted.postgres().byRole();
+        if (byRole.isUsed()
+                && wanted.standbyCluster()
+                && view.leader() != null
+                && view.leader().name().equals(self.name())) {
+            wanted = wanted.withPostgres(wanted.postgres().withByRole(byRole.asStandbyLeader()));
+        }
         return use(wanted, SlotCopying.needsFeedback(self.name(), self.tags(), view, wanted));
     }
 

@@ -1,6 +1,7 @@
 package io.tamada.core.slot;
 
 import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.core.cluster.ConfiguredRole;
 import io.tamada.core.cluster.SlotSettings.WalBudget;
 import io.tamada.core.postgres.ServerStatus.SlotState;
 import io.tamada.core.slot.SlotPlan.Notice;
@@ -31,7 +32,11 @@ public final class ArchiveSlot {
 
     /// Whether the cluster archives its WAL with the `archive_command` that Tamada manages.
     public static boolean isWanted(ClusterConfig config) {
-        String command = config.postgres().parameters().getOrDefault("archive_command", "");
+        String command =
+                config.postgres()
+                        .in(ConfiguredRole.PRIMARY)
+                        .parameters()
+                        .getOrDefault("archive_command", "");
         return command.endsWith(MANAGED_COMMAND_SUFFIX) && !config.standbyCluster();
     }
 

@@ -14,6 +14,7 @@ import static io.tamada.core.Facts.tags;
 import static io.tamada.core.decision.Plan.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.core.Facts;
 import io.tamada.core.Scene;
 import io.tamada.core.cluster.Initialization;
 import io.tamada.core.cluster.SyncState;
@@ -45,6 +46,16 @@ class BootstrapRulesTest {
         Decision decision = Scene.empty().withoutBootstrap().decide();
         assertThat(decision.rule()).isEqualTo(RuleId.BOOTSTRAP_AWAITED);
         assertThat(decision.because()).contains("no bootstrap section");
+    }
+
+    @Test
+    void anUnsupportedSettingPreventsOnlyTheCreationOfACluster() {
+        var config = new Facts.ConfigBuilder().unsupported("the_setting");
+        assertThat(Scene.empty().config(config).decide().plan())
+                .containsExactly(
+                        new Action.Exit(2, RuleId.BOOTSTRAP_FAILED.message() + ": the_setting"));
+        assertThat(Scene.empty().config(config).members(replica(B)).decide().rule())
+                .isEqualTo(RuleId.CLONE_AWAITS_LEADER);
     }
 
     @Test

@@ -29,6 +29,7 @@ import io.tamada.core.Facts;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterStatus;
 import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.cluster.ConfiguredRole;
 import io.tamada.core.cluster.FailoverRequest;
 import io.tamada.core.cluster.Initialization;
 import io.tamada.core.cluster.LeaderKey;
@@ -573,6 +574,19 @@ class HaLoopTest {
         shows(A);
         tickAt(2);
         assertThat(postgres.configured).hasSize(2);
+    }
+
+    @Test
+    void onlyTheLeaderOfAStandbyClusterGetsTheSettingsOfThatRole() {
+        postgres.local = standbyServer();
+        settings.config = config().standbyCluster().hbaOf(ConfiguredRole.STANDBY_LEADER, "line");
+        shows(B);
+        tickAt(0);
+        assertThat(postgres.configured.getLast().postgres().ofServer(true).hba()).isEmpty();
+        shows(A);
+        tickAt(1);
+        assertThat(postgres.configured.getLast().postgres().ofServer(true).hba())
+                .containsExactly("line");
     }
 
     @Test

@@ -4,9 +4,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterPoolingSettings;
+import io.tamada.core.cluster.ConfiguredRole;
 import io.tamada.core.cluster.DivergedWalSettings;
 import io.tamada.core.cluster.PauseNote;
 import io.tamada.core.cluster.RemoteSource;
+import io.tamada.core.cluster.SettingsByRole;
 import io.tamada.core.cluster.SiteSettings;
 import io.tamada.core.cluster.SynchronousMode;
 import io.tamada.dcs.kv.Bytes;
@@ -17,8 +19,11 @@ import io.tamada.platform.settings.SettingScope;
 import io.tamada.platform.settings.SettingValues;
 import io.tamada.platform.settings.SettingsSchema;
 import java.time.Duration;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -247,6 +252,11 @@ public final class ClusterConfigCodec {
                 .parameters(custom.parameters(ClusterSettings.PARAMETERS))
                 .hba(custom.lines(ClusterSettings.PG_HBA))
                 .ident(custom.lines(ClusterSettings.PG_IDENT))
+                .byRole(
+                        new SettingsByRole(
+                                byRole(ClusterSettings.PARAMETERS_BY_ROLE, custom::parameters),
+                                byRole(ClusterSettings.PG_HBA_BY_ROLE, custom::lines),
+                                byRole(ClusterSettings.PG_IDENT_BY_ROLE, custom::lines)))
                 .recoveryConf(custom.parameters(ClusterSettings.RECOVERY_CONF))
                 .customConf(custom.nonEmptyText(ClusterSettings.CUSTOM_CONF))
                 .tuning(
@@ -257,6 +267,19 @@ public final class ClusterConfigCodec {
                                 Objects.requireNonNullElse(
                                         values.find(ClusterSettings.TUNING_REQUESTED_AT), "")))
                 .build();
+    }
+
+    private <S, T> Map<ConfiguredRole, T> byRole(
+            Map<ConfiguredRole, SettingDefinition<S>> settings,
+            Function<SettingDefinition<S>, T> reader) {
+        Map<ConfiguredRole, T> found = new EnumMap<>(ConfiguredRole.class);
+        settings.forEach(
+                (role, setting) -> {
+                    if (values.node(setting) != null) {
+                        found.put(role, reader.apply(setting));
+                    }
+                });
+        return found;
     }
 
     private PauseNote pauseNote() {

@@ -36,24 +36,32 @@ public final class ExportFilter {
                             + "|auth|https?_extra_headers|static_fields)(\\.|$)"
                             + "|(key|pwd|[._-]pass)(\\.|$)");
 
+    /// The optional suffix of `parameters`, `pg_hba` and `pg_ident`.
+    private static final String ROLE = "(_primary|_replica|_standby_leader)?";
+
     /// A subsection of `postgresql` or `bootstrap` that is not listed here belongs to a user's
     /// script, and its values are passed to that script as options.
     private static final Pattern SCRIPT_OPTION =
             Pattern.compile(
-                    "(^|\\.)postgresql\\.(?!(parameters|recovery_conf|authentication|basebackup"
+                    "(^|\\.)postgresql\\.(?!(parameters"
+                            + ROLE
+                            + "|recovery_conf|authentication|basebackup"
                             + "|bin_name)\\.)[^.]+\\."
                             + "|^bootstrap\\.(?!(dcs|initdb|users)\\.)[^.]+\\.");
 
     /// The parameters of PostgreSQL itself have no dot in their names.
-    private static final Pattern SERVER_PARAMETER = Pattern.compile("\\.parameters\\.[^.]+$");
+    private static final Pattern SERVER_PARAMETER =
+            Pattern.compile("\\.parameters" + ROLE + "\\.[^.]+$");
 
-    private static final Pattern EXTENSION_PARAMETER = Pattern.compile("\\.parameters\\.[^.]+\\.");
+    private static final Pattern EXTENSION_PARAMETER =
+            Pattern.compile("\\.parameters" + ROLE + "\\.[^.]+\\.");
 
     /// A short number with an optional unit, or a Boolean value.
     private static final Pattern MEASURE =
             Pattern.compile("(?i)-?[0-9.]{1,5} ?(|[kmgt]?b|[mu]?s|min|h|d)|on|off|true|false");
 
-    private static final Pattern ACCESS_RULES = Pattern.compile("(^|\\.)pg_(hba|ident)$");
+    private static final Pattern ACCESS_RULES =
+            Pattern.compile("(^|\\.)pg_(hba|ident)" + ROLE + "$");
     private static final Pattern AUTHENTICATION_OPTIONS = Pattern.compile("(?s)=.*");
     private static final Pattern FREE_TEXT = Pattern.compile("[\\s=]");
 

@@ -25,6 +25,9 @@ class ExportFilterTest {
                     postgresql.wal_g.option                  |       | 123456       | was set
                     tamada.mirror                            |       | "s3://hush"  | was set
                     postgresql.pg_hba                        |       | ["local hu…  | was set
+                    postgresql.parameters_replica.work_mem   |       | "8MB"        | from unset to "8MB"
+                    postgresql.parameters_primary.app.signing|       | "hush"       | was set
+                    postgresql.pg_hba_replica | [] | ["host all all all ldap x=hush"] | from [] to ["host all all all ldap x=***"]
                     postgresql.pg_hba | [] | ["host all all all radius radiusservers=a x=hush"] | from [] to ["host all all all radius radiusservers=***"]
                     """)
     void anEventNamesASensitiveSettingWithoutItsValue(

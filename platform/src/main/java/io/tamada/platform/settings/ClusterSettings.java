@@ -3,11 +3,15 @@ package io.tamada.platform.settings;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterPoolingSettings;
+import io.tamada.core.cluster.ConfiguredRole;
 import io.tamada.core.cluster.SynchronousMode;
 import io.tamada.platform.os.VirtualIp;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Declares the built-in settings of the dynamic configuration. Their defaults are those of
@@ -170,6 +174,26 @@ public final class ClusterSettings {
                             Tamada accepts and ignores this setting of Patroni. The leader election
                             always begins immediately.
                             """);
+
+    public static final SettingDefinition<String> SYNCHRONOUS_CROSS_SITE =
+            CATALOG.declare("synchronous_cross_site", SettingType.TEXT)
+                    .takesEffect(SettingEffect.NONE)
+                    .describedAs(
+                            """
+                            Tamada [refuses](patroni-differences.md#refused-settings) this setting
+                            of Patroni unless its value describes what Tamada does anyway. Use
+                            `tamada.sites.synchronous`.
+                            """);
+
+    public static final List<SettingDefinition<Boolean>> MANAGE_STANDBY_SLOTS =
+            Stream.of("manage_synchronized_standby_slots", "dynamic_synchronized_standby_slots")
+                    .map(
+                            name ->
+                                    CATALOG.declare(name, SettingType.BOOLEAN)
+                                            .takesEffect(SettingEffect.NONE)
+                                            .describedAs(
+                                                    "Tamada [refuses](patroni-differences.md#refused-settings) this setting of Patroni unless it is false."))
+                    .toList();
 
     public static final SettingDefinition<Boolean> PAUSE =
             CATALOG.declare("pause", SettingType.BOOLEAN)
@@ -372,7 +396,14 @@ public final class ClusterSettings {
                 "external_pid_file");
     }
 
-    public static final List<SettingDefinition<?>> SETTINGS_BY_ROLE = settingsByRole();
+    public static final Map<ConfiguredRole, SettingDefinition<Void>> PARAMETERS_BY_ROLE =
+            byRole(PARAMETERS, "Adds to `postgresql.parameters`, and overrides its values,");
+
+    public static final Map<ConfiguredRole, SettingDefinition<List<String>>> PG_HBA_BY_ROLE =
+            byRole(PG_HBA, "Replaces `postgresql.pg_hba`");
+
+    public static final Map<ConfiguredRole, SettingDefinition<List<String>>> PG_IDENT_BY_ROLE =
+            byRole(PG_IDENT, "Replaces `postgresql.pg_ident`");
 
     public static final SettingDefinition<Void> CALLBACKS =
             CATALOG.declare("postgresql.callbacks", SettingType.MAPPING)
@@ -823,17 +854,25 @@ public final class ClusterSettings {
         }
     }
 
-    private static List<SettingDefinition<?>> settingsByRole() {
-        List<SettingDefinition<?>> settings = new ArrayList<>();
-        for (String role : List.of("primary", "replica", "standby_leader")) {
-            for (SettingDefinition<?> general : List.of(PARAMETERS, PG_HBA, PG_IDENT)) {
-                settings.add(
-                        CATALOG.declare(general.key() + "_" + role, general.type())
-                                .takesEffect(SettingEffect.NONE)
-                                .describedAs("Tamada does not support settings by role."));
-            }
+    private static <T> Map<ConfiguredRole, SettingDefinition<T>> byRole(
+            SettingDefinition<T> general, String effect) {
+        Map<ConfiguredRole, SettingDefinition<T>> settings = new EnumMap<>(ConfiguredRole.class);
+        for (ConfiguredRole role : ConfiguredRole.values()) {
+            String server =
+                    switch (role) {
+                        case PRIMARY -> "the primary";
+                        case REPLICA -> "every standby except the leader of a standby cluster";
+                        case STANDBY_LEADER -> "the leader of a standby cluster";
+                    };
+            settings.put(
+                    role,
+                    CATALOG.declare(role.keyOf(general.key()), general.type())
+                            .protect()
+                            .describedAs(
+                                    "%s on %s. See [Settings by role](../how-to/configure.md#settings-by-role)."
+                                            .formatted(effect, server)));
         }
-        return List.copyOf(settings);
+        return Collections.unmodifiableMap(settings);
     }
 
     private static SettingDefinition<String> callback(String name, String event) {

@@ -1,6 +1,7 @@
 package io.tamada.postgres.config;
 
 import io.tamada.core.cluster.ClusterConfig.PostgresSection;
+import io.tamada.core.cluster.ConfiguredRole;
 import io.tamada.core.postgres.ClientAdmission;
 import io.tamada.core.text.Quoting;
 import io.tamada.platform.files.DurableFiles;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Writes `pg_hba.conf` and `pg_ident.conf`, which say who may connect. What users have in them
@@ -21,6 +23,11 @@ public final class AccessFiles {
 
     private static final String HBA = "pg_hba.conf";
     private static final String ASIDE = "pg_hba.conf.tamada-open";
+
+    private static final String IDENT = "pg_ident.conf";
+
+    /// The suffix of a user's own file while the list of a role replaces it.
+    private static final String GENERAL = ".tamada-general";
 
     private static final String SCRAM = "scram-sha-256";
 
@@ -39,8 +46,53 @@ public final class AccessFiles {
     /// Returns the user's `pg_hba.conf` in a directory, or null if it has none. While client
     /// connections are blocked, and in a backup that was taken then, that file has another name.
     public static @Nullable String readUsersHba(Path directory) throws IOException {
+        String general = DurableFiles.readOrNull(directory.resolve(HBA + GENERAL));
+        return general != null ? general : readOpenHba(directory);
+    }
+
+    /// Returns the rules that apply while client connections are not blocked.
+    static @Nullable String readOpenHba(Path directory) throws IOException {
         String aside = DurableFiles.readOrNull(directory.resolve(ASIDE));
         return aside != null ? aside : DurableFiles.readOrNull(directory.resolve(HBA));
+    }
+
+    /// Saves a user's own file before the list of a role replaces it, and restores it for a role
+    /// without a list. The server would otherwise keep the rules of its previous role.
+    ///
+    /// @return whether a file was restored.
+    boolean prepareFor(ConfiguredRole role, PostgresSection general, ClientAdmission admission)
+            throws IOException {
+        Path hba = settings.configFiles().resolve(HBA);
+        Path aside = hba.resolveSibling(ASIDE);
+        Path ident = hba.resolveSibling(IDENT);
+        List<String> ownHba = general.byRole().hbaOf(role);
+        // The user's rules must not reach the server while client connections are blocked.
+        boolean isAside =
+                Files.exists(aside) || (admission == ClientAdmission.SHUT && ownHba.isEmpty());
+        boolean restored = saveOrRestore(hba, isAside ? aside : hba, general.hba(), ownHba);
+        return saveOrRestore(ident, ident, general.ident(), general.byRole().identOf(role))
+                || restored;
+    }
+
+    /// @param place where the contents of the file are at present.
+    private boolean saveOrRestore(Path file, Path place, List<String> general, List<String> ofRole)
+            throws IOException {
+        Path saved = file.resolveSibling(file.getFileName() + GENERAL);
+        String text = DurableFiles.readOrNull(saved);
+        if (general.isEmpty() && !ofRole.isEmpty()) {
+            if (text == null) {
+                supplyMissing(file);
+                DurableFiles.replace(
+                        saved, Objects.requireNonNullElse(DurableFiles.readOrNull(place), ""));
+            }
+            return false;
+        }
+        if (text == null) {
+            return false;
+        }
+        boolean restored = general.isEmpty() && DurableFiles.rewrite(place, text);
+        DurableFiles.remove(saved);
+        return restored;
     }
 
     /// Writes the files that say who may connect.
@@ -58,11 +110,7 @@ public final class AccessFiles {
                         ? blockConnections(file, dynamic)
                         : open(file, dynamic);
         changed |=
-                lines(
-                        parameters.all().get("ident_file"),
-                        "pg_ident.conf",
-                        settings.ident(),
-                        dynamic.ident());
+                lines(parameters.all().get("ident_file"), IDENT, settings.ident(), dynamic.ident());
         return admit(passwordless) || changed;
     }
 
@@ -201,7 +249,7 @@ public final class AccessFiles {
     /// @param isRestored whether the cluster brings passwords along.
     public String passwordMethod(PostgresSection dynamic, boolean isRestored) throws IOException {
         String kept =
-                ServerParameters.of(settings, dynamic, Map.of())
+                ServerParameters.of(settings, dynamic.in(ConfiguredRole.PRIMARY), Map.of())
                         .all()
                         .getOrDefault("password_encryption", SCRAM);
         int major = ConfigurationFiles.major(settings);

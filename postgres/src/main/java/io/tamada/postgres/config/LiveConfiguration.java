@@ -2,6 +2,7 @@ package io.tamada.postgres.config;
 
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterConfig.PostgresSection;
+import io.tamada.core.cluster.ConfiguredRole;
 import io.tamada.core.cluster.DivergedWalSettings;
 import io.tamada.core.cluster.RemoteSource;
 import io.tamada.core.postgres.ClientAdmission;
@@ -17,6 +18,7 @@ import io.tamada.postgres.hooks.Scripts.CustomBootstrap;
 import io.tamada.postgres.hooks.Scripts.ReplicaMethod;
 import io.tamada.postgres.settings.InstanceSettings;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -24,7 +26,9 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,6 +42,10 @@ public final class LiveConfiguration {
     private static final String APPLY_DELAY = "recovery_min_apply_delay";
     private static final int FIRST_TO_RELOAD_RESTORE_COMMAND = 14;
 
+    /// The parameters that determine which WAL a standby replays before it leaves recovery.
+    private static final Pattern OF_RECOVERY =
+            Pattern.compile("restore_command|recovery_\\w+|max_standby_\\w+");
+
     /// The role that the server is going to have.
     public enum ServerRole {
         PRIMARY,
@@ -46,6 +54,7 @@ public final class LiveConfiguration {
 
     private final ConfigurationFiles files;
     private final ServerParameterCheck check;
+    private final UsableHba usableHba;
     private final ServerTuning tuning;
     private final InstanceSettings settings;
     private final DirectoryWatch directory;
@@ -82,8 +91,13 @@ public final class LiveConfiguration {
     private volatile TunedParameters tuned = TunedParameters.NONE;
     private List<String> logged = List.of();
 
-    /// The last pg_hba lines that passed the trial start.
-    private List<String> goodHba = List.of();
+    /// Whether the standby has been asked to leave recovery, or is about to be.
+    private volatile BooleanSupplier isBeingPromoted = () -> false;
+
+    /// The role whose settings were written last, and whether they were for a server in recovery.
+    private volatile ConfiguredRole writtenRole = ConfiguredRole.REPLICA;
+
+    private volatile ServerRole writtenPart = ServerRole.STANDBY;
 
     public LiveConfiguration(
             InstanceSettings settings,
@@ -96,6 +110,7 @@ public final class LiveConfiguration {
         this.directory = directory;
         this.tuning = new ServerTuning(settings);
         this.files = new ConfigurationFiles(settings);
+        this.usableHba = new UsableHba(settings, state, files.access());
         this.check = new ServerParameterCheck(settings, state, "parameter-check");
     }
 
@@ -186,6 +201,42 @@ public final class LiveConfiguration {
         return dynamic;
     }
 
+    /// Sets how to find out that the standby is being promoted. It then gets the settings of the
+    /// primary, so that they are in effect when it leaves recovery.
+    public void promotesWhile(BooleanSupplier condition) {
+        isBeingPromoted = condition;
+    }
+
+    /// Whether the files have the settings of another role than that of the running server.
+    public boolean isWrittenForOtherRole(boolean inRecovery) {
+        PostgresSection general = dynamic;
+        ServerRole part = inRecovery ? ServerRole.STANDBY : ServerRole.PRIMARY;
+        return general.byRole().isUsed()
+                && (writtenPart != part || writtenRole != roleOf(part, general));
+    }
+
+    private ConfiguredRole roleOf(ServerRole part, PostgresSection general) {
+        return part == ServerRole.PRIMARY || isBeingPromoted.getAsBoolean()
+                ? ConfiguredRole.PRIMARY
+                : general.byRole().standbyRole();
+    }
+
+    /// A standby that is being promoted keeps its recovery parameters. Without its
+    /// `restore_command`, for example, it would not replay the WAL that only the archive has.
+    private static PostgresSection settingsOf(
+            ConfiguredRole role, ServerRole part, PostgresSection general) {
+        PostgresSection own = general.in(role);
+        if (part == ServerRole.PRIMARY || role != ConfiguredRole.PRIMARY) {
+            return own;
+        }
+        SortedMap<String, String> ofStandby =
+                new TreeMap<>(general.ofServer(/* inRecovery= */ true).parameters());
+        ofStandby.keySet().removeIf(OF_RECOVERY.asMatchPredicate().negate());
+        SortedMap<String, String> parameters = new TreeMap<>(own.parameters());
+        parameters.putAll(ofStandby);
+        return own.withParameters(parameters);
+    }
+
     public DivergedWalSettings divergedWal() {
         return divergedWal;
     }
@@ -225,7 +276,9 @@ public final class LiveConfiguration {
         if (value == null) {
             value = settings.parameters().get(name);
         }
-        return value == null ? dynamic.parameters().get(name) : value;
+        return value == null
+                ? dynamic.ofServer(/* inRecovery= */ true).parameters().get(name)
+                : value;
     }
 
     /// Records whether the server's own files, such as those of a backup, set `restore_command`.
@@ -303,17 +356,20 @@ public final class LiveConfiguration {
     /// Writes the files for a server that has, or is going to have, this role.
     public synchronized Written write(ServerRole part) throws IOException, InterruptedException {
         SyncChoice before = choice.get();
+        PostgresSection general = dynamic;
+        ConfiguredRole role = roleOf(part, general);
+        PostgresSection own = settingsOf(role, part, general);
         SortedMap<String, Integer> minimums =
                 part == ServerRole.STANDBY || state.isRestored()
                         ? directory.standbyMinimums()
                         : new TreeMap<>();
         ServerParameters wished =
-                ServerParameters.of(settings, dynamic, minimums, directory.serverMajor());
-        if (dynamic.tuning().enabled()) {
+                ServerParameters.of(settings, own, minimums, directory.serverMajor());
+        if (own.tuning().enabled()) {
             // The user's values can be read only when this file is in its place.
             new BaseConfiguration(settings).provide();
         }
-        tuned = tuning.parameters(dynamic);
+        tuned = tuning.parameters(own);
         ServerParameters parameters = wished.without(check.refused(wished.all())).withTuned(tuned);
         if (feedback || parameters.keepsFailoverSlots()) {
             parameters = parameters.withFeedback();
@@ -335,44 +391,39 @@ public final class LiveConfiguration {
                 LOG.warn("{}", note);
             }
         }
-        boolean changed =
-                files.write(parameters, usable(parameters), recovery(part), wanted, passwordless());
+        ConfiguredRole former = part == ServerRole.STANDBY ? general.byRole().standbyRole() : role;
+        if (part == ServerRole.PRIMARY || role != ConfiguredRole.PRIMARY) {
+            usableHba.checkInAdvance(general, parameters);
+        }
+        own = own.withHba(usableHba.lines(general, role, former, parameters));
+        ClientAdmission admission = wanted == null ? ClientAdmission.OPEN : wanted.admission();
+        boolean changed = files.access().prepareFor(role, general, admission);
+        changed |= files.write(parameters, own, recovery(part), wanted, passwordless());
+        writtenRole = role;
+        writtenPart = part;
         removesDelay = false;
         return new Written(parameters, changed);
     }
 
-    /// Drops pg_hba lines that would prevent a start, so that the file stays unchanged. A running
-    /// server ignores such a file, but would fail at its next restart. A new cluster has no
-    /// generated file yet, so there the error is left to fail the first start.
-    private PostgresSection usable(ServerParameters parameters)
-            throws IOException, InterruptedException {
-        PostgresSection wanted = dynamic;
-        if (!wanted.hba().equals(goodHba) && files.access().hasOwnHba()) {
-            List<String> wrong = StartTrial.wrongHba(settings, state.scratch(), parameters, wanted);
-            if (!wrong.isEmpty()) {
-                LOG.error(
-                        "{}; pg_hba.conf is left unchanged. Correct the lines with tamada"
-                                + " config edit",
-                        String.join("; ", wrong));
-                return wanted.withHba(List.of());
-            }
-            goodHba = wanted.hba();
-        }
-        return wanted;
-    }
-
     /// Writes only the client authentication files. This is for a server that refuses the agent's
-    /// login, so that its role is unknown.
+    /// login, so that only its signal file shows its role.
     ///
     /// @return whether anything has changed.
     public synchronized boolean writeAccess() throws IOException {
         SynchronousFile file = files.synchronousFile();
+        ClientAdmission admission = file == null ? ClientAdmission.OPEN : file.admission();
+        boolean isStandby = Files.exists(settings.dataDirectory().resolve("standby.signal"));
+        PostgresSection general = dynamic;
+        ConfiguredRole role = roleOf(isStandby ? ServerRole.STANDBY : ServerRole.PRIMARY, general);
+        PostgresSection own = general.in(role);
+        boolean restored = files.access().prepareFor(role, general, admission);
         return files.access()
-                .write(
-                        ServerParameters.of(settings, dynamic, Map.of()),
-                        dynamic,
-                        file == null ? ClientAdmission.OPEN : file.admission(),
-                        passwordless());
+                        .write(
+                                ServerParameters.of(settings, own, Map.of()),
+                                own,
+                                admission,
+                                passwordless())
+                || restored;
     }
 
     private Recovery recovery(ServerRole part) {
@@ -472,7 +523,8 @@ public final class LiveConfiguration {
     /// The parameters that the server should have.
     public WantedParameters wanted() {
         ServerParameters parameters =
-                ServerParameters.of(settings, dynamic, Map.of(), directory.knownMajor());
+                ServerParameters.of(
+                        settings, dynamic.in(writtenRole), Map.of(), directory.knownMajor());
         SortedMap<String, String> all = new TreeMap<>(tuned.leading());
         all.putAll(tuned.trailing());
         all.putAll(parameters.all());

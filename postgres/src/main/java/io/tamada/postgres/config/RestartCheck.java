@@ -72,7 +72,8 @@ public final class RestartCheck {
                 reasons.add("the directory " + data.resolve(name) + " is missing");
             }
         }
-        PostgresSection wanted = configuration.dynamic();
+        boolean isStandby = Files.exists(data.resolve("standby.signal"));
+        PostgresSection wanted = configuration.dynamic().ofServer(isStandby);
         String lost =
                 wanted.customConf() == null ? new BaseConfiguration(settings).whyLost() : null;
         if (lost != null) {
@@ -92,7 +93,7 @@ public final class RestartCheck {
                         state.scratch(),
                         all.without(parameterCheck.refused(all.all())),
                         wanted,
-                        Files.exists(data.resolve("standby.signal"))));
+                        isStandby));
         return reasons;
     }
 

@@ -98,14 +98,21 @@ public final class Promotion {
                 instance.settings().dataDirectory(), before.timeline(), command.timeline());
         instance.state().noFollower();
         boolean blocks = command.admission() == ClientAdmission.SHUT;
+        // The postmaster handles the reload before it can leave recovery, so no client reaches
+        // the primary under the rules of a standby.
+        boolean reloads = blocks || instance.configuration().dynamic().byRole().isUsed();
         try {
+            bounds.request().prepare(true);
             if (blocks) {
                 instance.configuration().blockForPromotion();
+            }
+            if (reloads) {
                 reload(postmaster);
             }
             return request(postmaster, before, again, operation);
         } finally {
-            if (blocks && !bounds.request().isOf(postmaster)) {
+            bounds.request().prepare(false);
+            if (reloads && !bounds.request().isOf(postmaster)) {
                 instance.configuration().abandonPromotion();
                 reload(postmaster);
             }
@@ -114,6 +121,7 @@ public final class Promotion {
 
     private void reload(Postmaster postmaster) throws IOException, InterruptedException {
         var _ = instance.configuration().write(ServerRole.STANDBY);
+        instance.monitor().expect(instance.configuration().wanted());
         postmaster.signal(PosixKill.SIGHUP);
     }
 

@@ -12,6 +12,7 @@ public final class PromotionRequest {
 
     private final StateDirectory state;
     private volatile String asked = "";
+    private volatile boolean isPrepared;
 
     public PromotionRequest(StateDirectory state) {
         this.state = state;
@@ -27,6 +28,16 @@ public final class PromotionRequest {
         String run = postmaster.run();
         state.promotionAsked(run);
         asked = run;
+    }
+
+    /// Sets whether a request is about to be made.
+    void prepare(boolean value) {
+        isPrepared = value;
+    }
+
+    /// Whether this run of the server has been asked, or is about to be.
+    public boolean isExpectedOf(@Nullable Postmaster postmaster) {
+        return isPrepared || isOf(postmaster);
     }
 
     public boolean isOf(@Nullable Postmaster postmaster) {

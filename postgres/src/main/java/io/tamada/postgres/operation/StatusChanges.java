@@ -57,6 +57,12 @@ public final class StatusChanges {
         if (status != null || instance.monitor().isLockedOut()) {
             commands.answering();
         }
+        if (status != null
+                && operations.runningKind() != TaskKind.STOP
+                && instance.configuration().isWrittenForOtherRole(status.inRecovery())) {
+            // This also covers a server that was promoted or started manually.
+            commands.configure();
+        }
         if (status != null && status.streaming()) {
             commands.later("membership", () -> record(() -> rememberStreaming(status)));
         }

@@ -59,6 +59,12 @@ public final class HbaReader {
         WHERE g.rolname = ? AND g.rolname <> 'pg_database_owner' ORDER BY 1""";
 
     private @Nullable List<HbaRule> loaded;
+    private boolean isBlocked;
+
+    /// Whether the server blocked client connections at the last read, which hid its rules.
+    boolean isBlocked() {
+        return isBlocked;
+    }
 
     /// Returns null if no usable file has been seen yet.
     @Nullable ClientRules readAsSuperuser(Connection session) throws SQLException {
@@ -76,6 +82,7 @@ public final class HbaReader {
         List<HbaRule> onDisk = new ArrayList<>();
         boolean usable = true;
         boolean awaitsReload = false;
+        isBlocked = false;
         for (List<String> row : PooledServer.rows(session, query)) {
             onDisk.add(
                     new HbaRule(
@@ -85,11 +92,11 @@ public final class HbaReader {
                             row.get(3),
                             row.get(4),
                             row.get(5)));
+            isBlocked |=
+                    BlockingHba.isMarker(row.get(1), row.get(2))
+                            || BlockingHba.admissionOf(row.get(6)) == ClientAdmission.SHUT;
             // A line without a type has an error, for which the server refuses the whole file.
-            usable &=
-                    !row.get(0).isEmpty()
-                            && !BlockingHba.isMarker(row.get(1), row.get(2))
-                            && BlockingHba.admissionOf(row.get(6)) == ClientAdmission.OPEN;
+            usable &= !row.get(0).isEmpty() && !isBlocked;
             awaitsReload |= row.get(7).equals("t");
         }
         if (usable && (loaded == null || !awaitsReload)) {

@@ -118,9 +118,16 @@ public final class ServerWatch implements TargetWatch {
                     return;
                 }
                 ServerProbe probe = new SessionProbe(open, hba);
-                inspect(() -> inspector.connected(probe));
+                boolean isByRole = inspector.hasRulesByRole();
+                if (!isByRole) {
+                    inspect(() -> inspector.connected(probe));
+                }
                 while (!closed) {
                     String obstacle = Sessions.one(open, obstacleQuery(needsPrimary));
+                    if (obstacle == null && isByRole) {
+                        inspect(() -> inspector.connected(probe));
+                        obstacle = hba.isBlocked() ? "the server blocks clients" : null;
+                    }
                     if (obstacle == null) {
                         break;
                     }

@@ -12,6 +12,10 @@ public interface TargetWatch extends AutoCloseable {
         /// Called after each login, before the server is reported as available.
         void connected(ServerProbe server) throws ServerProbe.ProbeException;
 
+        /// Whether the server's rules depend on its role. [#connected] is then called only when
+        /// the server has the role that the pooler needs.
+        boolean hasRulesByRole();
+
         /// Called repeatedly while the server is available.
         void inspect(ServerProbe server) throws ServerProbe.ProbeException;
 

@@ -280,7 +280,8 @@ public final class RepositoryWiring {
     }
 
     ReadinessProbe readinessProbe() {
-        return new ReadinessProbe(context::settings, localServer, localRepository);
+        return new ReadinessProbe(
+                context::settings, context::clusterConfig, localServer, localRepository);
     }
 
     AutomaticSetup automaticSetup() {

@@ -93,6 +93,7 @@ final class Pool {
     private @Nullable Monotonic unavailableSince;
     private @Nullable Monotonic etcdLostAt;
     private boolean isAlone;
+    private volatile boolean hasRulesByRole;
     private Waited waited = Waited.NOT;
 
     /// @param wake is called when [#follow] has new work.
@@ -110,7 +111,8 @@ final class Pool {
         this.watches =
                 new TargetWatches(
                         server -> {
-                            PoolGovernor inspector = new PoolGovernor(bouncer, clock, wake);
+                            PoolGovernor inspector =
+                                    new PoolGovernor(bouncer, clock, () -> hasRulesByRole, wake);
                             return new TargetWatches.GovernedWatch(
                                     watches.apply(server, inspector), inspector);
                         });
@@ -154,6 +156,7 @@ final class Pool {
     /// Takes one step to reconcile the pooler with the current state of the cluster.
     synchronized void follow(ClusterView view, Duration ttl, PoolerConfig config)
             throws IOException {
+        hasRulesByRole = config.hasRulesByRole();
         boolean ended = watch != null && watch.hasEnded();
         if (ended || isHeldLonger(view)) {
             pause(ttl.plus(OUTAGE), false);
@@ -284,6 +287,10 @@ final class Pool {
         if (governor.rules() != null) {
             targetRules = governor.rules();
         }
+        if (hasRulesByRole && targetRules == null && !bouncer.isRunning() && problem() != null) {
+            // The rules of this node may admit clients that the target excludes.
+            return;
+        }
         peers = peers.updated(view.members(), self, access);
         // While nobody holds the leader lock, the former leader may still be a primary.
         boolean writable =
@@ -337,8 +344,15 @@ final class Pool {
         }
         shunnedUntil.values().removeIf(now::isAtOrAfter);
         PoolTarget best = PoolTarget.of(access, view, self, shunnedUntil.keySet());
+        // A standby that is being promoted must get no further readers under its former rules.
+        boolean changesRules =
+                hasRulesByRole
+                        && target != null
+                        && view.leader() != null
+                        && view.leader().name().equals(target.member());
         if (target == null
                 || fails
+                || changesRules
                 || target.equals(best)
                 || (!planned && now.isAtOrAfter(bestAt.plus(READERS_STAY)))) {
             bestAt = now;

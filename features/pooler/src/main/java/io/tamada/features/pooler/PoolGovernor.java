@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,6 +42,7 @@ final class PoolGovernor implements TargetWatch.Inspector {
 
     private final PoolerProcess process;
     private final TimeSource clock;
+    private final BooleanSupplier hasRulesByRole;
     private final Runnable wake;
     private final FailingLogins failingLogins = new FailingLogins();
     private Set<String> missingDatabases = Set.of();
@@ -53,7 +55,12 @@ final class PoolGovernor implements TargetWatch.Inspector {
     private volatile int poolsInUse;
 
     /// @param wake is called when the server's rules have changed.
-    PoolGovernor(PoolerProcess process, TimeSource clock, Runnable wake) {
+    PoolGovernor(
+            PoolerProcess process,
+            TimeSource clock,
+            BooleanSupplier hasRulesByRole,
+            Runnable wake) {
+        this.hasRulesByRole = hasRulesByRole;
         this.process = process;
         this.clock = clock;
         this.wake = wake;
@@ -85,6 +92,11 @@ final class PoolGovernor implements TargetWatch.Inspector {
     }
 
     @Override
+    public boolean hasRulesByRole() {
+        return hasRulesByRole.getAsBoolean();
+    }
+
+    @Override
     public Duration interval() {
         return clock.now().isBefore(usedAt.plus(UNUSED_AFTER)) ? INTERVAL : UNUSED_INTERVAL;
     }
@@ -112,6 +124,9 @@ final class PoolGovernor implements TargetWatch.Inspector {
             if (clock.now().isAtOrAfter(accessCheckDue)) {
                 accessCheckDue = clock.now().plus(ACCESS_CHECK_INTERVAL);
                 closeRevokedPools(pools, server);
+                readRules(server);
+            } else if (hasRulesByRole()) {
+                // The standby of the readers may be promoted at any time.
                 readRules(server);
             }
         } catch (IOException failure) {

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param certificate null if the server has no TLS.
 /// @param tlsStamps change when a TLS file is renewed, after which the poolers have to reload.
+/// @param hasRulesByRole whether `pg_hba.conf` of a server depends on its role.
 record PoolerConfig(
         PgBouncerRelease release,
         PoolerSettings settings,
@@ -28,7 +29,8 @@ record PoolerConfig(
         InstanceSettings.DatabaseRole role,
         PooledServer.ServerAccess server,
         @Nullable Path certificate,
-        List<String> tlsStamps) {
+        List<String> tlsStamps,
+        boolean hasRulesByRole) {
 
     String ini(Path directory, int port, PoolRoute route) {
         boolean sessionMode = settings.mode() == ClusterPoolingSettings.PoolMode.SESSION;
@@ -145,10 +147,14 @@ record PoolerConfig(
         return "\"%s\" \"%s\"\n".formatted(role.name(), role.password());
     }
 
-    /// A client has to pass the rules of this node and those of the server that it will reach.
+    /// A client has to pass the rules of this node and those of the server that it will reach. If
+    /// the rules depend on the role, those of this node may be meant for another role.
     String hba(PoolRoute route) {
         ClientRules target = route.targetRules();
-        ClientRules rules = target == null ? server.rules() : server.rules().intersect(target);
+        ClientRules rules = server.rules();
+        if (target != null) {
+            rules = hasRulesByRole ? target : rules.intersect(target);
+        }
         return "# The agent derives this file from pg_hba.conf.\n"
                 + rules.rejecting(role.name()).text();
     }

@@ -194,7 +194,8 @@ final class PoolerSetup {
                         Arrays.asList(
                                 copy,
                                 tls == null ? null : tls.caFile(),
-                                serverAuthority == null ? null : Path.of(serverAuthority))));
+                                serverAuthority == null ? null : Path.of(serverAuthority))),
+                snapshot.config().postgres().byRole().hasHba());
     }
 
     /// Derives the pooler's password from the replication password, so that all nodes get the same

@@ -75,7 +75,21 @@ final class Fixtures {
                 InstanceSettings.DatabaseRole.of(PoolerRole.NAME, "secret"),
                 new PooledServer.ServerAccess(accepting("all"), "postgres", null, SLOTS),
                 null,
-                List.of());
+                List.of(),
+                false);
+    }
+
+    /// Returns a configuration for servers whose rules depend on their roles.
+    static PoolerConfig byRole(PoolerConfig config, ClientRules local) {
+        return new PoolerConfig(
+                config.release(),
+                config.settings(),
+                config.listen(),
+                config.role(),
+                new PooledServer.ServerAccess(local, "postgres", null, SLOTS),
+                null,
+                List.of(),
+                true);
     }
 
     static PoolRoute route(boolean forWriters, boolean writable) {

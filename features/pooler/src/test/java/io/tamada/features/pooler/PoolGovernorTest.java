@@ -17,7 +17,8 @@ class PoolGovernorTest {
     private final FakeProcess process = new FakeProcess();
     private final FakeServer server = new FakeServer();
     private final AtomicInteger wakes = new AtomicInteger();
-    private final PoolGovernor governor = new PoolGovernor(process, clock, wakes::incrementAndGet);
+    private final PoolGovernor governor =
+            new PoolGovernor(process, clock, () -> false, wakes::incrementAndGet);
 
     private List<String> inspect(int release, PoolUsage... pools)
             throws ServerProbe.ProbeException {

@@ -287,6 +287,20 @@ class PoolTest {
     }
 
     @Test
+    void withRulesByRoleReadersLeaveAStandbyThatIsPromoted() throws Exception {
+        PoolerConfig byRole = Fixtures.byRole(CONFIG, Fixtures.accepting("all"));
+        pool = pool(PoolerAccess.READ_ONLY);
+        pool.follow(cluster("a", "b", "c"), TTL, byRole);
+        assertThat(process.takeCommands()).as("before the target has reported its rules").isEmpty();
+        servers.getLast().problem = null;
+        pool.follow(cluster("a", "b", "c"), TTL, byRole);
+        assertThat(status().target()).isEqualTo("b");
+
+        pool.follow(cluster("b", "c"), TTL, byRole);
+        assertThat(status().target()).isEqualTo("c");
+    }
+
+    @Test
     void readersMoveFromTheirOwnStandbyToAnotherAndThenToTheLeader() throws IOException {
         pool = pool(PoolerAccess.READ_ONLY);
         ClusterView view = cluster("a", "b", "c");

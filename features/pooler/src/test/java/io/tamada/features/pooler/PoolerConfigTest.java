@@ -96,6 +96,19 @@ class PoolerConfigTest {
     }
 
     @Test
+    void withRulesByRoleOnlyThoseOfTheTargetApply() {
+        PoolRoute route =
+                new PoolRoute(
+                        route(true, true).target(),
+                        true,
+                        Fixtures.accepting("ann"),
+                        CancelPeers.NONE);
+        assertThat(Fixtures.byRole(config(124), Fixtures.accepting("bob")).hba(route))
+                .contains("host all \"ann\" 10.0.0.0 255.0.0.0 md5")
+                .doesNotContain("bob");
+    }
+
+    @Test
     void furtherStartupParametersCanBeIgnored() {
         PoolerConfig config =
                 config(

@@ -1,6 +1,7 @@
 package io.tamada.features.tuning;
 
 import io.tamada.core.cluster.ClusterConfig.PostgresSection;
+import io.tamada.core.loop.Snapshot;
 import io.tamada.features.api.Feature;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.tuning.TuningReport.TunedParameter;
@@ -44,7 +45,11 @@ final class TuningFeature implements Feature {
 
     /// @param usesSaved whether to use the measurement for which the server is tuned, if any.
     TuningReport report(boolean usesSaved) throws IOException, SqlFailure {
-        PostgresSection config = context.clusterConfig().postgres();
+        Snapshot now = context.snapshot();
+        PostgresSection config =
+                context.clusterConfig()
+                        .postgres()
+                        .ofServer(now == null || !now.postgres().isPrimary());
         var tuning = new ServerTuning(context.server().settings());
         ServerTuning.Measurement saved = tuning.saved();
         NodeResources node =

@@ -3,14 +3,15 @@ package io.tamada.features.upgrade;
 import io.tamada.config.RotatedAccount;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.cluster.ConfiguredRole;
 import io.tamada.core.cluster.VersionChange;
 import io.tamada.core.member.MemberName;
 import io.tamada.platform.dependency.ClusterResource;
 import io.tamada.platform.dependency.Dependency;
 import io.tamada.platform.dependency.DependencySource;
-import io.tamada.rest.api.ApiJson;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// Declares what an upgrade in place, or its rollback, depends on until it is confirmed.
 public final class UpgradeDependencies implements DependencySource {
@@ -63,10 +64,13 @@ public final class UpgradeDependencies implements DependencySource {
     private static boolean logsInWithoutPassword(ClusterView view) {
         ClusterConfig config = view.config();
         return config != null
-                && ApiJson.parse(config.json())
-                        .at("/postgresql/pg_hba")
-                        .valueStream()
-                        .anyMatch(rule -> rule.asText().equals("local all all peer"));
+                && Stream.of(ConfiguredRole.PRIMARY, ConfiguredRole.REPLICA)
+                        .allMatch(
+                                role ->
+                                        config.postgres()
+                                                .in(role)
+                                                .hba()
+                                                .contains("local all all peer"));
     }
 
     private static Dependency dependency(

@@ -37,13 +37,14 @@ record UpgradeSite(FeatureContext context) {
         return context.server().settings();
     }
 
-    /// Returns the dynamic configuration of the server, with the local overrides applied.
+    /// Returns the dynamic configuration of the server, with the overrides of the node and of its
+    /// role applied.
     ClusterConfig.PostgresSection effectiveConfiguration() throws IOException {
         Snapshot snapshot = context.snapshot();
         if (snapshot == null || snapshot.view() == null) {
             throw new IOException("The agent has not read the dynamic configuration yet.");
         }
-        return snapshot.config().postgres();
+        return snapshot.config().postgres().ofServer(!snapshot.postgres().isPrimary());
     }
 
     UpgradeDirectory directory() {

@@ -1,6 +1,8 @@
 package io.tamada.features.backup.member;
 
 import io.tamada.config.AgentSettings;
+import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.core.cluster.ConfiguredRole;
 import io.tamada.features.backup.report.MemberReadiness;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.platform.runtime.Deadline;
@@ -34,6 +36,7 @@ public final class ReadinessProbe {
             """;
 
     private final Supplier<AgentSettings> agentSettings;
+    private final Supplier<ClusterConfig> config;
     private final MemberServer localServer;
     private final LocalRepository localRepository;
 
@@ -42,9 +45,11 @@ public final class ReadinessProbe {
 
     public ReadinessProbe(
             Supplier<AgentSettings> agentSettings,
+            Supplier<ClusterConfig> config,
             MemberServer localServer,
             LocalRepository localRepository) {
         this.agentSettings = agentSettings;
+        this.config = config;
         this.localServer = localServer;
         this.localRepository = localRepository;
     }
@@ -98,12 +103,26 @@ public final class ReadinessProbe {
         if (altered != null) {
             return altered + " in postgresql.auto.conf (ALTER SYSTEM)";
         }
-        Map<String, String> local = agentSettings.get().postgresql().parameters();
-        for (String name : local.keySet()) {
-            boolean isOff = List.of("off", "false").contains(local.get(name));
+        String local = overriding(agentSettings.get().postgresql().parameters());
+        if (local != null) {
+            return "postgresql.parameters.%s in the node's configuration file".formatted(local);
+        }
+        for (ConfiguredRole role : ConfiguredRole.values()) {
+            String name = overriding(config.get().postgres().byRole().parametersOf(role));
+            if (name != null) {
+                return role.keyOf("postgresql.parameters") + "." + name;
+            }
+        }
+        return null;
+    }
+
+    /// Returns the name of a parameter that keeps the managed `archive_command` from running.
+    private static @Nullable String overriding(Map<String, String> parameters) {
+        for (String name : parameters.keySet()) {
+            boolean isOff = List.of("off", "false").contains(parameters.get(name));
             if (name.equalsIgnoreCase("archive_command")
                     || (name.equalsIgnoreCase("archive_mode") && isOff)) {
-                return "postgresql.parameters.%s in the node's configuration file".formatted(name);
+                return name;
             }
         }
         return null;

@@ -4,6 +4,7 @@ import io.tamada.command.ApiClient;
 import io.tamada.command.ApiResult;
 import io.tamada.config.AgentSettings;
 import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.core.cluster.ConfiguredRole;
 import io.tamada.core.member.Member;
 import io.tamada.features.api.Diagnosis;
 import io.tamada.features.api.DoctorContext;
@@ -19,7 +20,6 @@ import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -87,11 +87,11 @@ public final class BackupChecks {
     /// The node's configuration file overrides the dynamic configuration.
     private static Map<String, String> parameters(
             ClusterConfig config, @Nullable AgentSettings agent) {
-        Map<String, String> parameters = new HashMap<>(config.postgres().parameters());
-        if (agent != null) {
-            parameters.putAll(agent.postgresql().parameters());
-        }
-        return parameters;
+        var general =
+                agent == null
+                        ? config.postgres()
+                        : agent.postgresql().over(config.postgres(), config.remote());
+        return general.in(ConfiguredRole.PRIMARY).parameters();
     }
 
     private static ApiResult<MemberReadiness> readiness(ApiClient api, Member member) {

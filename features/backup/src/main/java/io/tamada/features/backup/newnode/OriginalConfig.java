@@ -3,9 +3,11 @@ package io.tamada.features.backup.newnode;
 import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.config.SettingTrees;
+import io.tamada.core.cluster.ConfiguredRole;
 import io.tamada.features.api.SetupExtension.ProvidedData;
 import io.tamada.features.api.link.RegionLink;
 import io.tamada.features.backup.catalog.RepositoryNumber;
@@ -58,6 +60,18 @@ record OriginalConfig(
                 omitted.add(key);
             }
         }
+        for (ConfiguredRole role : ConfiguredRole.values()) {
+            // These would override the managed parameters, and write to the original's archive.
+            String key = role.keyOf("postgresql.parameters");
+            for (Map.Entry<String, JsonNode> parameter :
+                    List.copyOf(config.at("/" + key.replace('.', '/')).properties())) {
+                String name = parameter.getKey();
+                if (name.matches("(?i)archive_(mode|command|library)")
+                        && remove(config, key + "." + name)) {
+                    omitted.add(key + "." + name);
+                }
+            }
+        }
         // The new cluster has another secret store, and may get another repository.
         SetupRules.repositorySettings(null).forEachEntry((key, _) -> remove(config, key));
         return new OriginalConfig(
@@ -81,12 +95,14 @@ record OriginalConfig(
                 && section.remove(path.last().getMatchingProperty()) != null;
     }
 
-    /// Returns the parameters of PostgreSQL by their names in lower case.
+    /// Returns the parameters of the primary by their names in lower case.
     Map<String, String> parameters() {
         Map<String, String> values = new HashMap<>();
-        SettingTrees.section(
-                        SettingTrees.section(original == null ? Map.of() : original, "postgresql"),
-                        "parameters")
+        var postgresql = SettingTrees.section(original == null ? Map.of() : original, "postgresql");
+        SettingTrees.overlaid(
+                        SettingTrees.section(postgresql, "parameters"),
+                        SettingTrees.section(
+                                postgresql, ConfiguredRole.PRIMARY.keyOf("parameters")))
                 .forEach(
                         (name, value) -> {
                             if (value != null) {
@@ -112,6 +128,17 @@ record OriginalConfig(
                 .removeIf(name -> changed.containsKey(name.toString().toLowerCase(Locale.ROOT)));
         changed.forEach((name, value) -> parameters.computeIfAbsent(name, _ -> value));
         postgresql.put("parameters", parameters);
+        for (ConfiguredRole role : ConfiguredRole.values()) {
+            String key = role.keyOf("parameters");
+            Map<Object, Object> own = new LinkedHashMap<>(SettingTrees.section(postgresql, key));
+            if (own.keySet()
+                    .removeIf(
+                            name ->
+                                    changed.containsKey(
+                                            name.toString().toLowerCase(Locale.ROOT)))) {
+                postgresql.put(key, own);
+            }
+        }
         Map<String, Object> config = new LinkedHashMap<>(original);
         config.put("postgresql", postgresql);
         return new OriginalConfig(config, omitted, hbaFile);

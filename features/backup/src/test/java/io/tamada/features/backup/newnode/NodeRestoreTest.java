@@ -46,6 +46,19 @@ class NodeRestoreTest {
                 .containsEntry("archive_command", ManagedArchiveCommand.ARCHIVE);
     }
 
+    @Test
+    void theArchiveCommandOfARoleIsNotRestored() {
+        String json =
+                """
+                {"postgresql": {"parameters_primary": {"Archive_Command": "push", "jit": "off"}}}""";
+
+        assertThat(
+                        String.valueOf(
+                                OriginalConfig.of(json, "").provided(true, root, _ -> {}).config()))
+                .contains("jit=off")
+                .doesNotContain("push");
+    }
+
     @ParameterizedTest
     @NullSource
     @ValueSource(strings = {"", "[]", "{\"ttl\":"})

@@ -3,6 +3,7 @@ package io.tamada.features.clusters.changeover;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.NewCluster;
+import io.tamada.core.cluster.SettingsByRole;
 import io.tamada.features.api.Diagnosis;
 import io.tamada.features.clusters.host.NodeAccess;
 import io.tamada.features.logical.CopyObstacle;
@@ -34,7 +35,7 @@ final class SettingsLeftBehind {
 
     /// The new cluster gets these sections of the dynamic configuration, or has no use for them.
     private static final String HANDLED =
-            "ttl|postgresql\\.(pg_hba|pg_ident|parameters\\..*)|synchronous_mode(_strict)?|pause|ignore_slots"
+            "ttl|postgresql\\.(pg_hba|pg_ident|parameters)(_primary|_replica|_standby_leader)?(\\..*)?|synchronous_mode(_strict)?|pause|ignore_slots"
                     + "|tamada\\.(pooling|tuning|tls_names|databases|changeover|clusters|pause_\\w+|prices|backup\\.(repository|credentials|retention_confirmed|automatic_setup))(\\..*)?";
 
     /// The parameters in the files of a server that neither the agent nor `initdb` has written.
@@ -122,6 +123,10 @@ final class SettingsLeftBehind {
         if (agent.postgresql().hba() != null) {
             names.add("postgresql.pg_hba");
         }
+        SettingsByRole byRole = agent.postgresql().byRole();
+        byRole.parameters().keySet().forEach(it -> names.add(it.keyOf("postgresql.parameters")));
+        byRole.hba().keySet().forEach(it -> names.add(it.keyOf("postgresql.pg_hba")));
+        byRole.ident().keySet().forEach(it -> names.add(it.keyOf("postgresql.pg_ident")));
         for (String section : List.of("tamada.webhooks", "tamada.email")) {
             agent.values()
                     .entries(section)

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.tamada.config.NewCluster;
 import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.core.cluster.ConfiguredRole;
 import io.tamada.features.clusters.inventory.ClusterInfo;
 import io.tamada.features.clusters.inventory.DedicatedCluster;
 import io.tamada.rest.api.ApiJson;
@@ -13,6 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -43,22 +45,40 @@ public final class CopiedConfig {
                                 .bootstrap()
                                 .get("dcs"));
         ObjectNode postgresql = config.withObjectProperty("postgresql");
-        ObjectNode parameters = postgresql.withObjectProperty("parameters");
-        original.at("/postgresql/parameters")
+        config.withObject("/tamada/tuning").put("memory", copy.plan().memoryMb() + "MB");
+        copy(original.path("postgresql"), postgresql, name -> name, copy);
+        for (ConfiguredRole role : ConfiguredRole.values()) {
+            copy(original.path("postgresql"), postgresql, role::keyOf, copy);
+        }
+        if (original.at("/tamada/pooling") instanceof ObjectNode pooling) {
+            config.withObjectProperty("tamada").set("pooling", pooling);
+        }
+        return config;
+    }
+
+    /// Copies the parameters and the rules for clients.
+    ///
+    /// @param key returns the key of a setting, which is either the general one or that of a role.
+    private static void copy(
+            JsonNode original,
+            ObjectNode postgresql,
+            UnaryOperator<String> key,
+            DedicatedCluster copy) {
+        String parameters = key.apply("parameters");
+        original.path(parameters)
                 .forEachEntry(
                         (name, value) -> {
                             if (!name.toLowerCase(Locale.ROOT).matches(OWN_PARAMETERS)) {
-                                parameters.set(name, value);
+                                postgresql.withObjectProperty(parameters).set(name, value);
                             }
                         });
-        config.withObject("/tamada/tuning").put("memory", copy.plan().memoryMb() + "MB");
-        for (String file : List.of("pg_hba", "pg_ident")) {
-            if (original.path("postgresql").get(file) instanceof ArrayNode lines) {
+        for (String file : List.of(key.apply("pg_hba"), key.apply("pg_ident"))) {
+            if (original.get(file) instanceof ArrayNode lines) {
                 postgresql.set(file, lines);
             }
         }
         if (copy.followed() == null
-                && postgresql.get("pg_hba") instanceof ArrayNode rules
+                && postgresql.get(key.apply("pg_hba")) instanceof ArrayNode rules
                 && !rules.isEmpty()) {
             // The superuser of the source may have another name.
             TextNode members =
@@ -70,10 +90,6 @@ public final class CopiedConfig {
                 rules.insert(0, members);
             }
         }
-        if (original.at("/tamada/pooling") instanceof ObjectNode pooling) {
-            config.withObjectProperty("tamada").set("pooling", pooling);
-        }
-        return config;
     }
 
     /// Returns the value of `standby_cluster.host`. The primary comes first, because PostgreSQL

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.config.NewCluster;
 import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.core.cluster.ConfiguredRole;
 import io.tamada.dcs.codec.ClusterConfigCodec;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.features.clusters.host.CopiedConfig;
@@ -114,7 +115,8 @@ class FollowerRulesTest {
                 config(
                         """
                 {'pause': true, 'slots': {'feed': {'type': 'physical'}},
-                 'postgresql': {'pg_hba': ['hostssl all all all scram-sha-256'], 'parameters': {'max_connections': 300,
+                 'postgresql': {'pg_hba_primary': ['hostssl app app all md5'], 'parameters_primary': {'archive_command': 'push', 'jit': 'off'},
+                   'pg_hba': ['hostssl all all all scram-sha-256'], 'parameters': {'max_connections': 300,
                    'shared_buffers': '64GB', 'Archive_Library': 'x', 'archive_command': 'push %p', 'restore_command': 'get %f'}},
                  'tamada': {'pooling': {'enabled': true}, 'client_address': 'db.example.com', 'backup': {'repository': '/mnt/x'}}}
                 """);
@@ -138,6 +140,12 @@ class FollowerRulesTest {
                 .containsExactly(
                         "hostssl all postgres,tamada_replicator all scram-sha-256",
                         "hostssl all all all scram-sha-256");
+        var primary = config(fork.toString()).postgres().in(ConfiguredRole.PRIMARY);
+        assertThat(primary.parameters()).containsEntry("jit", "off");
+        assertThat(primary.hba())
+                .containsExactly(
+                        "hostssl all postgres,tamada_replicator all scram-sha-256",
+                        "hostssl app app all md5");
         assertThat(config(fork.toString()).postgres().tuning())
                 .isEqualTo(new ClusterConfig.TuningSettings(true, 1024, ""));
         assertThat(config(fork.toString()).pooling().enabled()).isTrue();
