@@ -134,7 +134,7 @@ final class PatroniProgram implements Callable<Integer> {
     }
 
     private int validate(@Nullable Path file) {
-        SettingsResult result = AgentCommand.read(file);
+        SettingsResult result = AgentCommand.read(file).strict();
         result.warnings().forEach(warning -> System.err.println("warning: " + warning));
         List<String> errors =
                 switch (result) {

@@ -1,5 +1,7 @@
 package io.tamada.cli.patroni;
 
+import io.tamada.config.SettingsResult;
+import io.tamada.config.UnsupportedCheck;
 import io.tamada.cli.setup.PatroniService;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
@@ -73,7 +75,11 @@ final class ReplacementCheck {
 
     private static void check(PatroniUnit unit, Consumer<String> warnings)
             throws CommandException, IOException {
-        unit.read().warnings().forEach(warnings);
+        SettingsResult read = unit.read().strict();
+        read.warnings().forEach(warnings);
+        if (read instanceof SettingsResult.Refused(var errors, var _)) {
+            throw CommandException.usage(String.join("\n", errors));
+        }
         AgentSettings settings = unit.settings();
         Path version = settings.postgresql().dataDirectory().resolve("PG_VERSION");
         String major = Files.exists(version) ? Files.readString(version).strip() : "";
@@ -103,6 +109,10 @@ final class ReplacementCheck {
         if (view.member(name) == null || view.config() == null) {
             return "found no member %s of an initialized cluster under version 3 of etcd's API, expected the running one. Tamada needs the section etcd3; if Patroni uses that already, wait until the member has started"
                     .formatted(name);
+        }
+        List<String> unsupported = UnsupportedCheck.in(view.config().json());
+        if (!unsupported.isEmpty()) {
+            return String.join("\n", unsupported);
         }
         for (Member member : view.members()) {
             if (!member.isTamada() && member.version().matches("[0-2]\\..*")) {
