@@ -87,6 +87,13 @@ public final class NodeCertificates {
             subjectKeyIdentifier = hash
             authorityKeyIdentifier = keyid
             subjectAltName = @names
+            [server]
+            basicConstraints = critical, CA:FALSE
+            keyUsage = critical, digitalSignature
+            extendedKeyUsage = serverAuth
+            subjectKeyIdentifier = hash
+            authorityKeyIdentifier = keyid
+            subjectAltName = @names
             [req]
             distinguished_name = name
             prompt = no
@@ -309,23 +316,7 @@ public final class NodeCertificates {
             isCaFileCurrent = true;
             return false;
         }
-        Instant now = clock.instant();
-        String _ =
-                tool.run(
-                        "", "genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out node.key");
-        String _ = tool.run("", "req -new -config conf -key node.key -out node.csr");
-        String _ =
-                tool.run(
-                        key,
-                        "ca -config conf -batch -notext -cert ca.pem -keyfile /dev/stdin -rand_serial"
-                                + " -extensions node -in node.csr -out node.crt"
-                                + " -startdate "
-                                + ASN1.format(now.minus(CLOCK_SKEW))
-                                + " -enddate "
-                                + ASN1.format(now.plus(LIFETIME)));
-        String identity =
-                Files.readString(work.resolve("node.crt"))
-                        + Files.readString(work.resolve("node.key"));
+        String identity = issue(tool, work, key, "node", clock.instant().plus(LIFETIME));
         if (!isSame) {
             boolean _ = DurableFiles.replace(caCertificate(), authority);
             publishCaCertificate();
@@ -337,6 +328,53 @@ public final class NodeCertificates {
                 LIFETIME.toDays(),
                 names);
         return isNew;
+    }
+
+    /// Issues a certificate with the names of the current one, for a server that no agent manages
+    /// any more. It is valid as long as the CA, because nothing would renew it, and it is not
+    /// accepted from a client. No file of this node is changed.
+    ///
+    /// @return the certificate and its private key, in PEM format.
+    public synchronized String issueForPlainServer() throws IOException, InterruptedException {
+        Path work = Files.createTempDirectory("tamada-certificate");
+        try {
+            X509Certificate current = read(identity());
+            Files.writeString(
+                    work.resolve("conf"),
+                    CONFIGURATION + alternatives(new TreeSet<>(namesOf(current))));
+            OpenSsl tool = new OpenSsl(openssl, work);
+            String key = caKey(tool, secrets.getFirst());
+            String _ = makeCa(tool, work, key);
+            X509Certificate ca = read(work.resolve("ca.pem"));
+            current.verify(ca.getPublicKey());
+            return issue(tool, work, key, "server", ca.getNotAfter().toInstant());
+        } catch (GeneralSecurityException foreign) {
+            throw new IOException(
+                    identity() + " is damaged, or was not issued with the cluster secret", foreign);
+        } finally {
+            DurableFiles.deleteTree(work);
+        }
+    }
+
+    /// @param extensions the section of [#CONFIGURATION] that says what the certificate is for.
+    private String issue(OpenSsl tool, Path work, String caKey, String extensions, Instant end)
+            throws IOException, InterruptedException {
+        String _ =
+                tool.run(
+                        "", "genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out node.key");
+        String _ = tool.run("", "req -new -config conf -key node.key -out node.csr");
+        String _ =
+                tool.run(
+                        caKey,
+                        ("ca -config conf -batch -notext -cert ca.pem -keyfile /dev/stdin"
+                                        + " -rand_serial -extensions %s -in node.csr -out node.crt"
+                                        + " -startdate %s -enddate %s")
+                                .formatted(
+                                        extensions,
+                                        ASN1.format(clock.instant().minus(CLOCK_SKEW)),
+                                        ASN1.format(end)));
+        return Files.readString(work.resolve("node.crt"))
+                + Files.readString(work.resolve("node.key"));
     }
 
     private String caKey(OpenSsl tool, ClusterSecret secret)

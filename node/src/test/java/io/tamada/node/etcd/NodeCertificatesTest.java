@@ -58,6 +58,28 @@ final class NodeCertificatesTest {
         }
     }
 
+    @Test
+    void theCertificateOfAPlainServerKeepsTheCaAndTheNamesAndLasts() throws Exception {
+        NodeCertificates node = certificates("one", SECRET, "demo");
+        assertThat(node.renew(List.of("10.0.0.1", "db1", "*.example.com"))).isTrue();
+        X509Certificate before = PemFiles.certificates(node.identity()).getFirst();
+        Path file = directory.resolve("server.pem");
+
+        Files.writeString(file, certificates("one", SECRET, "demo").issueForPlainServer());
+
+        X509Certificate issued = PemFiles.certificates(file).getFirst();
+        issued.verify(PemFiles.certificates(node.caCertificate()).getFirst().getPublicKey());
+        assertThat(issued.getSubjectAlternativeNames())
+                .containsExactlyInAnyOrderElementsOf(before.getSubjectAlternativeNames());
+        assertThat(issued.getNotAfter()).isEqualTo("2100-01-01T00:00:00Z");
+        assertThat(issued.getExtendedKeyUsage())
+                .as("only serverAuth")
+                .containsExactly("1.3.6.1.5.5.7.3.1");
+        assertThat(PemFiles.certificates(node.identity())).containsExactly(before);
+        assertThatThrownBy(certificates("one", SECRET + "!", "demo")::issueForPlainServer)
+                .hasMessageContaining("not issued with the cluster secret");
+    }
+
     private static boolean trusts(NodeCertificates verifier, NodeCertificates peer)
             throws TlsFileException {
         var manager = (X509TrustManager) PemFiles.trust(verifier.caCertificate())[0];
