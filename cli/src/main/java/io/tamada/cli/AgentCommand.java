@@ -14,6 +14,7 @@ import io.tamada.platform.os.Privileges;
 import io.tamada.platform.process.AddressProgram;
 import io.tamada.platform.process.AgentPriority;
 import io.tamada.platform.runtime.UncaughtFailure;
+import io.tamada.postgres.files.UnmanagedMarker;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -85,9 +86,10 @@ final class AgentCommand implements Callable<Integer> {
             System.err.println(reason);
             return ExitCodes.BAD_CONFIGURATION;
         }
-        String departed = DepartureFiles.of(settings).whyNotStart();
-        if (departed != null) {
-            System.err.println(departed);
+        String unmanaged = new UnmanagedMarker(settings.postgresql().dataDirectory()).whyNotStart();
+        String refusal = unmanaged != null ? unmanaged : DepartureFiles.of(settings).whyNotStart();
+        if (refusal != null) {
+            System.err.println(refusal);
             // With this exit code systemd does not restart the service.
             return ExitCodes.BAD_CONFIGURATION;
         }

@@ -23,6 +23,7 @@ import io.tamada.cli.setup.CaCertificateCommand;
 import io.tamada.cli.setup.GenerateConfigCommand;
 import io.tamada.cli.setup.JoinCommand;
 import io.tamada.cli.setup.SetupCommand;
+import io.tamada.cli.unmanage.UnmanageCommand;
 import io.tamada.cli.view.HistoryCommand;
 import io.tamada.cli.view.ListCommand;
 import io.tamada.cli.view.MembershipCommand;
@@ -64,6 +65,7 @@ final class CommandTree {
                     MembershipCommand.class,
                     JoinCommand.class,
                     LeaveCommand.class,
+                    UnmanageCommand.class,
                     ReinitCommand.class,
                     RestartAgentCommand.class,
                     RecoverEtcdCommand.class,

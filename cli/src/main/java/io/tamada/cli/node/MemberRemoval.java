@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.EtcdMembershipReader;
-import io.tamada.command.LeaderHistory;
 import io.tamada.command.MemberApi;
 import io.tamada.command.Prompter;
 import io.tamada.command.WatchOptions;
@@ -14,7 +13,6 @@ import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
-import io.tamada.core.membership.EtcdMembership;
 import io.tamada.core.membership.NodeRecord;
 import io.tamada.core.membership.RemovalCheck;
 import io.tamada.core.membership.RemovalCheck.RemovalResult;
@@ -23,13 +21,10 @@ import io.tamada.core.port.EtcdCluster.EtcdResult;
 import io.tamada.core.slot.SlotName;
 import io.tamada.dcs.EtcdDepartures;
 import io.tamada.dcs.grpc.EtcdConnection;
-import io.tamada.features.api.RecordedEvents;
 import io.tamada.platform.dependency.Dependencies;
 import io.tamada.platform.runtime.Deadline;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -99,37 +94,15 @@ final class MemberRemoval {
 
     private RemovalResult check(String typed, ClusterView view, EtcdConnection etcd)
             throws CommandException {
-        List<String> remembered = new ArrayList<>(membersInEvents());
-        LeaderHistory.read(settings, scope).forEach(term -> remembered.add(term.leader().value()));
+        var known = new KnownMembership(settings, scope);
         return RemovalCheck.check(
                 typed,
                 new RemovalCheck.RemovalFacts(
                         view,
-                        membership(etcd),
-                        remembered,
+                        known.etcd(etcd),
+                        known.remembered(),
                         this::answers,
                         node -> answers(Member.at(node.name(), apiUrl(node, view)))));
-    }
-
-    /// The user of an external etcd may lack the right to read the events.
-    private Set<String> membersInEvents() {
-        try {
-            return RecordedEvents.installed().members(settings);
-        } catch (CommandException unreadable) {
-            return Set.of();
-        }
-    }
-
-    /// The user of an external etcd may lack the right to list its members.
-    private EtcdMembership membership(EtcdConnection etcd) throws CommandException {
-        EtcdMembership read = EtcdMembershipReader.read(etcd, settings);
-        if (read != null) {
-            return read;
-        }
-        if (!List.of().equals(nodes(etcd))) {
-            throw new CommandException(1, "etcd is unreachable; nothing was changed. Try again.");
-        }
-        return new EtcdMembership(List.of(), Set.of(), List.of());
     }
 
     private @Nullable List<NodeRecord> nodes(EtcdConnection etcd) {

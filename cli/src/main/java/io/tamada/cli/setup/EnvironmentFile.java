@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 
 /// Reads variables as systemd does (`EnvironmentFile` in systemd.exec(5)), and writes them so that
 /// systemd and a shell read the same values.
-final class EnvironmentFile {
+public final class EnvironmentFile {
 
     static final String NAME = "[A-Za-z_][A-Za-z0-9_]*";
 
@@ -65,7 +65,7 @@ final class EnvironmentFile {
         return piece.group(1) != null ? piece.group(1) : piece.group(3);
     }
 
-    static String text(Map<String, String> variables) {
+    public static String text(Map<String, String> variables) {
         StringBuilder text = new StringBuilder();
         variables.forEach(
                 (name, value) -> text.append(name).append('=').append(quoted(value)).append('\n'));

@@ -20,6 +20,7 @@ import io.tamada.features.api.SetupExtension.SetupSteps;
 import io.tamada.node.LastKnownConfig;
 import io.tamada.platform.os.UnixUser;
 import io.tamada.postgres.RunningServer;
+import io.tamada.postgres.files.UnmanagedMarker;
 import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -351,6 +352,7 @@ record NewNode(NodeService service, ProgressList progress, Obstacles obstacles) 
         LocalServer server = existing.server();
         server.takeFromSystem(NodeConfig.directory(existing.facts()), progress::message);
         if (plan.takesOver()) {
+            Files.deleteIfExists(new UnmanagedMarker(server.data()).file());
             server.createRole(
                     plan.superuser(), "SUPERUSER", plan.password(ClusterAccount.SUPERUSER));
             server.createRole(

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 /// Patroni passes its environment on to PostgreSQL, callbacks and replica creation methods, and any
 /// variable may matter to a tool there. Therefore every variable is kept, except those that only
 /// describe Patroni's own process or login session.
-final class PatroniEnvironment {
+public final class PatroniEnvironment {
 
     private static final Pattern OF_THE_PROCESS =
             Pattern.compile(
@@ -59,7 +59,8 @@ final class PatroniEnvironment {
         return variables;
     }
 
-    private static boolean isKept(String name, String value, List<String> homes) {
+    /// Whether a process that another service starts needs this variable too.
+    public static boolean isKept(String name, String value, List<String> homes) {
         return switch (name) {
             case "HOME" -> !homes.contains(value);
             case "PATH" -> !DEFAULT_PATH.matcher(value).matches();

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 
 /// Keeps the system from starting a node before its file systems are mounted, and from restarting
 /// it after a library update.
-final class UnitSafeguards {
+public final class UnitSafeguards {
 
     private static final Path NEEDRESTART_DIRECTORY = Path.of("/etc/needrestart/conf.d");
     private static final Path NEEDRESTART = NEEDRESTART_DIRECTORY.resolve("tamada.conf");
@@ -42,7 +42,7 @@ final class UnitSafeguards {
 
     /// The text of the drop-in file. systemd does not follow symbolic links here, so the targets of
     /// the directories, of `pg_wal` and of the tablespaces are listed as well.
-    static String mounts(List<Path> directories) throws IOException {
+    public static String mounts(List<Path> directories) throws IOException {
         Path data = directories.getFirst();
         List<Path> linked = new ArrayList<>(directories);
         linked.add(data.resolve("pg_wal"));
@@ -68,7 +68,7 @@ final class UnitSafeguards {
     }
 
     /// A path as one word of a unit file.
-    static String quoted(Path path) {
+    public static String quoted(Path path) {
         String text = path.toString().replace("%", "%%");
         return text.matches("[^\\s\"'\\\\]*")
                 ? text

@@ -45,7 +45,7 @@ public final class RemovalCheck {
     /// @param typed the member's name, or the name of its slot, which `tamada list` shows.
     public static RemovalResult check(String typed, RemovalFacts facts) {
         ClusterView view = facts.view();
-        Map<String, String> known = namesBySlot(facts);
+        Map<String, String> known = namesBySlot(view, facts.etcd().nodes(), facts.remembered());
         String resolved = view.member(typed) != null ? typed : known.get(SlotName.of(typed));
         if (resolved == null) {
             return view.hasLeft(typed)
@@ -129,19 +129,20 @@ public final class RemovalCheck {
                                         + " again."));
     }
 
-    /// Later sources take precedence, so a slot name is used only where no real name is known.
-    private static Map<String, String> namesBySlot(RemovalFacts facts) {
-        ClusterView view = facts.view();
+    /// Returns every member that has not left the cluster, whether it is running or not. Later
+    /// sources take precedence, so a slot name is used only where no real name is known.
+    public static Map<String, String> namesBySlot(
+            ClusterView view, List<NodeRecord> nodes, Collection<String> remembered) {
         TreeMap<String, String> names = new TreeMap<>();
         view.status().retainSlots().forEach(slot -> names.put(slot, slot));
-        facts.remembered().forEach(name -> add(names, name));
+        remembered.forEach(name -> add(names, name));
         view.status().sites().holders().keySet().forEach(name -> add(names, name));
         view.failsafe().urls().keySet().forEach(name -> add(names, name));
         if (view.sync() != null) {
             view.sync().standbys().forEach(name -> add(names, name));
         }
         names.keySet().removeIf(view::hasLeft);
-        facts.etcd().nodes().forEach(node -> add(names, node.name().value()));
+        nodes.forEach(node -> add(names, node.name().value()));
         view.members().forEach(member -> add(names, member.name().value()));
         if (view.leader() != null) {
             add(names, view.leader().name().value());

@@ -102,9 +102,9 @@ public record ServerParameters(
                     "recovery_target_action",
                     "recovery_target_inclusive");
 
-    static final String WAL_KEEP_SIZE = "128MB";
+    public static final String WAL_KEEP_SIZE = "128MB";
 
-    private static final String ALL_WAL = "1000TB";
+    public static final String ALL_WAL = "1000TB";
 
     /// From this version on, a unit of `max_locks_per_transaction` holds half as many locks, and
     /// the server's default is twice as high.

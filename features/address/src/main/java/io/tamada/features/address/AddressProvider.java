@@ -3,6 +3,7 @@ package io.tamada.features.address;
 import io.tamada.features.api.Feature;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.api.FeatureProvider;
+import io.tamada.features.api.UnmanageSurvey;
 import io.tamada.platform.settings.SettingDefinition;
 import io.tamada.platform.settings.SettingType;
 import java.util.List;
@@ -42,5 +43,12 @@ public final class AddressProvider implements FeatureProvider {
     @Override
     public List<SettingDefinition<?>> settings() {
         return List.of(PREFERRED_NODE, COMMAND);
+    }
+
+    @Override
+    public void checkUnmanage(UnmanageSurvey survey) {
+        if (survey.agent().values().find(COMMAND) != null) {
+            survey.addAddressCommand();
+        }
     }
 }

@@ -47,4 +47,8 @@ public interface FeatureProvider {
     /// A check of one member belongs in [Feature#check].
     default void checkCluster(DoctorContext cluster, Diagnosis diagnosis)
             throws DcsOptions.CommandException {}
+
+    /// Runs in `tamada node unmanage` before anything is changed. A feature reports what is in the
+    /// way, what stops working without the agent, and the ports on which it serves clients.
+    default void checkUnmanage(UnmanageSurvey survey) throws DcsOptions.CommandException {}
 }

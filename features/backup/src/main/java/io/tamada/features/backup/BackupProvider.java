@@ -8,7 +8,9 @@ import io.tamada.features.api.Feature;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.api.FeatureProvider;
 import io.tamada.features.api.SecretStores;
+import io.tamada.features.api.UnmanageSurvey;
 import io.tamada.features.backup.archive.ArchiveSettings;
+import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.catalog.RestoreTarget;
 import io.tamada.features.backup.catalog.RestoreTargets;
 import io.tamada.features.backup.clone.CloneMethod;
@@ -26,6 +28,8 @@ import io.tamada.features.backup.setup.InitialBackupSettings;
 import io.tamada.features.backup.shared.RestoreTargetSyntax;
 import io.tamada.features.backup.standby.StandbySettings;
 import io.tamada.platform.settings.SettingDefinition;
+import io.tamada.postgres.settings.InstanceSettings;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -91,5 +95,19 @@ public final class BackupProvider implements FeatureProvider, RestoreTargetSynta
     @Override
     public String expectedTarget() {
         return RestoreTargets.EXPECTED;
+    }
+
+    @Override
+    public void checkUnmanage(UnmanageSurvey survey) {
+        Path state = InstanceSettings.stateDirectoryOf(survey.agent().postgresql().dataDirectory());
+        for (RepositoryNumber number : RepositoryNumber.values()) {
+            if (RepositorySettings.repository(number, survey.config()) != null) {
+                survey.addBackup(
+                        new UnmanageSurvey.BackupAccess(
+                                number.directory(state).resolve("pgbackrest.conf"),
+                                number.named("backups"),
+                                number.command("backup recovery-sheet --show-secrets")));
+            }
+        }
     }
 }

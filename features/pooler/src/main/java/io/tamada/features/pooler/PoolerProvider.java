@@ -7,6 +7,7 @@ import io.tamada.features.api.DoctorContext;
 import io.tamada.features.api.Feature;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.api.FeatureProvider;
+import io.tamada.features.api.UnmanageSurvey;
 import io.tamada.platform.settings.SettingDefinition;
 import java.util.List;
 
@@ -49,6 +50,18 @@ public final class PoolerProvider implements FeatureProvider {
                     MemberPooler.query(cluster.members(), cluster.view().members()),
                     agent == null ? null : agent.postgresql().dataDirectory(),
                     diagnosis);
+        }
+    }
+
+    @Override
+    public void checkUnmanage(UnmanageSurvey survey) {
+        if (survey.config().pooling().enabled()) {
+            int port = survey.agent().tamada().pooler().port();
+            survey.addClientPort(port);
+            survey.addClientPort(port + 1);
+            survey.note(
+                    "Pooling stops. Every client then takes one of the server's max_connections,"
+                            + " and a restart closes its connection.");
         }
     }
 }
