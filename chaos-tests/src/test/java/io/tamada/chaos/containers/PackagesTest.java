@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.chaos.Thorough;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -77,10 +78,62 @@ class PackagesTest {
         first.await("tamada list", Machines.TWO_STREAM);
         first.await("tamada doctor", Machines.HEALTHY_WITHOUT_BACKUPS);
 
-        assertThat(first.run("apt-get -qq purge tamada")).contains("systemctl unmask postgresql@");
-        assertThat(first.run("ls /etc/tamada /var/lib/postgresql/tamada/shop /usr/lib").lines())
+        continuesAsPlainPostgresql(all);
+    }
+
+    private void continuesAsPlainPostgresql(List<BareMachine> all) {
+        List<BareMachine> others = new ArrayList<>(all);
+        BareMachine kept =
+                all.stream()
+                        .filter(one -> one.sql("SELECT pg_is_in_recovery()").equals("f"))
+                        .findFirst()
+                        .orElseThrow();
+        others.remove(kept);
+        BareMachine client = others.getFirst();
+        kept.run("tamada db create store");
+        String url = kept.run("tamada db url store").lines().findFirst().orElseThrow();
+        assertThat(url).contains("sslmode=verify-full").containsPattern("(:6432.*){3}");
+        String application = "psql '%s' -Atc ".formatted(url);
+        client.await(application + "'CREATE TABLE orders AS SELECT 42 AS n'", "SELECT 1");
+        assertThat(kept.peek("tamada node unmanage --yes; echo exit $?"))
+                .contains("could become the primary", "tamada node remove", "exit 1");
+
+        others.forEach(machine -> machine.run("tamada node remove"));
+        assertThat(client.run("apt-get -qq purge tamada"))
+                .contains("systemctl enable --now tamada && tamada node unmanage");
+        assertThat(client.run("ls /etc/tamada /var/lib/postgresql/tamada/shop /usr/lib").lines())
                 .contains("tamada.yml", "PG_VERSION")
                 .doesNotContain("postmaster.pid", "tamada");
+
+        assertThat(kept.peek("tamada node unmanage --yes"))
+                .as(kept::log)
+                .contains("Forward the ports 6432, 6433", "PostgreSQL runs as postgresql@");
+        assertThat(kept.peek("tamada agent /etc/tamada/tamada.yml; echo exit $?"))
+                .contains("The agent does not start", "exit 2");
+        assertThat(kept.run("apt-get -qq purge tamada")).doesNotContain("node unmanage");
+        kept.run("rm -r /etc/tamada /var/lib/postgresql/tamada/shop.tamada");
+        kept.powerOff();
+        kept.powerOn();
+        client.await(application + "'TABLE orders'", "^42");
+
+        String checkpointer =
+                "SELECT pid FROM pg_stat_activity WHERE backend_type = 'checkpointer'";
+        String killed = kept.sql(checkpointer);
+        kept.peek(
+                "runuser -u postgres -- psql -c \"COPY (SELECT) TO PROGRAM 'kill -KILL \\$PPID'\"");
+        client.await(application + "'INSERT INTO orders VALUES (43)'", "INSERT 0 1");
+        assertThat(kept.sql(checkpointer)).isNotEqualTo(killed);
+
+        String segment = kept.sql("SELECT pg_walfile_name(pg_current_wal_lsn())");
+        kept.sql("ALTER SYSTEM SET wal_keep_size = 0");
+        kept.sql("SELECT pg_reload_conf()");
+        kept.await(
+                "runuser -u postgres -- psql -Atq -c 'SELECT FROM txid_current(), pg_switch_wal()' -c CHECKPOINT"
+                        + " -c \"SELECT 'older: ' || count(*) FROM pg_ls_waldir() WHERE name ~ '^\\w{24}$' AND name <= '%s'\""
+                                .formatted(segment),
+                "older: 0");
+        assertThat(kept.sql("TABLE pg_replication_slots")).isEmpty();
+        kept.run("openssl x509 -checkend 1000000000 -in /etc/postgresql/*/shop/server.pem");
     }
 
     /// The steps of the manual's page on HAProxy.
