@@ -98,12 +98,13 @@ class PackagesTest {
         assertThat(kept.peek("tamada node unmanage --yes; echo exit $?"))
                 .contains("could become the primary", "tamada node remove", "exit 1");
 
-        others.forEach(machine -> machine.run("tamada node remove"));
         assertThat(client.run("apt-get -qq purge tamada"))
                 .contains("systemctl enable --now tamada && tamada node unmanage");
         assertThat(client.run("ls /etc/tamada /var/lib/postgresql/tamada/shop /usr/lib").lines())
                 .contains("tamada.yml", "PG_VERSION")
                 .doesNotContain("postmaster.pid", "tamada");
+        kept.run("tamada node remove " + client.run("hostname").strip());
+        others.getLast().run("tamada node remove");
 
         assertThat(kept.peek("tamada node unmanage --yes"))
                 .as(kept::log)

@@ -161,16 +161,20 @@ final class PlainSettings {
                 }
             } else if (value.equals(certificate) && identity != null) {
                 copy(name, "server.pem", identity);
-            } else if (!isRemovable(value)) {
-                continue;
-            } else if (name.matches("ssl_.*_file|krb_server_keyfile")) {
-                Path file = Path.of(value);
-                copy(name, String.valueOf(file.getFileName()), facts.text(file));
-            } else if (name.equals("unix_socket_directories")) {
-                set(name, "/var/run/postgresql");
-            } else {
-                set(name, server.defaults().getOrDefault(name, ""));
+            } else if (isRemovable(value)) {
+                replacePath(name, value);
             }
+        }
+    }
+
+    private void replacePath(String name, String value) throws IOException {
+        if (name.matches("ssl_.*_file|krb_server_keyfile")) {
+            Path file = Path.of(value);
+            copy(name, String.valueOf(file.getFileName()), facts.text(file));
+        } else if (name.equals("unix_socket_directories")) {
+            set(name, "/var/run/postgresql");
+        } else {
+            set(name, server.defaults().getOrDefault(name, ""));
         }
     }
 
