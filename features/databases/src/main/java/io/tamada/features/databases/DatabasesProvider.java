@@ -48,6 +48,6 @@ public final class DatabasesProvider implements FeatureProvider {
                 .forEach(survey::note);
         survey.note(
                 "All roles keep their passwords, but tamada db can no longer print them. To save"
-                        + " the URLs of a database, run first: tamada db env NAME");
+                        + " the URL of a database, run first: tamada db url NAME");
     }
 }
