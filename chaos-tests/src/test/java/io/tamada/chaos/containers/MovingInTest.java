@@ -22,7 +22,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(value = 12, unit = TimeUnit.MINUTES)
 class MovingInTest {
 
-    static final String WITH_PATRONI = "postgresql etcd-server patroni python3-etcd iproute2 rpm systemd-sysv";
+    static final String WITH_PATRONI =
+            "postgresql etcd-server patroni python3-etcd iproute2 rpm systemd-sysv";
 
     @RegisterExtension final Machines machines = new Machines();
 

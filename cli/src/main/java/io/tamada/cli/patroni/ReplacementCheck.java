@@ -1,12 +1,12 @@
 package io.tamada.cli.patroni;
 
-import io.tamada.config.SettingsResult;
-import io.tamada.config.UnsupportedCheck;
 import io.tamada.cli.setup.PatroniService;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.SettingsReader;
+import io.tamada.config.SettingsResult;
+import io.tamada.config.UnsupportedCheck;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;
 import java.io.IOException;

@@ -84,7 +84,13 @@ class PatroniPackageTest {
         ClusterView view = ClusterViews.view("a", PATRONI).withConfig(ClusterConfig.DEFAULTS);
 
         assertThat(ReplacementCheck.whyNot(view, "a")).isNull();
-        assertThat(ReplacementCheck.whyNot(view.withConfig(ClusterConfig.DEFAULTS.withJson("{\"synchronous_cross_site\": \"local_only\"}")), "a")).contains("synchronous_cross_site");
+        assertThat(
+                        ReplacementCheck.whyNot(
+                                view.withConfig(
+                                        ClusterConfig.DEFAULTS.withJson(
+                                                "{\"synchronous_cross_site\": \"local_only\"}")),
+                                "a"))
+                .contains("synchronous_cross_site");
         assertThat(ReplacementCheck.whyNot(ClusterView.EMPTY, "a")).contains("section etcd3");
         assertThat(
                         ReplacementCheck.whyNot(
