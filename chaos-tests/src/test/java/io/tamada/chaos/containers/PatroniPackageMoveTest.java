@@ -91,7 +91,7 @@ class PatroniPackageMoveTest {
         first.run("echo 'citus: {group: 0, database: a}' >>/etc/patroni/config.yml");
         assertThat(first.peek(INSTALL)).contains("citus", "Patroni is unchanged");
         assertThat(first.peek("dpkg --audit; dpkg-divert --list '*patroni*'")).isEmpty();
-        first.run("sed -i /^citus/d /etc/patroni/config.yml");
+        first.run("sed -i /^citus/d /etc/patroni/config.yml; chown root /var/lib/postgresql/*/");
 
         Machines.underWriter(
                 first,

@@ -1,5 +1,8 @@
 package io.tamada.cli.patroni;
 
+import java.nio.file.LinkOption;
+import java.util.List;
+import java.nio.file.attribute.PosixFilePermissions;
 import io.tamada.agent.run.SingleAgentCheck;
 import io.tamada.cli.patroni.SwitchPause.PauseHolder;
 import io.tamada.command.DcsOptions.CommandException;
@@ -26,6 +29,9 @@ final class ProgramSwitch {
 
     private static final Duration STEP_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+
+    /// A unit with `Restart=always` never reaches the state `failed`.
+    private static final int MAX_RESTARTS = 2;
 
     /// These settings override whatever a unit of the user does to the server when it stops.
     private static final String KEEP_SERVER =
@@ -69,6 +75,9 @@ final class ProgramSwitch {
             resume();
             return;
         }
+        if (toTamada) {
+            provideStateDirectory();
+        }
         if (unit.isRunning()) {
             beginPause(isUnfinished, out);
         }
@@ -96,6 +105,17 @@ final class ProgramSwitch {
         if (!toTamada && before.config() != null && before.config().json().contains("\"quorum\"")) {
             out.accept(
                     "warning: Patroni before version 4.0 treats synchronous_mode: quorum as off; with such a version, run patronictl edit-config -s synchronous_mode=true");
+        }
+    }
+
+    /// Patroni needs no access to the parent of its data directory, which may belong to root.
+    private void provideStateDirectory() throws IOException {
+        Path state = InstanceSettings.stateDirectoryOf(data);
+        if (Files.isDirectory(data) && Files.notExists(state, LinkOption.NOFOLLOW_LINKS)) {
+            Files.createDirectory(state, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            for (String owner : List.of("unix:uid", "unix:gid")) {
+                Files.setAttribute(state, owner, Files.getAttribute(data, owner), LinkOption.NOFOLLOW_LINKS);
+            }
         }
     }
 
@@ -128,7 +148,8 @@ final class ProgramSwitch {
     }
 
     private boolean hasTakenOver(ClusterView before) throws CommandException, IOException {
-        if (Systemctl.show(unit.name(), "ActiveState").equals("failed")) {
+        if (Systemctl.show(unit.name(), "ActiveState").equals("failed")
+                || Integer.parseInt(Systemctl.show(unit.name(), "NRestarts")) >= MAX_RESTARTS) {
             throw new CommandException(
                     1,
                     "%s has failed to start; see journalctl -u %s"
