@@ -119,6 +119,8 @@ final class UnmanageRun {
         String unit = plan.agentUnit();
         stop(unit);
         Systemctl.run("disable", unit + ".service");
+        // An interrupted run may have asked systemd to start the server.
+        await(plan.unit() + " has not started", START_TIMEOUT, () -> isSettled(plan.unit()));
         boolean wasStarted = run.undo() != null && runsInUnit();
         if (node.process() != null || (isServerRunning() && !wasStarted)) {
             throw new IOException(
@@ -152,7 +154,8 @@ final class UnmanageRun {
 
     private boolean runsInUnit() throws IOException {
         return postmasterExists()
-                && plan.unit().equals(Systemctl.unitLedBy(PostmasterPid.holder(node.data())));
+                && Systemctl.show(plan.unit(), "MainPID")
+                        .equals(Long.toString(PostmasterPid.holder(node.data())));
     }
 
     /// A member that Patroni runs does not know that it was removed, but it obeys the pause.
