@@ -71,6 +71,8 @@ final class UnmanagePlanner {
             files.add(startFile(DistributionServers.startFile(service.configDirectory()), "auto"));
         }
         files.addAll(settings.removals());
+        // With this file, tamada setup would take the server for a member of a cluster.
+        files.add(FileChange.removal(facts.data().resolve("patroni.dynamic.json")));
         changes.add(
                 "Start PostgreSQL as %s.service, now and at every boot.".formatted(service.unit()));
         if (!slots.isEmpty()) {

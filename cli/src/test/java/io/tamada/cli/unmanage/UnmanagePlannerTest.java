@@ -121,6 +121,7 @@ class UnmanagePlannerTest {
                         "log_directory", STATE + "/log",
                         "primary_conninfo", "host=db2",
                         "wal_keep_size", "1000TB"));
+        disk.put(DATA + "/patroni.dynamic.json", "{}");
         ClusterConfig synchronous =
                 ClusterConfig.DEFAULTS.withSynchronous(
                         ClusterConfig.SyncSettings.OFF.withMode(SynchronousMode.QUORUM));
