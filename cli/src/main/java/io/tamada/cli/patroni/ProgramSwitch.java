@@ -1,8 +1,6 @@
 package io.tamada.cli.patroni;
 
-import java.nio.file.LinkOption;
-import java.util.List;
-import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Objects;
 import io.tamada.agent.run.SingleAgentCheck;
 import io.tamada.cli.patroni.SwitchPause.PauseHolder;
 import io.tamada.command.DcsOptions.CommandException;
@@ -17,8 +15,11 @@ import io.tamada.postgres.files.PostmasterPid;
 import io.tamada.postgres.settings.InstanceSettings;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Consumer;
 
 /// Restarts a unit after its program has been exchanged, and keeps PostgreSQL running.
@@ -111,10 +112,16 @@ final class ProgramSwitch {
     /// Patroni needs no access to the parent of its data directory, which may belong to root.
     private void provideStateDirectory() throws IOException {
         Path state = InstanceSettings.stateDirectoryOf(data);
-        if (Files.isDirectory(data) && Files.notExists(state, LinkOption.NOFOLLOW_LINKS)) {
-            Files.createDirectory(state, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        // The agent itself creates the alternative, which is in the home directory of its user.
+        boolean isBeside = Objects.equals(state.getParent(), data.toAbsolutePath().normalize().getParent());
+        if (isBeside && Files.isDirectory(data) && Files.notExists(state, LinkOption.NOFOLLOW_LINKS)) {
+            Files.createDirectory(
+                    state,
+                    PosixFilePermissions.asFileAttribute(
+                            PosixFilePermissions.fromString("rwx------")));
             for (String owner : List.of("unix:uid", "unix:gid")) {
-                Files.setAttribute(state, owner, Files.getAttribute(data, owner), LinkOption.NOFOLLOW_LINKS);
+                Files.setAttribute(
+                        state, owner, Files.getAttribute(data, owner), LinkOption.NOFOLLOW_LINKS);
             }
         }
     }

@@ -42,7 +42,8 @@ final class UnmanageRules {
         } else if (primary == null) {
             reasons.add("The cluster has no running primary. To see the reason, run: tamada why");
         } else if (!primary.name().equals(facts.self())) {
-            reasons.add(
+            // The other reasons depend on which node is to remain.
+            return List.of(
                     "%s is a standby. Run the command on %s, or run first: tamada switchover --candidate %1$s"
                             .formatted(facts.self(), primary.name()));
         }

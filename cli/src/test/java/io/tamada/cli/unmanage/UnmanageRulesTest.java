@@ -108,8 +108,7 @@ class UnmanageRulesTest {
                                         ALONE.withMembers(List.of(DB1, DB2)),
                                         List.of(),
                                         List.of(),
-                                        List.of())
-                                .getFirst())
+                                        List.of())).singleElement().asString()
                 .contains("db2 is a standby", "on db1", "tamada switchover --candidate db2");
     }
 
