@@ -2,6 +2,7 @@ package io.tamada.command;
 
 import io.tamada.config.AgentSettings;
 import io.tamada.node.NodeVolume;
+import io.tamada.postgres.files.UnmanagedMarker;
 import org.jspecify.annotations.Nullable;
 
 /// Tells the operator of a node with managed etcd what to do when etcd does not answer.
@@ -37,6 +38,10 @@ public final class MajorityAdvice {
     /// Returns the message of the failure, followed by the advice if it applies.
     public static String appendedTo(DcsOptions.CommandException failure, DcsOptions store) {
         AgentSettings agent = failure.isOfStore ? store.agent() : null;
+        if (agent != null && new UnmanagedMarker(agent.postgresql().dataDirectory()).exists()) {
+            return "Tamada no longer manages the server in %s, because tamada node unmanage has given it to the operating system's service"
+                    .formatted(agent.postgresql().dataDirectory());
+        }
         if (agent == null || !NodeVolume.hasNode(NodeVolume.of(agent))) {
             return String.valueOf(failure.getMessage());
         }

@@ -1,6 +1,5 @@
 package io.tamada.cli.patroni;
 
-import java.util.Objects;
 import io.tamada.agent.run.SingleAgentCheck;
 import io.tamada.cli.patroni.SwitchPause.PauseHolder;
 import io.tamada.command.DcsOptions.CommandException;
@@ -20,6 +19,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 
 /// Restarts a unit after its program has been exchanged, and keeps PostgreSQL running.
@@ -113,8 +113,11 @@ final class ProgramSwitch {
     private void provideStateDirectory() throws IOException {
         Path state = InstanceSettings.stateDirectoryOf(data);
         // The agent itself creates the alternative, which is in the home directory of its user.
-        boolean isBeside = Objects.equals(state.getParent(), data.toAbsolutePath().normalize().getParent());
-        if (isBeside && Files.isDirectory(data) && Files.notExists(state, LinkOption.NOFOLLOW_LINKS)) {
+        boolean isBeside =
+                Objects.equals(state.getParent(), data.toAbsolutePath().normalize().getParent());
+        if (isBeside
+                && Files.isDirectory(data)
+                && Files.notExists(state, LinkOption.NOFOLLOW_LINKS)) {
             Files.createDirectory(
                     state,
                     PosixFilePermissions.asFileAttribute(
@@ -140,7 +143,7 @@ final class ProgramSwitch {
         await(
                 STEP_TIMEOUT,
                 () ->
-                        (pause.view().member(member) instanceof Member self && self.pause())
+                        pause.view().memberNames(Member::pause).contains(member)
                                 || (isUnfinished && patience.hasPassed()),
                 "the running program has not acknowledged the pause");
     }
@@ -180,7 +183,7 @@ final class ProgramSwitch {
     }
 
     private static boolean leads(ClusterView view, String name) {
-        return view.leaderMember() instanceof Member leader && leader.name().value().equals(name);
+        return view.leader() != null && view.leader().name().value().equals(name);
     }
 
     private void resume() throws CommandException, IOException, InterruptedException {

@@ -83,10 +83,11 @@ public final class UnmanageCommand extends DcsCommand {
         }
         new UnmanageRun(node, run, progress).finish();
         printLine(
-                "\nPostgreSQL runs as %s.service, with the settings in %s.\nYou can now remove Tamada: %s"
+                "\nPostgreSQL runs as %s.service, with the settings in %s.\nIts data stays in %s; do not delete that directory.\nYou can now remove Tamada: %s"
                         .formatted(
                                 run.plan().unit(),
                                 run.plan().configFile(),
+                                node.data(),
                                 run.plan().removalCommand()));
     }
 

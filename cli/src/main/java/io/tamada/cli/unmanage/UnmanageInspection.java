@@ -25,6 +25,7 @@ import io.tamada.dcs.grpc.EtcdConnection;
 import io.tamada.features.api.FeatureProvider;
 import io.tamada.features.api.InstalledFeatures;
 import io.tamada.features.api.UnmanageSurvey;
+import io.tamada.node.DepartureFiles;
 import io.tamada.node.etcd.ClusterSecret;
 import io.tamada.node.etcd.NodeCertificates;
 import io.tamada.platform.dependency.Dependencies;
@@ -166,7 +167,11 @@ record UnmanageInspection(AgentSettings agent, Path file, DcsSettings store, Own
             ProcessHandle process = process();
             boolean isStarting = process == null ? hasActiveUnit() : isNew(process) && !isReady();
             if (!isStarting || deadline.hasPassed() || !WatchOptions.slept(POLL_INTERVAL_SECONDS)) {
-                if (process == null) {
+                if (process == null && DepartureFiles.of(agent()).whyNotStart() != null) {
+                    throw new CommandException(
+                            1,
+                            "this node has left its cluster, so its data may be outdated. Run this command on the cluster's primary");
+                } else if (process == null) {
                     throw new CommandException(
                             1,
                             "no agent is running for %s, so it is not known whether another node is the primary. Start the agent's service, for example with systemctl start tamada, and run this command again"

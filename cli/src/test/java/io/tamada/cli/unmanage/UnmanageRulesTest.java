@@ -104,11 +104,13 @@ class UnmanageRulesTest {
     void aStandbyIsSentToThePrimary() {
         assertThat(
                         refusals(
-                                        DB2,
-                                        ALONE.withMembers(List.of(DB1, DB2)),
-                                        List.of(),
-                                        List.of(),
-                                        List.of())).singleElement().asString()
+                                DB2,
+                                ALONE.withMembers(List.of(DB1, DB2)),
+                                List.of(),
+                                List.of(),
+                                List.of()))
+                .singleElement()
+                .asString()
                 .contains("db2 is a standby", "on db1", "tamada switchover --candidate db2");
     }
 
