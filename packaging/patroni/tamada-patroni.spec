@@ -35,7 +35,7 @@ if [ "$1" = 0 ]; then /usr/lib/tamada-patroni/hook removing; fi
 /usr/lib/tamada-patroni/hook patroni-leaving
 
 %triggerpostun -- patroni
-/usr/lib/tamada-patroni/hook patroni-left
+/usr/lib/tamada-patroni/hook patroni-left "$2"
 
 %files
 %defattr(-,root,root)

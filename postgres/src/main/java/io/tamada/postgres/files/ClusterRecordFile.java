@@ -82,7 +82,25 @@ public final class ClusterRecordFile implements ClusterRecords, AutoCloseable {
         wanted.set(earlier);
         String kept = DurableFiles.readOrNull(dataDirectory.resolve(PATRONIS_FILE));
         configInData = kept == null || kept.isBlank() ? null : kept;
+        if (earlier != null && kept == null && Files.exists(dataDirectory.resolve("PG_VERSION"))) {
+            earlier = withoutPause(earlier);
+        }
         thread.start();
+    }
+
+    /// With Patroni, an operator who deletes the cluster's keys and `patroni.dynamic.json` has ended a
+    /// pause. Pigsty's point-in-time recovery relies on that. A pause that etcd still has applies
+    /// in any case.
+    private static ClusterRecord withoutPause(ClusterRecord record) {
+        try {
+            return record.configJson() != null
+                            && JSON.readTree(record.configJson()) instanceof ObjectNode config
+                            && config.remove("pause") != null
+                    ? record.withConfigJson(config.toString())
+                    : record;
+        } catch (JsonProcessingException _) {
+            return record;
+        }
     }
 
     /// Reads the stored record of a member without changing it. Returns null if there is no

@@ -72,6 +72,24 @@ class ClusterRecordFileTest {
     }
 
     @Test
+    void deletingPatronisFileEndsTheRecordedPauseAndNothingElse() throws Exception {
+        ClusterRecord paused = RECORD.withConfigJson("{\"pause\":true,\"ttl\":30}");
+        try (ClusterRecordFile file = open(directory, A)) {
+            file.keep(paused);
+            assertThat(written.tryAcquire(20, TimeUnit.SECONDS)).isTrue();
+        }
+        assertThat(earlierOf(A)).as("without a data directory").isEqualTo(paused);
+        Path data = Files.createDirectories(directory.resolve("data"));
+        Files.writeString(data.resolve("PG_VERSION"), "17");
+        Path copy = Files.writeString(data.resolve("patroni.dynamic.json"), "{}");
+        assertThat(earlierOf(A)).isEqualTo(paused);
+
+        Files.delete(copy);
+
+        assertThat(earlierOf(A)).isEqualTo(RECORD);
+    }
+
+    @Test
     void theNextLifeFindsWhatThisOneHasWritten() throws Exception {
         write();
         assertThat(earlierOf(A)).isEqualTo(RECORD);
