@@ -83,15 +83,14 @@ class PackageScriptsTest {
     }
 
     @Test
-    void aPurgeExplainsHowToEnableTheDistributionsServerAgain() throws IOException {
+    void aPurgeDoesNotAdviseStartingTheDistributionsEmptyServer() throws IOException {
         write("etc/postgresql/17/main/start.conf", "# auto or manual\nmanual\n");
-        write("etc/postgresql/17/other/start.conf", "# manual\nauto\n");
+        write("etc/tamada/tamada.yml", "");
 
         assertThat(run("postrm", "purge"))
-                .contains(
-                        " /etc/postgresql/17/main/start.conf && systemctl unmask postgresql@17-main")
-                .doesNotContain("other");
-        assertThat(run("postrm", "upgrade")).doesNotContain("unmask");
+                .contains("the data directories were kept")
+                .doesNotContain("postgresql@");
+        assertThat(run("postrm", "upgrade")).doesNotContain("were kept");
     }
 
     /// needrestart evaluates its configuration as Perl, and matches the keys against unit names.

@@ -257,6 +257,7 @@ class VariablesDocumentTest {
             | `PATH` | The directories in which Tamada searches for the executables of PostgreSQL, etcd, PgBouncer and pgBackRest. |
             | `https_proxy`, `http_proxy`, `no_proxy` | The proxy for [webhooks](../how-to/monitoring.md#send-events-by-webhook-or-email). The uppercase names are used if the lowercase ones are not set. |
             | `NOTIFY_SOCKET` | The socket on which the agent reports its state to systemd. systemd sets this variable. |
+            | `INVOCATION_ID` | Tells the program `patroni` of [`tamada-patroni`](../getting-started/migrate-from-patroni.md#install-tamada-patroni) that it runs as a service. systemd sets this variable. |
             | `KUBERNETES_SERVICE_HOST` | Tells the agent that it runs in a container, where it may [lower the priority of PostgreSQL](../concepts/fencing.md#a-busy-server). Kubernetes sets this variable. |
             | `TAMADA_TMPDIR` | The directory for the temporary files of the packaged `tamada` executable. The default is `/tmp`. |
             | `TAMADA_CLUSTER`, `TAMADA_JOIN_COMMAND` | The agent sets these variables for a [provisioner](../how-to/grow-and-shrink.md#create-nodes-with-a-provisioner). |

@@ -88,9 +88,8 @@ public final class ClusterRecordFile implements ClusterRecords, AutoCloseable {
         thread.start();
     }
 
-    /// With Patroni, an operator who deletes the cluster's keys and `patroni.dynamic.json` has ended a
-    /// pause. Pigsty's point-in-time recovery relies on that. A pause that etcd still has applies
-    /// in any case.
+    /// With Patroni, deleting the cluster's keys and `patroni.dynamic.json` ends a pause. Pigsty's
+    /// point-in-time recovery relies on that. A pause that etcd still has applies in any case.
     private static ClusterRecord withoutPause(ClusterRecord record) {
         try {
             return record.configJson() != null
