@@ -3,11 +3,14 @@ package io.tamada.cli.patroni;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.OperatorLog;
 import io.tamada.platform.os.FileFailure;
+import io.tamada.platform.process.ForegroundCommand;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The steps that the scripts of the package `tamada-patroni` leave to the program.
@@ -58,17 +61,13 @@ public final class PatroniPackage {
     }
 
     /// The command drops its privileges, and therefore needs a process for each unit.
-    private static void restartAgent(PatroniUnit unit)
-            throws CommandException, IOException, InterruptedException {
+    private static void restartAgent(PatroniUnit unit) throws CommandException, IOException {
         List<String> line =
                 List.of("/usr/bin/tamada", "node", "restart-agent", "-c", unit.file().toString());
-        ProcessBuilder command = new ProcessBuilder(line).inheritIO();
-        unit.variables().entrySet().stream()
-                .filter(variable -> variable.getKey().matches("(PATRONI|TAMADA)_.*"))
-                .forEach(
-                        variable ->
-                                command.environment().put(variable.getKey(), variable.getValue()));
-        if (command.start().waitFor() != 0) {
+        Map<String, String> environment = new HashMap<>(unit.variables());
+        environment.keySet().removeIf(name -> !name.matches("(PATRONI|TAMADA)_.*"));
+        System.getenv().forEach(environment::putIfAbsent);
+        if (new ForegroundCommand(line, environment).awaitExit() != 0) {
             say(
                     "%s.service may still be running the previous version. To try again, run: %s"
                             .formatted(unit.name(), String.join(" ", line)));
