@@ -30,6 +30,7 @@ record ClientAddresses(
         @Nullable Path ip)
         implements ClientAddressesBuilder.With {
 
+    private static final String EVERY_ADDRESS = "all|.*/0\\.0\\.0\\.0";
     private static final Set<String> WITH_PASSWORD = Set.of("scram-sha-256", "md5", "password");
 
     /// Returns why the other ports cannot be forwarded to PostgreSQL, or null if they can. The
@@ -51,8 +52,18 @@ record ClientAddresses(
                                         it.type().matches("host|hostssl")
                                                 && it.databases().equals("all")
                                                 && it.users().equals("all")
-                                                && it.address().matches("all|.*/0\\.0\\.0\\.0"));
+                                                && it.address().matches(EVERY_ADDRESS));
+        List<String> replicating =
+                rules.stream()
+                        .filter(
+                                it ->
+                                        !it.type().equals("local")
+                                                && it.databases().contains("replication"))
+                        .map(ManagedServer.AccessLine::address)
+                        .toList();
         if (!acceptsEverybody
+                || (!replicating.isEmpty()
+                        && replicating.stream().noneMatch(it -> it.matches(EVERY_ADDRESS)))
                 || !remote.stream().allMatch(it -> WITH_PASSWORD.contains(it.method()))) {
             return "pg_hba.conf restricts clients by their address or has a method without a password, and a forwarded client would bypass that";
         }

@@ -33,6 +33,7 @@ record ManagedServer(
     record ServerSlot(String name, boolean isPhysical, boolean isActive) {}
 
     /// @param address with its netmask, as in `0.0.0.0/0.0.0.0`, or a keyword or a host name.
+    /// @param method `cert` also for another method that requires a client certificate.
     record AccessLine(String type, String databases, String users, String address, String method) {}
 
     static ManagedServer read(SqlSession sql, SortedMap<String, String> environment)
@@ -59,7 +60,8 @@ record ManagedServer(
                         .rows(
                                 """
                                 SELECT type, array_to_string(database, ','), array_to_string(user_name, ','),
-                                       concat_ws('/', address, netmask), auth_method
+                                       concat_ws('/', address, netmask),
+                                       CASE WHEN array_to_string(options, ',') ~ 'clientcert=' THEN 'cert' ELSE auth_method END
                                 FROM pg_hba_file_rules WHERE error IS NULL""")
                         .stream()
                         .map(

@@ -30,8 +30,15 @@ final class PlainSettings {
     private static final Pattern OF_A_STANDBY =
             Pattern.compile("primary_conninfo|primary_slot_name|recovery_target.*|tamada\\..*");
 
+    /// An argument, such as the name of a stanza, may also be this word.
     private static final Pattern TAMADA_PROGRAM =
-            Pattern.compile("(^|[\\s;&|/'\"])tamada['\"]?\\s");
+            Pattern.compile(
+                    "(^|[;&|(/'\"]|\\b(exec|env|nice|sudo)\\s|\\b[A-Z_]+=\\S*\\s)\\s*tamada['\"]?\\s");
+
+    /// A value that may have a password, also if it is overridden or in a comment.
+    private static final Pattern SENSITIVE_LINE =
+            Pattern.compile(
+                    "(?im)^[# \\t]*[\\w.]*(_command|conninfo|\\.\\w*(conn|key|password|secret|token)\\w*)[ \\t=]+('[^']|\\w)");
 
     /// The package leaves this directory, but an operator will want to delete it.
     private static final String ETC = "/etc/tamada/";
@@ -171,6 +178,8 @@ final class PlainSettings {
         if (name.matches("ssl_.*_file|krb_server_keyfile")) {
             Path file = Path.of(value);
             copy(name, String.valueOf(file.getFileName()), facts.text(file));
+        } else if (name.equals("ssl_crl_dir")) {
+            notes.add("ssl_crl_dir is %s, so keep that directory.".formatted(value));
         } else if (name.equals("unix_socket_directories")) {
             set(name, "/var/run/postgresql");
         } else {
@@ -180,6 +189,12 @@ final class PlainSettings {
 
     private void copy(String parameter, String name, String text) {
         FileChange file = FileChange.ofOwner(directory.resolve(name), text, FileChange.PRIVATE);
+        String usual = file.path();
+        if (!files.contains(file) && files.stream().anyMatch(it -> it.path().equals(usual))) {
+            file =
+                    FileChange.ofOwner(
+                            directory.resolve(parameter + "-" + name), text, FileChange.PRIVATE);
+        }
         if (!files.contains(file)) {
             files.add(file);
         }
@@ -261,9 +276,14 @@ final class PlainSettings {
             result = INCLUDE.matcher(result).replaceAll("$1" + former + "$2");
             removals.add(FileChange.removal(main));
         }
+        if (result.lines()
+                .anyMatch(line -> line.strip().startsWith("include") && line.contains(ETC))) {
+            notes.add("postgresql.conf includes a file in %s, so keep that file.".formatted(ETC));
+        }
         // Debian's psql reads this file as the calling user, but some values can have a password.
         boolean isPublic =
                 facts.service().isDebian()
+                        && !SENSITIVE_LINE.matcher(result).find()
                         && server.settings().entrySet().stream()
                                 .filter(it -> !it.getValue().isEmpty() && !isReplaced(it.getKey()))
                                 .noneMatch(

@@ -205,6 +205,54 @@ class UnmanagePlannerTest {
     }
 
     @Test
+    void aPasswordInAnOverriddenLineKeepsTheFilePrivate() throws IOException {
+        UnmanageFacts facts = facts();
+        disk.put(DATA + "/postgresql.base.conf", "#archive_command = ''\n");
+        assertThat(modeOfMainFile(facts)).isEqualTo(FileChange.PUBLIC);
+
+        disk.put(DATA + "/postgresql.base.conf", "primary_conninfo = 'password=hidden'\n");
+        assertThat(modeOfMainFile(facts)).isEqualTo(FileChange.OF_GROUP);
+    }
+
+    private static String modeOfMainFile(UnmanageFacts facts) throws IOException {
+        return UnmanagePlanner.plan(facts).files().stream()
+                .filter(it -> it.path().equals(ETC + "/postgresql.conf"))
+                .findFirst()
+                .orElseThrow()
+                .mode();
+    }
+
+    @Test
+    void archivingRevocationAndFilesOfTheSameNameStay() throws IOException {
+        settings.putAll(
+                Map.of(
+                        "archive_command", "pgbackrest --stanza tamada archive-push %p",
+                        "ssl_crl_dir", "/etc/tamada/crl",
+                        "ssl_ca_file", "/etc/tamada/ca/cert.pem",
+                        "ssl_cert_file", "/etc/tamada/server/cert.pem"));
+        disk.put("/etc/tamada/ca/cert.pem", "a CA");
+        disk.put("/etc/tamada/server/cert.pem", "a server");
+
+        assertThat(apply(facts()).text()).contains("keep that directory");
+
+        assertThat(disk.get(ETC + "/postgresql.conf")).contains("archive-push", "/etc/tamada/crl");
+        assertThat(disk)
+                .containsEntry(ETC + "/cert.pem", "a CA")
+                .containsEntry(ETC + "/ssl_cert_file-cert.pem", "a server");
+    }
+
+    @Test
+    void noPortIsForwardedIfOnlySomeAddressesMayReplicate() {
+        var local =
+                new ManagedServer.AccessLine(
+                        "host", "replication", "a", "127.0.0.1/255.255.255.255", "md5");
+        var anywhere = new ManagedServer.AccessLine("hostssl", "replication", "a", "all", "md5");
+
+        assertThat(clients.whyNotForwarded(List.of(EVERYBODY, local))).contains("by their address");
+        assertThat(clients.whyNotForwarded(List.of(EVERYBODY, local, anywhere))).isNull();
+    }
+
+    @Test
     void alterSystemCannotBringBackWhatWasReplacedOrOverridden() throws IOException {
         settings.put("restart_after_crash", "off");
         disk.put(

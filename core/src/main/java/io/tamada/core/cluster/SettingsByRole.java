@@ -17,7 +17,9 @@ public record SettingsByRole(
         Map<ConfiguredRole, List<String>> ident,
         ConfiguredRole standbyRole) {
 
-    public static final SettingsByRole NONE = new SettingsByRole(Map.of(), Map.of(), Map.of());
+    public static final SettingsByRole NONE =
+            new SettingsByRole(
+                    Collections.emptyMap(), Collections.emptyMap(), Collections.emptyMap());
 
     public SettingsByRole {
         parameters = Collections.unmodifiableMap(new TreeMap<>(parameters));
@@ -45,7 +47,7 @@ public record SettingsByRole(
     }
 
     public Map<String, String> parametersOf(ConfiguredRole role) {
-        return parameters.getOrDefault(role, Map.of());
+        return parameters.getOrDefault(role, Collections.emptyMap());
     }
 
     public List<String> hbaOf(ConfiguredRole role) {
