@@ -17,6 +17,8 @@ public record SettingsByRole(
         Map<ConfiguredRole, List<String>> ident,
         ConfiguredRole standbyRole) {
 
+    private static final String ARCHIVE_MODE = "archive_mode";
+
     public static final SettingsByRole NONE =
             new SettingsByRole(
                     Collections.emptyMap(), Collections.emptyMap(), Collections.emptyMap());
@@ -78,9 +80,19 @@ public record SettingsByRole(
         return new SettingsByRole(parameters, hba, ident, ConfiguredRole.STANDBY_LEADER);
     }
 
+    private static boolean isOff(String value) {
+        return value.matches("(?i)off|false|no|0");
+    }
+
     /// The parameters of a role are merged with the general ones, and its lists replace them.
     PostgresSection applyTo(PostgresSection general, ConfiguredRole role) {
         SortedMap<String, String> merged = new TreeMap<>(general.parameters());
+        // This parameter needs a restart, so a promoted standby would archive nothing without it.
+        // The value `on` has no effect during recovery.
+        String archives = parametersOf(ConfiguredRole.PRIMARY).getOrDefault(ARCHIVE_MODE, "off");
+        if (!isOff(archives) && isOff(merged.getOrDefault(ARCHIVE_MODE, "off"))) {
+            merged.put(ARCHIVE_MODE, "on");
+        }
         merged.putAll(parametersOf(role));
         return general.with()
                 .parameters(merged)
