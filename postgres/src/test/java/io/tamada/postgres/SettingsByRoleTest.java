@@ -86,6 +86,33 @@ class SettingsByRoleTest {
     }
 
     @Test
+    void theLastGeneralListsStayWhenTheyAreRemovedOnAStandby() throws Exception {
+        var settings =
+                new SettingsByRole(
+                        Map.of(),
+                        Map.of(REPLICA, WITH_ANALYST),
+                        Map.of(REPLICA, List.of("readers ann analyst")));
+        try (TestInstance node = withAnalyst(WITHOUT_ANALYST, settings)) {
+            PostgresSection general =
+                    config(WITHOUT_ANALYST, settings)
+                            .postgres()
+                            .with()
+                            .ident(List.of("writers bob postgres"))
+                            .build();
+            node.control.configure(ClusterConfig.DEFAULTS.withPostgres(general));
+            restartAsStandby(node);
+            assertThat(admitsAnalyst(node)).isTrue();
+
+            node.control.configure(config(List.of(), settings));
+            restartAsStandby(node);
+            node.succeed(new PostgresCommand.Promote(new Timeline(2)));
+
+            assertThat(admitsAnalyst(node)).isFalse();
+            assertThat(node.file("pg_ident.conf")).contains("writers").doesNotContain("readers");
+        }
+    }
+
+    @Test
     void invalidRulesOfThePrimaryDoNotLeaveThoseOfTheStandbyInEffect() throws Exception {
         try (TestInstance node = withAnalyst(WITH_ANALYST, SettingsByRole.NONE)) {
             var typo = Map.of(PRIMARY, List.of("hots all postgres samehost trust"));

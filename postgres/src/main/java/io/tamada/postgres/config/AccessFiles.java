@@ -26,7 +26,7 @@ public final class AccessFiles {
 
     private static final String IDENT = "pg_ident.conf";
 
-    /// The suffix of a user's own file while the list of a role replaces it.
+    /// The suffix of the general rules while the list of a role replaces them.
     private static final String GENERAL = ".tamada-general";
 
     private static final String SCRAM = "scram-sha-256";
@@ -56,8 +56,8 @@ public final class AccessFiles {
         return aside != null ? aside : DurableFiles.readOrNull(directory.resolve(HBA));
     }
 
-    /// Saves a user's own file before the list of a role replaces it, and restores it for a role
-    /// without a list. The server would otherwise keep the rules of its previous role.
+    /// Saves the general rules before the list of a role replaces them, and restores them for a
+    /// role without a list. The server would otherwise keep the rules of its previous role.
     ///
     /// @return whether a file was restored.
     boolean prepareFor(ConfiguredRole role, PostgresSection general, ClientAdmission admission)
@@ -79,8 +79,11 @@ public final class AccessFiles {
             throws IOException {
         Path saved = file.resolveSibling(file.getFileName() + GENERAL);
         String text = DurableFiles.readOrNull(saved);
-        if (general.isEmpty() && !ofRole.isEmpty()) {
-            if (text == null) {
+        if (!ofRole.isEmpty()) {
+            if (!general.isEmpty()) {
+                // If the general list is removed later, its last version stays in force.
+                DurableFiles.rewrite(saved, textOf(file.getFileName().toString(), general));
+            } else if (text == null) {
                 supplyMissing(file);
                 DurableFiles.replace(
                         saved, Objects.requireNonNullElse(DurableFiles.readOrNull(place), ""));
@@ -127,12 +130,14 @@ public final class AccessFiles {
         if (lines.isEmpty()) {
             return supplyMissing(path);
         }
-        return DurableFiles.rewrite(
-                path,
-                HEADER
-                        + (ours.equals(HBA) ? AgentHbaLine.of(settings.roles().superuser()) : "")
-                        + String.join("\n", lines)
-                        + "\n");
+        return DurableFiles.rewrite(path, textOf(ours, lines));
+    }
+
+    private String textOf(String name, List<String> lines) {
+        return HEADER
+                + (name.equals(HBA) ? AgentHbaLine.of(settings.roles().superuser()) : "")
+                + String.join("\n", lines)
+                + "\n";
     }
 
     private boolean open(@Nullable String file, PostgresSection dynamic) throws IOException {
