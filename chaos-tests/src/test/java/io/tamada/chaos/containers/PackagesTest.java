@@ -106,6 +106,14 @@ class PackagesTest {
         kept.run("tamada node remove " + client.run("hostname").strip());
         others.getLast().run("tamada node remove");
 
+        String edit = "tamada config show | sed '%s' | tamada config edit --force --replace -";
+        String dryRun = "tamada node unmanage --dry-run";
+        kept.run(edit.formatted("/hostssl replication/s/sha-256/& clientcert=verify-ca/"));
+        kept.await(dryRun, "6432.* STOP WORKING");
+        kept.run(edit.formatted("s/ *clientcert=verify-ca//"));
+        kept.await(dryRun, "Forward the ports");
+
+        String secret = kept.run("tamada rotate show secret 2>/dev/null").strip();
         assertThat(kept.peek("tamada node unmanage --yes"))
                 .as(kept::log)
                 .contains("Forward the ports 6432, 6433", "PostgreSQL runs as postgresql@");
@@ -135,6 +143,17 @@ class PackagesTest {
                 "older: 0");
         assertThat(kept.sql("TABLE pg_replication_slots")).isEmpty();
         kept.run("openssl x509 -checkend 1000000000 -in /etc/postgresql/*/shop/server.pem");
+
+        kept.install(deb);
+        kept.run("systemctl disable --now 'postgresql-ports-shop.socket'");
+        assertThat(
+                        kept.peek(
+                                "TAMADA_SECRET='%s' tamada setup --cluster shop --yes"
+                                        .formatted(secret)))
+                .as(kept::log)
+                .contains("is ready after");
+        kept.await("tamada list", "Leader");
+        client.await(application.replace(":6432", ":5432") + "'SELECT sum(n) FROM orders'", "^85");
     }
 
     /// The steps of the manual's page on HAProxy.

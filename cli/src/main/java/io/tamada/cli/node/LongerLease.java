@@ -3,15 +3,12 @@ package io.tamada.cli.node;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
-import io.tamada.command.OperatorIdentity;
+import io.tamada.command.StoredConfigEdit;
 import io.tamada.config.DcsSettings;
 import io.tamada.core.cluster.ClusterConfig;
-import io.tamada.core.cluster.ConfigChange;
 import io.tamada.core.lease.LeaseTiming;
 import io.tamada.core.loop.AgentRestart;
-import io.tamada.core.port.ControlStore;
 import io.tamada.rest.control.JsonBody;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -20,8 +17,6 @@ import java.util.function.Consumer;
 /// in the dynamic configuration, and not only in the leader's lease, because all members must use
 /// the same ttl.
 final class LongerLease implements AutoCloseable {
-
-    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private final DcsSettings store;
     private final String scope;
@@ -84,26 +79,8 @@ final class LongerLease implements AutoCloseable {
     }
 
     private void change(Consumer<ObjectNode> edit) throws CommandException {
-
-        ControlStore.StoredConfig stored = DcsOptions.read(store, scope).seen().config();
-        ObjectNode config = stored == null ? null : JsonBody.parse(stored.json());
-        if (stored == null || config == null) {
-            throw new CommandException(
-                    1, "etcd has no dynamic configuration for the cluster " + scope);
-        }
-        edit.accept(config);
-        var author =
-                new ConfigChange.Author(
-                        OperatorIdentity.name(), AgentRestart.COMMAND, System.currentTimeMillis());
         DcsOptions.require(
-                DcsOptions.query(
-                        store,
-                        scope,
-                        control ->
-                                control.replaceConfig(
-                                        JsonBody.write(config),
-                                        stored.revision(),
-                                        author,
-                                        TIMEOUT)));
+                StoredConfigEdit.apply(
+                        store, scope, DcsOptions.read(store, scope), AgentRestart.COMMAND, edit));
     }
 }

@@ -3,19 +3,16 @@ package io.tamada.cli.patroni;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
-import io.tamada.command.OperatorIdentity;
+import io.tamada.command.StoredConfigEdit;
 import io.tamada.config.DcsSettings;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
-import io.tamada.core.cluster.ConfigChange;
 import io.tamada.core.cluster.PauseNote;
 import io.tamada.core.member.Member;
 import io.tamada.core.port.ClusterStore;
-import io.tamada.core.port.ControlStore;
 import io.tamada.rest.control.ConfigPatch;
 import io.tamada.rest.control.JsonBody;
 import io.tamada.rest.control.PausePatch;
-import java.time.Duration;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -34,8 +31,6 @@ final class SwitchPause {
     /// Both programs read this value of `pause` as true, and no command writes it. Patroni leaves
     /// the reason behind when it ends a pause, so the reason alone could match a later one.
     private static final String ON = "on";
-
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     /// Who has paused the cluster.
     enum PauseHolder {
@@ -110,22 +105,12 @@ final class SwitchPause {
     /// Returns false if the change may not have been made, as after a concurrent change.
     private boolean change(DcsOptions.Cluster cluster, UnaryOperator<ObjectNode> patch)
             throws CommandException {
-        ControlStore.StoredConfig stored = cluster.seen().config();
-        ObjectNode config = stored == null ? null : JsonBody.parse(stored.json());
-        if (stored == null || config == null) {
-            throw new CommandException(
-                    1, "etcd has no dynamic configuration for the cluster " + scope);
-        }
-        ConfigPatch.apply(config, patch.apply(config));
-        String changed = JsonBody.write(config);
-        var author =
-                new ConfigChange.Author(
-                        OperatorIdentity.name(), "tamada-patroni", System.currentTimeMillis());
-        return DcsOptions.query(
+        return StoredConfigEdit.apply(
                         store,
                         scope,
-                        control ->
-                                control.replaceConfig(changed, stored.revision(), author, TIMEOUT))
+                        cluster,
+                        "tamada-patroni",
+                        config -> ConfigPatch.apply(config, patch.apply(config)))
                 instanceof ClusterStore.WriteResult.Done;
     }
 }

@@ -1,14 +1,13 @@
 package io.tamada.cli.unmanage;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
-import io.tamada.command.OperatorIdentity;
 import io.tamada.command.ProgressList;
+import io.tamada.command.StoredConfigEdit;
 import io.tamada.command.Systemctl;
 import io.tamada.command.WatchOptions;
-import io.tamada.core.cluster.ConfigChange.Author;
-import io.tamada.core.port.ControlStore;
+import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.core.cluster.PauseNote;
 import io.tamada.core.postgres.Upstream;
 import io.tamada.platform.os.FileFailure;
 import io.tamada.platform.process.ShortCommand;
@@ -19,12 +18,12 @@ import io.tamada.postgres.server.InstanceProcesses;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlRow;
 import io.tamada.postgres.sql.SqlSession;
-import io.tamada.rest.control.JsonBody;
+import io.tamada.rest.control.ConfigPatch;
+import io.tamada.rest.control.PausePatch;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +39,6 @@ final class UnmanageRun {
 
     private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
     private static final Duration LOGIN_TIMEOUT = Duration.ofSeconds(30);
-    private static final Duration ETCD_TIMEOUT = Duration.ofSeconds(10);
     private static final double POLL_INTERVAL_SECONDS = 0.1;
 
     private final UnmanageInspection node;
@@ -78,7 +76,8 @@ final class UnmanageRun {
                                     marker.file(), UnmanagedMarker.TEXT, FileChange.PRIVATE));
             progress.begin("Stopping the agent and PostgreSQL");
             stopAgent();
-            if (plan.pauses()) {
+            // The files are written after the pause, so a run that continues there needs no etcd.
+            if (plan.pauses() && run.undo() == null) {
                 setPause(true);
             }
             progress.begin("Writing the configuration");
@@ -162,29 +161,21 @@ final class UnmanageRun {
     private void setPause(boolean paused) throws CommandException {
         String scope = node.agent().scope();
         DcsOptions.Cluster cluster = DcsOptions.read(node.store(), scope);
-        ControlStore.StoredConfig stored = cluster.seen().config();
-        ObjectNode config = stored == null ? null : JsonBody.parse(stored.json());
-        if (stored != null && config != null && config.path("pause").asBoolean() != paused) {
-            if (paused) {
-                config.put("pause", true);
-            } else {
-                config.remove("pause");
-            }
-            var author =
-                    new Author(
-                            OperatorIdentity.name(),
-                            "tamada node unmanage",
-                            Instant.now().toEpochMilli());
+        ClusterConfig config = cluster.view().config();
+        if (config != null && config.pause() != paused) {
             DcsOptions.require(
-                    DcsOptions.query(
+                    StoredConfigEdit.apply(
                             node.store(),
                             scope,
-                            control ->
-                                    control.replaceConfig(
-                                            JsonBody.write(config),
-                                            stored.revision(),
-                                            author,
-                                            ETCD_TIMEOUT)));
+                            cluster,
+                            "tamada node unmanage",
+                            it ->
+                                    ConfigPatch.apply(
+                                            it,
+                                            paused
+                                                    ? PausePatch.begin(
+                                                            it, new PauseNote(null, null))
+                                                    : PausePatch.end(it))));
         }
         if (paused) {
             List<String> others =
@@ -205,12 +196,16 @@ final class UnmanageRun {
             for (FileChange change : plan.files()) {
                 undo.addFirst(node.files().undoOf(change));
             }
-            run = new UnmanageJournal.UnfinishedRun(plan, run.agentState(), run.unitState(), undo);
-            journal.write(run);
+            record(undo);
         }
         for (FileChange change : plan.files()) {
             node.files().apply(change);
         }
+    }
+
+    private void record(@Nullable List<FileChange> undo) throws IOException {
+        run = new UnmanageJournal.UnfinishedRun(plan, run.agentState(), run.unitState(), undo);
+        journal.write(run);
     }
 
     private void start() throws IOException {
@@ -307,6 +302,10 @@ final class UnmanageRun {
         progress.begin("Returning the server to the agent");
         List<FileChange> undo = run.undo();
         if (undo != null && marker.exists()) {
+            if (plan.pauses() && runsInUnit()) {
+                // Without etcd, the agent could not take the place of the running server.
+                var _ = DcsOptions.read(node.store(), node.agent().scope());
+            }
             stopPlainServer();
             for (FileChange change : undo) {
                 node.files().apply(change);
@@ -315,6 +314,7 @@ final class UnmanageRun {
                 Systemctl.run("mask", plan.unit() + ".service");
             }
             Systemctl.run("daemon-reload");
+            record(null);
         }
         boolean wasStopped = node.process() == null;
         if (plan.pauses() && wasStopped && marker.exists()) {

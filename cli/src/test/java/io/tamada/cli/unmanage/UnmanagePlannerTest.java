@@ -205,6 +205,16 @@ class UnmanagePlannerTest {
     }
 
     @Test
+    void anIncludedFileAmongTheAgentsFilesIsAnnounced() throws IOException {
+        String note = "postgresql.conf includes a file in /etc/tamada/";
+        assertThat(UnmanagePlanner.plan(facts()).text()).doesNotContain(note);
+
+        settings.put("include", "/etc/tamada/extra.conf");
+
+        assertThat(UnmanagePlanner.plan(facts()).text()).contains(note);
+    }
+
+    @Test
     void aPasswordInAnOverriddenLineKeepsTheFilePrivate() throws IOException {
         UnmanageFacts facts = facts();
         disk.put(DATA + "/postgresql.base.conf", "#archive_command = ''\n");
