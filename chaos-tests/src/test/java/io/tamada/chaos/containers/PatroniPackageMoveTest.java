@@ -146,6 +146,8 @@ class PatroniPackageMoveTest {
         String rows = first.sql("SELECT max(id) FROM beats");
         first.powerOff();
         first.powerOn();
+        // The members' keys in etcd outlive the power loss, so the list may still show them.
+        all.forEach(machine -> machine.await("pg_isready", "accepting connections"));
         first.await(LIST, Machines.TWO_STREAM);
         assertThat(all)
                 .allSatisfy(
