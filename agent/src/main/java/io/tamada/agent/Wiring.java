@@ -153,7 +153,7 @@ public final class Wiring {
         this.startedWith = settings;
         this.node = node;
         this.shared = new SharedState(settings, observer.andThen(this::observed));
-        this.reload = new Reload(settings, configFile, this::takeOver);
+        this.reload = new Reload(settings, configFile, node != null, this::takeOver);
         this.postgres =
                 new LinuxPostgresControl(
                         SettingsMapping.postgres(shared.settings, binDirectory),
@@ -208,7 +208,6 @@ public final class Wiring {
     }
 
     private int run() {
-        Signals.onReload(this::reload);
         Signals.onRestart(hotRestart::request);
         manager.ready();
         // A node with managed etcd does not know its address yet, and its name is unique.
@@ -246,6 +245,7 @@ public final class Wiring {
                         !postgres.observe().isDown()
                                 || Guard.standsIn(Fences.guardDirectory(settings))));
         try {
+            Signals.onReload(this::reload);
             return runWithServer();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

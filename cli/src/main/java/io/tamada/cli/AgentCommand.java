@@ -7,12 +7,14 @@ import io.tamada.config.AgentSettings;
 import io.tamada.config.SettingsReader;
 import io.tamada.config.SettingsResult;
 import io.tamada.config.TamadaSettings;
+import io.tamada.node.AgentExitRecord;
 import io.tamada.node.ConfiguredNode;
 import io.tamada.node.DepartureFiles;
 import io.tamada.platform.log.AgentLog;
 import io.tamada.platform.os.Privileges;
 import io.tamada.platform.process.AddressProgram;
 import io.tamada.platform.process.AgentPriority;
+import io.tamada.platform.runtime.Signals;
 import io.tamada.platform.runtime.UncaughtFailure;
 import io.tamada.postgres.files.UnmanagedMarker;
 import java.io.IOException;
@@ -55,6 +57,7 @@ final class AgentCommand implements Callable<Integer> {
     /// @param file the configuration file, or null to read only the environment.
     public static int run(@Nullable Path file) {
         Privileges.prepareInBackground();
+        Signals.deferReload();
         SettingsResult result = read(file);
         return switch (result) {
             case SettingsResult.Refused(var errors, var warnings) -> {
@@ -93,7 +96,8 @@ final class AgentCommand implements Callable<Integer> {
             // With this exit code systemd does not restart the service.
             return ExitCodes.BAD_CONFIGURATION;
         }
-        try (AgentLog _ = AgentLog.start(settings.log())) {
+        try (AgentLog _ = AgentLog.start(settings.log());
+                AgentExitRecord exits = AgentExitRecord.start(settings)) {
             Logger log = LoggerFactory.getLogger(AgentCommand.class);
             loaded.warnings().forEach(log::warn);
             if (privileges instanceof Privileges.Dropped(var owner)) {
@@ -101,9 +105,10 @@ final class AgentCommand implements Callable<Integer> {
                         "started as root; dropped privileges and running as user {}", owner.name());
             }
             TamadaSettings.Node node = settings.tamada().node();
-            return node == null
-                    ? CommandSocket.runAgent(settings, file, null, null, _ -> {})
-                    : ConfiguredNode.run(settings, node, file, CommandSocket::runAgent);
+            return exits.exit(
+                    node == null
+                            ? CommandSocket.runAgent(settings, file, null, null, _ -> {})
+                            : ConfiguredNode.run(settings, node, file, CommandSocket::runAgent));
         } catch (IOException e) {
             System.err.println(
                     "log.dir: found "

@@ -41,6 +41,7 @@ public final class NodeProcess {
 
     /// @return the exit code of the process.
     public static int run(Map<String, String> environment, AgentRunner runner) {
+        Signals.deferReload();
         return switch (NodeEnvironment.read(environment)) {
             case NodeEnvironment.EnvironmentResult.Refused(List<String> errors) -> refused(errors);
             case NodeEnvironment.EnvironmentResult.Loaded(ContainerSettings settings) ->
@@ -152,7 +153,8 @@ public final class NodeProcess {
             return switch (file.begin(host)) {
                 case SettingsResult.Refused(var errors, _) -> refused(errors);
                 case SettingsResult.Loaded(AgentSettings agent, var warnings) -> {
-                    try (AgentLog _ = AgentLog.start(agent.log())) {
+                    try (AgentLog _ = AgentLog.start(agent.log());
+                            AgentExitRecord exits = AgentExitRecord.start(agent)) {
                         Logger log = LoggerFactory.getLogger(NodeProcess.class);
                         warnings.forEach(log::warn);
                         if (container.hasData() && LastKnownConfig.record(agent) != null) {
@@ -166,16 +168,23 @@ public final class NodeProcess {
                                                         secret.certificates(), host, agent)
                                                 ::observed
                                         : _ -> {};
-                        yield settings.etcd().isExternal()
-                                        && !OperatorRequest.leave(settings.places().volume())
-                                                .isDone()
-                                ? runner.run(
-                                        agent, container.configuration(), null, secret, observer)
-                                : run(
-                                        new Parts(settings, files, secret, agent, observer),
-                                        new ConfigurationWriter(settings, file),
-                                        container.configuration(),
-                                        runner);
+                        int code =
+                                settings.etcd().isExternal()
+                                                && !OperatorRequest.leave(
+                                                                settings.places().volume())
+                                                        .isDone()
+                                        ? runner.run(
+                                                agent,
+                                                container.configuration(),
+                                                null,
+                                                secret,
+                                                observer)
+                                        : run(
+                                                new Parts(settings, files, secret, agent, observer),
+                                                new ConfigurationWriter(settings, file),
+                                                container.configuration(),
+                                                runner);
+                        yield exits.exit(code);
                     }
                 }
             };

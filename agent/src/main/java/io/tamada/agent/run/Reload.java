@@ -20,19 +20,32 @@ public final class Reload {
 
     private final @Nullable Path configFile;
     private final Consumer<AgentSettings> accept;
+    private final boolean hasManagedEtcd;
     private AgentSettings current;
+    private boolean hasApplied;
 
+    /// @param hasManagedEtcd whether the node itself writes the section `etcd3`, and follows the
+    ///     members of etcd without a reload.
     /// @param accept receives the new settings and applies those that it can.
-    public Reload(AgentSettings first, @Nullable Path configFile, Consumer<AgentSettings> accept) {
+    public Reload(
+            AgentSettings first,
+            @Nullable Path configFile,
+            boolean hasManagedEtcd,
+            Consumer<AgentSettings> accept) {
+        this.hasManagedEtcd = hasManagedEtcd;
         this.current = first;
         this.configFile = configFile;
         this.accept = accept;
     }
 
-    /// Applies settings that were read elsewhere.
+    /// Applies the settings of the start, after its addresses have been determined. They are older
+    /// than a reload that has happened meanwhile, which is therefore repeated.
     public synchronized void settled(AgentSettings next) {
         accept.accept(next);
         current = next;
+        if (hasApplied) {
+            run();
+        }
     }
 
     public synchronized void run() {
@@ -61,7 +74,8 @@ public final class Reload {
                 LOG.error("reload: the log settings were not applied: {}", e.getMessage());
             }
         }
-        SettingsChange change = current.reload(next);
+        SettingsChange change =
+                (hasManagedEtcd ? current.withEtcd3(next.etcd3()) : current).reload(next);
         if (change.isEmpty()) {
             LOG.info("reload: nothing has changed");
             return;
@@ -74,5 +88,6 @@ public final class Reload {
         }
         accept.accept(next);
         current = next;
+        hasApplied = true;
     }
 }

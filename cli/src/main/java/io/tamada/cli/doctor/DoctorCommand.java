@@ -89,6 +89,7 @@ public final class DoctorCommand extends DcsCommand {
         node.configuration(read);
         if (read instanceof SettingsResult.Loaded(AgentSettings loaded, _)) {
             agent = loaded;
+            AgentExitCheck.run(diagnosis, loaded, new MemberApi(settings));
             node.certificates(loaded, Instant.now());
             for (Path start : DistributionServers.inTheWay(DistributionServers.USUAL, loaded)) {
                 diagnosis.warn(

@@ -47,6 +47,10 @@ final class PosixCalls {
                 Linker.Option.critical(/* allowHeapAccess= */ true));
     }
 
+    static long addressOf(String name) {
+        return LINKER.defaultLookup().findOrThrow(name).address();
+    }
+
     static MemorySegment state(Arena arena) {
         return arena.allocate(CAPTURE);
     }

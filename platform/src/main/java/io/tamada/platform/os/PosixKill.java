@@ -53,6 +53,25 @@ public final class PosixKill {
         return send((int) -group, signal);
     }
 
+    /// Lets Java install a handler for a signal that this process has inherited as ignored, which
+    /// it otherwise refuses silently. The default action could terminate the process meanwhile, so
+    /// a function without any effect serves as the handler.
+    public static void stopIgnoring(int signal) {
+        MethodHandle setHandler =
+                PosixCalls.withErrno(
+                        "signal",
+                        FunctionDescriptor.of(
+                                ValueLayout.JAVA_LONG,
+                                ValueLayout.JAVA_INT,
+                                ValueLayout.JAVA_LONG));
+        try (Arena arena = Arena.ofConfined()) {
+            long handler = PosixCalls.addressOf("getpid");
+            long _ = (long) setHandler.invokeExact(PosixCalls.state(arena), signal, handler);
+        } catch (Throwable failure) {
+            throw PosixCalls.impossible(failure);
+        }
+    }
+
     private static SignalResult send(int target, int signal) {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment state = PosixCalls.state(arena);

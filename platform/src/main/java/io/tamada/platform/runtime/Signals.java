@@ -1,6 +1,8 @@
 package io.tamada.platform.runtime;
 
+import io.tamada.platform.os.PosixKill;
 import java.lang.reflect.Proxy;
+import org.jspecify.annotations.Nullable;
 
 /// Installs the agent's signal handlers. Shutdown hooks are not used, because they run concurrently
 /// and would close the REST API and the DCS connection while PostgreSQL is still stopping.
@@ -10,6 +12,9 @@ import java.lang.reflect.Proxy;
 /// fail the build.
 public final class Signals {
 
+    private static @Nullable Runnable reloadAction;
+    private static boolean isReloadPending;
+
     private Signals() {}
 
     /// Handles SIGTERM and SIGINT.
@@ -18,9 +23,36 @@ public final class Signals {
         handle("INT", shutDown);
     }
 
-    /// Handles SIGHUP, which terminates a process that has no handler for it.
+    /// Keeps a SIGHUP until [#onReload] is called. An agent calls this before it reads its
+    /// settings. Until then its launcher ignores the signal, which would terminate the process.
+    public static void deferReload() {
+        PosixKill.stopIgnoring(PosixKill.SIGHUP);
+        handle("HUP", Signals::reloadOrDefer);
+    }
+
+    /// Handles SIGHUP, including one that has been deferred.
     public static void onReload(Runnable reload) {
-        handle("HUP", reload);
+        boolean isPending;
+        synchronized (Signals.class) {
+            reloadAction = reload;
+            isPending = isReloadPending;
+            isReloadPending = false;
+        }
+        handle("HUP", Signals::reloadOrDefer);
+        if (isPending) {
+            reload.run();
+        }
+    }
+
+    private static void reloadOrDefer() {
+        Runnable action;
+        synchronized (Signals.class) {
+            action = reloadAction;
+            isReloadPending = action == null;
+        }
+        if (action != null) {
+            action.run();
+        }
     }
 
     /// Handles SIGUSR1.
