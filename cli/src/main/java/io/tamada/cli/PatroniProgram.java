@@ -111,13 +111,14 @@ final class PatroniProgram implements Callable<Integer> {
         return action.writesSample || action.generates ? generate() : runAgent(file);
     }
 
-    /// systemd restarts the agent after every exit code but the one for an invalid configuration.
+    /// A service keeps the exit codes after which systemd does not restart the agent.
     private static int runAgent(@Nullable Path file) {
         int code = AgentCommand.run(file);
         boolean isService =
                 System.getenv("INVOCATION_ID") != null
                         && ProcessHandle.current().parent().filter(it -> it.pid() == 1).isPresent();
-        return code == ExitCodes.BAD_CONFIGURATION && !isService ? 1 : code;
+        boolean isPermanent = code == ExitCodes.BAD_CONFIGURATION || code == ExitCodes.FOREIGN_DATA;
+        return isPermanent && !isService ? 1 : code;
     }
 
     private int generate() {

@@ -6,5 +6,8 @@ public final class ExitCodes {
     /// The command line or a file contains an error, which the output describes.
     public static final int BAD_CONFIGURATION = 2;
 
+    /// The agent's data directory belongs to another cluster.
+    public static final int FOREIGN_DATA = 4;
+
     private ExitCodes() {}
 }

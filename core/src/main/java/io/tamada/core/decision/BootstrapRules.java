@@ -39,6 +39,10 @@ final class BootstrapRules {
     /// With this exit code, systemd does not restart the agent.
     private static final int BAD_CONFIGURATION = 2;
 
+    /// systemd does not restart the agent after this exit code either. A container keeps running,
+    /// so that its etcd member keeps its vote.
+    private static final int FOREIGN_DATA = 4;
+
     /// Represents the remote cluster of a standby cluster wherever a member name is expected.
     static final MemberName REMOTE = new MemberName("standby_cluster");
 
@@ -52,7 +56,8 @@ final class BootstrapRules {
         if (seen.postgres().mayBePrimary() && !led && !stopHasFailed) {
             return stopFirst(seen, RuleId.UNUSABLE_DIRECTORY, reason);
         }
-        return giveUp(seen, RuleId.UNUSABLE_DIRECTORY, reason);
+        // The cause can be temporary, such as a missing mount, so the agent is started again.
+        return giveUp(seen, RuleId.UNUSABLE_DIRECTORY, 1, reason);
     }
 
     /// Stops the server before anything else is done. A server whose files are missing or
@@ -70,6 +75,7 @@ final class BootstrapRules {
         return giveUp(
                 seen,
                 RuleId.FOREIGN_SYSTEM,
+                FOREIGN_DATA,
                 "its system identifier is %s, the cluster's is %s; nothing was changed. Move the"
                                 .formatted(own, cluster)
                         + " directory away, or use another scope; after pg_upgrade, first"
@@ -78,12 +84,12 @@ final class BootstrapRules {
 
     /// Terminates the agent so that an operator investigates. A leader releases the leader lock
     /// first.
-    private static Decision giveUp(Observation seen, RuleId rule, String reason) {
+    private static Decision giveUp(Observation seen, RuleId rule, int code, String reason) {
         List<Action> plan = new ArrayList<>();
         if (seen.lease() instanceof LeaderLease.Held && !seen.postgres().mayBePrimary()) {
             plan.add(new Action.ReleaseLease(reason));
         }
-        plan.add(new Action.Exit(1, rule.message() + ": " + reason));
+        plan.add(new Action.Exit(code, rule.message() + ": " + reason));
         return new Decision(rule, reason, plan, Plans.NO_DELAY);
     }
 

@@ -148,6 +148,7 @@ class BootstrapRulesTest {
         Decision decision =
                 Scene.rejoining().initialization(new Initialization.Done(OTHER_SYSTEM)).decide();
         assertThat(decision.plan()).hasOnlyElementsOfType(Action.Exit.class);
+        assertThat(((Action.Exit) decision.plan().getFirst()).code()).isEqualTo(4);
         assertThat(decision.because()).contains(SYSTEM.value(), OTHER_SYSTEM.value());
     }
 
