@@ -586,6 +586,7 @@ public final class MembershipLoop {
         MembershipStatus asked = publishEndpoints(me, disk);
         members = null;
         if (!asked.clientUrls().isEmpty()
+                && !isOnlyEndpointStopped(me, asked.clientUrls())
                 && ports.cluster().members(TIMEOUT)
                         instanceof EtcdResult.Done<Members>(Members read)
                 && (asked.clusterId() == 0 || read.clusterId() == asked.clusterId())
@@ -609,6 +610,14 @@ public final class MembershipLoop {
         } else {
             missing++;
         }
+    }
+
+    /// A request to the stopped member of the only node would delay its start by the timeout.
+    private boolean isOnlyEndpointStopped(ThisNode me, List<String> urls) {
+        return known != null
+                && known.hasOnly(me.id())
+                && urls.equals(List.of(EtcdUrls.client(knownNodes.address(me), settings.tls())))
+                && !ports.etcd().observe().running();
     }
 
     private boolean isAmong(Members read, ThisNode me) {
