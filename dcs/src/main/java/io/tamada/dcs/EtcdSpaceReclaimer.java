@@ -32,24 +32,31 @@ public final class EtcdSpaceReclaimer {
     private final EtcdCluster cluster;
     private final EtcdMaintenance maintenance;
     private final long worthBytes;
+    private final int snapshotCount;
     private final Function<String, @Nullable Long> freeBytes;
 
     /// The members that were defragmented since etcd is full.
     private final Set<Long> relieved = new HashSet<>();
 
+    /// The size of the largest database of a voting member since etcd is full.
+    private long fullBytes;
+
     /// Creates the reclaimer.
     ///
     /// @param worthBytes a member is defragmented when this many bytes, and more than half of its
     ///     database, are unused.
+    /// @param snapshotCount the number of Raft entries after which etcd takes a snapshot.
     /// @param freeBytes returns the free disk space of the member with a name; null if unknown.
     public EtcdSpaceReclaimer(
             EtcdCluster cluster,
             EtcdMaintenance maintenance,
             long worthBytes,
+            int snapshotCount,
             Function<String, @Nullable Long> freeBytes) {
         this.cluster = cluster;
         this.maintenance = maintenance;
         this.worthBytes = worthBytes;
+        this.snapshotCount = snapshotCount;
         this.freeBytes = freeBytes;
     }
 
@@ -82,6 +89,7 @@ public final class EtcdSpaceReclaimer {
         List<Database> voters = all.stream().filter(d -> !d.member().learner()).toList();
         if (!isFull) {
             relieved.clear();
+            fullBytes = 0;
             return relieve(
                     voters.stream()
                             .filter(d -> d.waste() > worthBytes && d.waste() * 2 > d.bytes())
@@ -89,24 +97,28 @@ public final class EtcdSpaceReclaimer {
                             .toList(),
                     voters);
         }
-        if (relieved.isEmpty()) {
-            if (!compact(voters)) {
-                return null;
-            }
-            for (Database learner : all) {
-                if (learner.member().learner() && isAsLargeAs(voters, learner)) {
-                    return remove(learner);
-                }
-            }
+        fullBytes = Math.max(fullBytes, voters.stream().mapToLong(Database::bytes).max().orElse(0));
+        if (relieved.isEmpty() && !compact(voters)) {
+            return null;
         }
         // Space that a compaction has freed is not reported at once, so every member is
         // defragmented.
         List<Database> left =
                 voters.stream().filter(d -> !relieved.contains(d.member().id())).toList();
         // The reported size of the data is outdated too, so only the reserve is required.
-        return left.isEmpty()
-                ? disarm(alarms)
-                : relieve(left.stream().filter(d -> hasRoom(d, 0)).toList(), voters);
+        if (!left.isEmpty()) {
+            return relieve(left.stream().filter(d -> hasRoom(d, 0)).toList(), voters);
+        }
+        if (voters.size() < all.size() && !passFirstSnapshot(voters)) {
+            return null;
+        }
+        // The learners come last, because one that joined earlier would copy a full database.
+        for (Database learner : all) {
+            if (learner.member().learner() && mayBeFull(learner, voters) && !remove(learner)) {
+                return null;
+            }
+        }
+        return disarm(alarms);
     }
 
     /// A defragmentation copies the data, and some versions of etcd crash if the disk fills up.
@@ -138,23 +150,37 @@ public final class EtcdSpaceReclaimer {
         return true;
     }
 
-    /// One that has come since the others were defragmented is small.
-    private static boolean isAsLargeAs(List<Database> voters, Database learner) {
-        long largest = voters.stream().mapToLong(d -> d.bytes()).max().orElse(0);
-        return learner.bytes() * 2 > largest;
+    /// Until etcd has taken its first snapshot, a learner joins by replaying every write, and fills
+    /// its database again. etcd has no request for a snapshot, so its Raft log is extended with
+    /// requests for the alarms, which change nothing.
+    private boolean passFirstSnapshot(List<Database> voters) {
+        long index = voters.stream().mapToLong(d -> d.status().raftIndex()).min().orElse(0);
+        for (; index <= snapshotCount; index++) {
+            if (!(maintenance.alarms(TIMEOUT) instanceof EtcdResult.Done)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /// A learner that lags has yet to receive the writes that have filled the other members.
+    private boolean mayBeFull(Database learner, List<Database> voters) {
+        return learner.bytes() * 2 > fullBytes
+                || voters.stream()
+                        .allMatch(d -> d.status().revision() > learner.status().revision());
     }
 
     /// Removes a learner. etcd cannot defragment a learner, and a full one raises the alarm again
     /// at the next write. The learner joins again with the compacted data, and no vote is lost in
     /// the meantime.
-    private @Nullable String remove(Database learner) {
+    private boolean remove(Database learner) {
         if (!(cluster.remove(learner.member().id(), TIMEOUT) instanceof EtcdResult.Done)) {
-            return null;
+            return false;
         }
         LOG.warn(
                 "etcd is out of space; its learner at {} was removed and will join again",
                 learner.url());
-        return "removed the learner at " + learner.url();
+        return true;
     }
 
     /// Returns the members' databases, or null while a member is unreachable or has not started.

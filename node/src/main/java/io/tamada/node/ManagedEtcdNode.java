@@ -157,6 +157,7 @@ final class ManagedEtcdNode implements NodeServices, AutoCloseable {
                                 connection.cluster(),
                                 connection.maintenance(),
                                 MIN_RECLAIM_BYTES,
+                                SupervisedEtcd.SNAPSHOT_COUNT,
                                 freeSpace::of),
                         id);
         NodeSettings.DiscoverySettings sources = settings.sources();

@@ -8,6 +8,7 @@ import io.etcd.jetcd.api.MaintenanceGrpc;
 import io.etcd.jetcd.api.StatusRequest;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
+import io.tamada.core.port.EtcdCluster.EtcdMemberStatus;
 import io.tamada.core.port.EtcdCluster.EtcdResult;
 import io.tamada.dcs.EtcdClientSettings;
 import io.tamada.dcs.EtcdSpaceReclaimer;
@@ -30,6 +31,7 @@ final class EtcdUpkeepTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final String LARGE = "x".repeat(1 << 20);
     private static final long WORTH = 4L << 20;
+    private static final int SNAPSHOT_COUNT = 200;
 
     @Test
     void anEtcdThatIsFullOfHistoryTakesWritesAgainAndTheLeaderIsDefragmentedLast() {
@@ -41,7 +43,11 @@ final class EtcdUpkeepTest {
             var free = new AtomicLong(1L << 20);
             EtcdSpaceReclaimer upkeep =
                     new EtcdSpaceReclaimer(
-                            etcd.cluster(), etcd.maintenance(), WORTH, _ -> free.get());
+                            etcd.cluster(),
+                            etcd.maintenance(),
+                            WORTH,
+                            SNAPSHOT_COUNT,
+                            _ -> free.get());
             assertThat(upkeep.step()).as("nothing to do").isNull();
             while (write(etcd, LARGE) instanceof KvResult.Answered) {
                 // Until it is full.
@@ -73,9 +79,12 @@ final class EtcdUpkeepTest {
     /// As with two nodes, of which one has a vote.
     @Test
     void aSoleVoterAndItsLearnerTakeWritesAgain() throws IOException {
-        String[] small = {"--quota-backend-bytes", "20000000"};
+        String[] small = {
+            "--quota-backend-bytes", "20000000", "--snapshot-count=" + SNAPSHOT_COUNT
+        };
         try (EtcdServer voter = EtcdServer.started(small);
                 EtcdServer learner = EtcdServer.prepared("late", small);
+                EtcdServer again = EtcdServer.prepared("again", small);
                 EtcdConnection etcd = EtcdConnection.open(voter.settings())) {
             assertThat(etcd.cluster().addLearner(learner.peerUrl(), TIMEOUT))
                     .isInstanceOf(EtcdResult.Done.class);
@@ -85,18 +94,30 @@ final class EtcdUpkeepTest {
                 // Until it is full.
             }
             EtcdSpaceReclaimer upkeep =
-                    new EtcdSpaceReclaimer(etcd.cluster(), etcd.maintenance(), WORTH, _ -> null);
+                    new EtcdSpaceReclaimer(
+                            etcd.cluster(), etcd.maintenance(), WORTH, SNAPSHOT_COUNT, _ -> null);
             List<String> done = new ArrayList<>();
             for (int i = 0;
                     i < 20 && !(write(etcd, "a little") instanceof KvResult.Answered);
                     i++) {
                 done.add(String.valueOf(upkeep.step()));
             }
-            assertThat(done.getFirst()).startsWith("removed the learner");
+            assertThat(voter.ctl("member", "list")).doesNotContain("late");
             assertThat(write(etcd, "a little"))
                     .as("%s", done)
                     .isInstanceOf(KvResult.Answered.class);
             assertThat(write(etcd, "more")).isInstanceOf(KvResult.Answered.class);
+
+            assertThat(etcd.cluster().addLearner(again.peerUrl(), TIMEOUT))
+                    .isInstanceOf(EtcdResult.Done.class);
+            again.join(List.of("e0=" + voter.peerUrl(), "again=" + again.peerUrl()));
+            again.awaitReady();
+            assertThat(etcd.cluster().status("http://" + again.address(), TIMEOUT))
+                    .as("the learner has not replayed the writes that filled etcd")
+                    .matches(
+                            it ->
+                                    it instanceof EtcdResult.Done<EtcdMemberStatus>(var status)
+                                            && status.databaseBytes() < WORTH);
         }
     }
 

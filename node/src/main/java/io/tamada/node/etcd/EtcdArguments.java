@@ -22,9 +22,6 @@ final class EtcdArguments {
     /// The retention is short because no client reads old revisions.
     private static final String HISTORY_KEPT = "30m";
 
-    /// The number of Raft entries that etcd keeps in memory for lagging members.
-    private static final int CHANGES_KEPT = 10_000;
-
     private static final int FIRST_WITHOUT_EXPERIMENTS = 6;
 
     private final LocalEtcdSettings settings;
@@ -87,7 +84,7 @@ final class EtcdArguments {
         arguments.add("--logger=zap");
         arguments.add("--log-outputs=stderr");
         if (minor < FIRST_WITHOUT_EXPERIMENTS) {
-            arguments.add("--snapshot-count=" + CHANGES_KEPT);
+            arguments.add("--snapshot-count=" + SupervisedEtcd.SNAPSHOT_COUNT);
         }
         if (certificates != null) {
             for (String side : List.of("", "peer-")) {

@@ -31,6 +31,10 @@ public final class SupervisedEtcd implements LocalEtcd, SupervisedProgram, AutoC
 
     private static final Logger LOG = LoggerFactory.getLogger(SupervisedEtcd.class);
 
+    /// The number of Raft entries after which etcd takes a snapshot, and shortens the log that it
+    /// keeps in memory for lagging members. It is the default from etcd 3.6 on.
+    public static final int SNAPSHOT_COUNT = 10_000;
+
     /// Listing the addresses of the machine is by far the most expensive part of a check.
     private static final Duration LISTENER_CHECK_INTERVAL = Duration.ofSeconds(5);
 
