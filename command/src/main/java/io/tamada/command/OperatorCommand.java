@@ -7,6 +7,8 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintWriter;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -182,8 +184,16 @@ public abstract class OperatorCommand implements Callable<Integer> {
     public static String text(String name, String kind) throws DcsOptions.CommandException {
         try {
             return name.equals(STANDARD_INPUT)
-                    ? new String(System.in.readAllBytes(), StandardCharsets.UTF_8)
+                    ? StandardCharsets.UTF_8
+                            .newDecoder()
+                            .decode(ByteBuffer.wrap(System.in.readAllBytes()))
+                            .toString()
                     : TextFile.read(Path.of(name));
+        } catch (CharacterCodingException _) {
+            throw DcsOptions.CommandException.invalid(
+                    name.equals(STANDARD_INPUT) ? "standard input" : name,
+                    "bytes that are not valid UTF-8",
+                    kind);
         } catch (IOException unreadable) {
             throw DcsOptions.CommandException.usage(
                     name + ": found no readable file, expected " + kind);

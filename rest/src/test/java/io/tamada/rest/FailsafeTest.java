@@ -166,6 +166,12 @@ class FailsafeTest {
     void aBodyWithoutANameIsMalformed() throws IOException {
         int port = standby();
         assertThat(RawClient.once(port, "POST", "/failsafe").status()).isEqualTo(400);
+        world.primary();
+        for (String body : List.of("{", "[]", "{\"name\":1}", "{\"name\":\"node-b\"} more")) {
+            assertThat(RawClient.command(port, "POST", "/failsafe", body).status())
+                    .as(body)
+                    .isEqualTo(400);
+        }
     }
 
     @Test

@@ -1,12 +1,16 @@
 package io.tamada.rest;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.port.ControlStore;
 import io.tamada.core.postgres.ServerProcess;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -120,6 +124,52 @@ class HostileInputTest {
     void aWrongTypeOrAnUnknownNameOrATimeThatHasPassed(String method, String path, String body)
             throws IOException {
         assertRefused(method, path, body);
+    }
+
+    /// Sends these bytes as they are.
+    private RawClient.RawClientResponse send(String request, String header, byte[] body)
+            throws IOException {
+        try (RawClient wire = new RawClient(port)) {
+            wire.send(
+                    "%s HTTP/1.1\r\nHost: x\r\n%s\r\nContent-Length: %d\r\n\r\n%s"
+                            .formatted(request, header, body.length, new String(body, ISO_8859_1)));
+            return wire.response("POST");
+        }
+    }
+
+    private RawClient.RawClientResponse patchCompressed(String body) throws IOException {
+        var bytes = new ByteArrayOutputStream();
+        try (var gzip = new GZIPOutputStream(bytes)) {
+            gzip.write(body.getBytes(ISO_8859_1));
+        }
+        return send("PATCH /config", "Content-Encoding: gzip", bytes.toByteArray());
+    }
+
+    @Test
+    void aBodyThatIsNotUtf8IsRefused() throws IOException {
+        String body = "{\"name\":\"caf\u00e9\"}";
+        for (String request : List.of("PATCH /config", "PUT /config", "POST /restart")) {
+            RawClient.RawClientResponse response =
+                    send(request, "Accept: */*", body.getBytes(ISO_8859_1));
+            assertThat(response.status()).isEqualTo(400);
+            assertThat(response.body()).contains("not valid UTF-8");
+        }
+        assertThat(patchCompressed(body).body()).contains("not valid UTF-8");
+        assertNothingHasChanged();
+
+        assertThat(send("PATCH /config", "Accept: */*", body.getBytes(UTF_8)).status())
+                .isEqualTo(200);
+    }
+
+    @Test
+    void aCompressedBodyHasTheLimitsOfAPlainOne() throws IOException {
+        assertThat(patchCompressed("{\"a\":[" + "0,".repeat(60_000) + "0]}").status())
+                .isEqualTo(413);
+        assertThat(send("PATCH /config", "Content-Encoding: gzip", "{}".getBytes(UTF_8)).status())
+                .isEqualTo(400);
+        assertNothingHasChanged();
+
+        assertThat(patchCompressed("{\"ttl\":40}").status()).isEqualTo(200);
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.tamada.rest.document;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tamada.core.failsafe.FailsafeRequest;
@@ -33,7 +34,8 @@ public record FailsafeDocument(
     /// not send it.
     public static final String TTL_HEADER = "x-tamada-consent-ms";
 
-    private static final ObjectMapper JSON = BoundedJson.mapper().build();
+    private static final ObjectMapper JSON =
+            BoundedJson.mapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).build();
 
     public static String of(FailsafeRequest call) {
         Map<String, Long> slots = new LinkedHashMap<>();

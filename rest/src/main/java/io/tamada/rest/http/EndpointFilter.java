@@ -18,6 +18,8 @@ import io.tamada.rest.control.AccessControl;
 import io.tamada.rest.control.ControlPorts;
 import jakarta.annotation.PreDestroy;
 import java.nio.ByteBuffer;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Date;
@@ -123,8 +125,8 @@ final class EndpointFilter {
                                     routed.charset(),
                                     rule.level() == AccessLevel.TOKEN,
                                     () -> {
-                                        audit.begin(body);
-                                        return controller.proceed();
+                                        audit.begin(body.duplicate());
+                                        return proceedIfText(routed, body, controller);
                                     },
                                     problem ->
                                             Errors.of(routed.target().path(), problem)
@@ -136,6 +138,19 @@ final class EndpointFilter {
                 }
             }
         };
+    }
+
+    private static HttpResponse<?> proceedIfText(
+            RoutedRequest request,
+            ByteBuffer body,
+            FilterContinuation<HttpResponse<?>> controller) {
+        String path = request.target().path();
+        Charset charset = Errors.isVersioned(path) ? StandardCharsets.UTF_8 : request.charset();
+        if (BodyEncoding.isText(body, charset)) {
+            return controller.proceed();
+        }
+        String detail = "the body is not valid " + charset.name();
+        return Errors.of(path, Problem.of(400, "malformed_json", detail)).toResponse();
     }
 
     /// Only the responses to commands carry the header `Date`.

@@ -30,6 +30,7 @@ import io.tamada.core.time.Monotonic;
 import io.tamada.rest.RestServerSettings;
 import io.tamada.rest.api.Problem;
 import io.tamada.rest.health.HealthCheck;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -204,10 +205,46 @@ final class RequestFilter extends ChannelDuplexHandler {
         } else {
             command.body().writeBytes(content.content());
             if (content instanceof LastHttpContent) {
-                incomplete = null;
-                route(context, command.request(), command.body());
+                complete(context, command);
             }
         }
+    }
+
+    private void complete(ChannelHandlerContext context, IncompleteCommand command) {
+        Problem problem = decompress(command.request().head().headers(), command.body());
+        if (problem == null) {
+            incomplete = null;
+            route(context, command.request(), command.body());
+        } else {
+            refuse(context, command.request().head(), problem);
+        }
+    }
+
+    /// Replaces a compressed body. Returns why that is not possible, or null.
+    private @Nullable Problem decompress(HttpHeaders headers, ByteBuf body) {
+        String encoding = headers.get(HttpHeaderNames.CONTENT_ENCODING);
+        headers.remove(HttpHeaderNames.CONTENT_ENCODING);
+        if (encoding == null || !body.isReadable()) {
+            return null;
+        }
+        byte[] plain;
+        try {
+            plain = BodyEncoding.decompressed(body, encoding, HttpServer.MAXIMUM_REQUEST_BYTES + 1);
+        } catch (IOException _) {
+            return Problem.of(
+                    400,
+                    "malformed_request",
+                    "the body is not compressed as the header Content-Encoding says");
+        }
+        if (plain.length > HttpServer.MAXIMUM_REQUEST_BYTES) {
+            return tooLarge();
+        } else if (!bodyMemory.growTo(plain.length)) {
+            return bodyMemoryExhausted();
+        }
+        body.clear().writeBytes(plain);
+        headers.remove(HttpHeaderNames.TRANSFER_ENCODING)
+                .setInt(HttpHeaderNames.CONTENT_LENGTH, plain.length);
+        return null;
     }
 
     private void route(ChannelHandlerContext context, RoutedRequest request, ByteBuf body) {
