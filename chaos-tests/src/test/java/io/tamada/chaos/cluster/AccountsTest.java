@@ -143,9 +143,12 @@ class AccountsTest {
                                 + needsAdmin
                                 + " | refused: 403 Forbidden",
                         "password | ada | GET /v1/databases/shop/variables |  | succeeded",
-                        "change | ada | DELETE /v1/access/tokens/otto |  | succeeded",
-                        "unauthenticated | anonymous | GET /v1/logs | The token is unknown to this cluster, or was revoked. | refused: 401 Unauthorized");
+                        "change | ada | DELETE /v1/access/tokens/otto |  | succeeded");
         assertThat(entries)
+                .anyMatch(
+                        it ->
+                                it.matches(
+                                        "unauthenticated \\| anonymous \\| GET /v1/logs \\| The token otto was revoked at \\S+ \\| refused: 401 Unauthorized"))
                 .anyMatch(
                         it ->
                                 it.matches(

@@ -15,6 +15,7 @@ import io.tamada.command.RemoteCluster;
 import io.tamada.command.RemoteCluster.ClientDescription;
 import io.tamada.command.StoreConnection;
 import io.tamada.command.TextTable;
+import io.tamada.command.TimeArgument;
 import io.tamada.command.YesOption;
 import io.tamada.config.DcsSettings;
 import io.tamada.core.cluster.ClusterView;
@@ -23,9 +24,11 @@ import io.tamada.dcs.ClusterKeys;
 import io.tamada.features.access.TokenDocument.TokenList;
 import io.tamada.rest.api.Problem;
 import io.tamada.rest.api.Unaudited;
+import io.tamada.rest.control.TimestampParser;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -166,14 +169,19 @@ public final class AccessCommand extends DcsCommand {
         @Option(
                 names = "--expires",
                 paramLabel = "TIME",
-                description = "How long the token is valid, such as 90d or 12h. Default: no limit.")
+                description =
+                        "How long the token is valid, such as 12h, 90d, 2w or 1y, or the date or time at which it expires, such as 2030-12-31. Default: no limit.")
         private @Nullable String expires;
 
         @Mixin private DocumentFormatOption output = new DocumentFormatOption();
 
         @Override
         void run(DcsSettings settings, String scope, ClusterView view) throws CommandException {
-            var request = new TokenRequest(name, role, expires);
+            // The member that receives the request does not know the time zone of this command.
+            TimestampParser date = expires == null ? null : TimestampParser.parse(expires);
+            String end =
+                    date == null ? expires : TimeArgument.written(date.in(ZoneId.systemDefault()));
+            var request = new TokenRequest(name, role, end);
             TokenDocument created =
                     settings.isRemote()
                             ? RemoteCluster.send(

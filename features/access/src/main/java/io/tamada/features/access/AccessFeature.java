@@ -61,7 +61,7 @@ final class AccessFeature implements Feature, AccessAuthority {
         this.keys = context.cluster().keys();
         this.verifier =
                 new TokenVerifier(
-                        () -> new AccessTokenStore(kv(), keys, TokenVerifier.MAX_AGE).list(),
+                        () -> new AccessTokenStore(kv(), keys, TokenVerifier.MAX_AGE).read(),
                         context.clock(),
                         InstantSource.system());
         this.spool = AuditSpool.in(context.stateDirectory());

@@ -23,6 +23,7 @@ import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
@@ -39,7 +40,19 @@ record AccessTokenStore(EtcdKv kv, ClusterKeys keys, Duration timeout) {
     private static final int TOKEN_BYTES = 32;
     private static final SecureRandom RANDOM = new SecureRandom();
 
+    /// The key that lists the latest revocations. No token can have this name, and an agent that
+    /// does not know the key takes it for a malformed token.
+    private static final String REVOCATIONS = ".revoked";
+
+    private static final int MAX_REVOCATIONS = 100;
+
     record StoredToken(TokenDocument document, String sha256) {}
+
+    /// A revoked token, whose name the audit log shows if a client still presents it.
+    record Revocation(String name, String sha256, String revokedAt) {}
+
+    /// @param revocations the oldest first.
+    record StoredTokens(List<StoredToken> tokens, List<Revocation> revocations) {}
 
     static String hash(String token) {
         try {
@@ -54,10 +67,24 @@ record AccessTokenStore(EtcdKv kv, ClusterKeys keys, Duration timeout) {
 
     /// Returns the tokens in the order of their names. A malformed key grants nothing.
     List<StoredToken> list() throws IOException {
-        return kv.range(new KeyRange.Prefix(keys.accessTokens), timeout).orThrow().kvs().stream()
-                .map(this::decode)
-                .filter(Objects::nonNull)
-                .toList();
+        return read().tokens();
+    }
+
+    StoredTokens read() throws IOException {
+        List<KeyValue> stored =
+                kv.range(new KeyRange.Prefix(keys.accessTokens), timeout).orThrow().kvs();
+        return new StoredTokens(
+                stored.stream().map(this::decode).filter(Objects::nonNull).toList(),
+                stored.stream()
+                        .filter(it -> it.key().equals(key(REVOCATIONS)))
+                        .flatMap(it -> ApiJson.parse(it.value().text()).valueStream())
+                        .map(
+                                it ->
+                                        new Revocation(
+                                                it.path("name").asText(),
+                                                it.path("sha256").asText(),
+                                                it.path("revoked_at").asText()))
+                        .toList());
     }
 
     List<TokenDocument> documents() throws IOException {
@@ -108,6 +135,7 @@ record AccessTokenStore(EtcdKv kv, ClusterKeys keys, Duration timeout) {
     /// @throws ProblemException if there is no such token.
     void revoke(String name) throws IOException {
         String checked = TokenRequest.checkedName(name);
+        StoredTokens before = read();
         var txn =
                 new Txn(
                         List.of(new Compare.CreateRevisionIs(key(checked), 0)),
@@ -119,7 +147,24 @@ record AccessTokenStore(EtcdKv kv, ClusterKeys keys, Duration timeout) {
                     "token_not_found",
                     "There is no token named %s. Run tamada access list.".formatted(checked));
         }
+        remember(checked, before);
         TokenVerifier.await(TokenVerifier.MAX_AGE);
+    }
+
+    /// This is a write of its own, because an etcd that is out of space accepts only deletions. If
+    /// it fails, the audit log reports the token as unknown.
+    private void remember(String name, StoredTokens before) {
+        String now = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
+        List<Revocation> all = new ArrayList<>(before.revocations());
+        for (StoredToken token : before.tokens()) {
+            if (token.document().name().equals(name)) {
+                all.add(new Revocation(name, token.sha256(), now));
+            }
+        }
+        String latest =
+                ApiJson.text(all.subList(Math.max(0, all.size() - MAX_REVOCATIONS), all.size()));
+        Op put = new Op.Put(key(REVOCATIONS), Bytes.utf8(latest), 0);
+        var _ = kv.txn(new Txn(List.of(), List.of(put), List.of()), timeout);
     }
 
     private Bytes key(String name) {

@@ -3,6 +3,7 @@ package io.tamada.features.access;
 import io.tamada.core.port.TimeSource;
 import io.tamada.core.time.Monotonic;
 import io.tamada.features.access.AccessTokenStore.StoredToken;
+import io.tamada.features.access.AccessTokenStore.StoredTokens;
 import io.tamada.rest.api.AccessRole;
 import io.tamada.rest.api.Account;
 import io.tamada.rest.api.ProblemException;
@@ -25,18 +26,18 @@ final class TokenVerifier {
     static final Duration MISS_INTERVAL = Duration.ofMillis(250);
 
     interface TokenSource {
-        List<StoredToken> list() throws IOException;
+        StoredTokens read() throws IOException;
     }
 
     /// @param at when the list was requested, or when the failure was noticed.
-    private record TokenReading(Monotonic at, List<StoredToken> tokens, @Nullable String failure) {
+    private record TokenReading(Monotonic at, StoredTokens stored, @Nullable String failure) {
 
         boolean isOlderThan(Duration age, Monotonic arrival) {
             return at.until(arrival).compareTo(age) > 0;
         }
 
         @Nullable TokenDocument find(byte[] hash) {
-            return tokens.stream()
+            return stored.tokens().stream()
                     .filter(
                             it ->
                                     MessageDigest.isEqual(
@@ -44,6 +45,20 @@ final class TokenVerifier {
                     .map(StoredToken::document)
                     .findFirst()
                     .orElse(null);
+        }
+
+        String whyUnknown(byte[] hash) {
+            return stored.revocations().stream()
+                    .filter(
+                            it ->
+                                    MessageDigest.isEqual(
+                                            hash, it.sha256().getBytes(StandardCharsets.UTF_8)))
+                    .map(
+                            it ->
+                                    "The token %s was revoked at %s."
+                                            .formatted(it.name(), it.revokedAt()))
+                    .findFirst()
+                    .orElse("The token is unknown to this cluster, or was revoked.");
         }
     }
 
@@ -75,10 +90,7 @@ final class TokenVerifier {
         TokenDocument found = reading.find(hash);
         AccessRole role = found == null ? null : AccessRole.parse(found.role());
         if (found == null || role == null) {
-            throw new ProblemException(
-                    401,
-                    "unauthenticated",
-                    "The token is unknown to this cluster, or was revoked.");
+            throw new ProblemException(401, "unauthenticated", reading.whyUnknown(hash));
         } else if (found.hasExpired(calendar.instant())) {
             throw new ProblemException(
                     401,
@@ -94,11 +106,13 @@ final class TokenVerifier {
         if (reading == null || reading.isOlderThan(MISS_INTERVAL, arrival)) {
             Monotonic sent = clock.now();
             try {
-                reading = new TokenReading(sent, source.list(), null);
+                reading = new TokenReading(sent, source.read(), null);
             } catch (IOException failure) {
                 reading =
                         new TokenReading(
-                                clock.now(), List.of(), String.valueOf(failure.getMessage()));
+                                clock.now(),
+                                new StoredTokens(List.of(), List.of()),
+                                String.valueOf(failure.getMessage()));
             }
             latest = reading;
         }

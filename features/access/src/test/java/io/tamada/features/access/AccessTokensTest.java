@@ -9,7 +9,7 @@ import io.tamada.dcs.ClusterKeys;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.dcs.kv.EtcdKv;
 import io.tamada.dcs.kv.KeyRange;
-import io.tamada.features.access.AccessTokenStore.StoredToken;
+import io.tamada.features.access.AccessTokenStore.StoredTokens;
 import io.tamada.features.api.MemoryEtcd;
 import io.tamada.rest.api.AccessRole;
 import io.tamada.rest.api.Account;
@@ -17,7 +17,6 @@ import io.tamada.rest.api.ProblemException;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -37,12 +36,12 @@ class AccessTokensTest {
     private Duration latency = Duration.ZERO;
     private final TokenVerifier verifier = new TokenVerifier(this::list, () -> now, () -> date);
 
-    private List<StoredToken> list() throws IOException {
+    private StoredTokens list() throws IOException {
         if (!isReachable) {
             throw new IOException("no endpoint answers");
         }
         now = now.plus(latency);
-        return store.list();
+        return store.read();
     }
 
     private String create(String name, @Nullable String expires) throws IOException {
@@ -87,6 +86,35 @@ class AccessTokensTest {
     }
 
     @Test
+    void aRevokedTokenIsNamedAlthoughItsNameIsUsedAgain() throws IOException {
+        String revoked = create("ann", null);
+        store.revoke("ann");
+        assertThat(store.list()).isEmpty();
+
+        assertThat(status(create("ann", null))).isEqualTo(200);
+        assertThat(status(revoked)).isEqualTo(401);
+        assertThatThrownBy(() -> verifier.verify(revoked))
+                .hasMessageStartingWith("The token ann was revoked at 20");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "90d, 2030-04-01T00:00:00Z",
+        "2w, 2030-01-15T00:00:00Z",
+        "1y, 2031-01-01T00:00:00Z",
+        "1 year 2 weeks 1d, 2031-01-16T00:00:00Z",
+        "1h30m, 2030-01-01T01:30:00Z",
+        "2030-12-31, 2030-12-31T00:00:00Z",
+        "2030-12-31 18:00+01:00, 2030-12-31T17:00:00Z"
+    })
+    void theExpiryIsAPeriodOrATime(String expires, String expected) {
+        var request = new TokenRequest("ann", "viewer", expires);
+
+        assertThat(request.toDocument("root", Instant.parse("2030-01-01T00:00:00Z")).expiresAt())
+                .isEqualTo(expected);
+    }
+
+    @Test
     void aMemberWithoutEtcdAcceptsNoToken() throws IOException {
         String token = create("ann", null);
         assertThat(status(token)).isEqualTo(200);
@@ -121,6 +149,12 @@ class AccessTokensTest {
         "ann, admin, 90, expires:",
         "ann, admin, 3m, expires:",
         "ann, admin, 0d, expires:",
+        "ann, admin, 1y6m, expires:",
+        "ann, admin, 1h30, expires:",
+        "ann, admin, 11y, expires:",
+        "ann, admin, '', expires:",
+        "ann, admin, 2020-01-01, expires:",
+        "ann, admin, 01/02/2030, expires:",
         "ann, admin, 9999d, expires:"
     })
     void badRequestsStoreNothing(String name, String role, String expires, String message)
