@@ -30,6 +30,17 @@ public final class Problems {
     private final List<UnsupportedSetting> unsupported = new ArrayList<>();
     private final KnownKeys known = new KnownKeys();
 
+    /// The lines that end with the colon of their key, so no value was lost as a comment or anchor.
+    private final Set<Origin> bareKeys = new HashSet<>();
+
+    void noteBareKey(Origin origin) {
+        bareKeys.add(origin);
+    }
+
+    boolean isBareKey(Origin origin) {
+        return bareKeys.contains(origin);
+    }
+
     void error(Origin origin, String key, YamlValue found, String expected) {
         error(origin, key, SafeText.of(key, found), expected);
     }

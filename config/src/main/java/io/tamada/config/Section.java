@@ -298,10 +298,12 @@ final class Section {
         return TextFile.unmarked(secret).replaceFirst("[\\r\\n]+$", "");
     }
 
-    /// YAML reads an unquoted value that begins with # or & as a comment or an anchor.
+    /// YAML reads an unquoted value that begins with # or & as a comment or an anchor. Debian's
+    /// file leaves the superuser's password out on purpose, because it logs in over a Unix socket.
     private void warnAboutNoSecret(String name) {
         if (mapping.entries().get(name) instanceof YamlValue.Scalar(var origin, _, String text)
-                && text.isEmpty()) {
+                && text.isEmpty()
+                && !(problems.isBareKey(origin) && key(name).endsWith(".superuser.password"))) {
             problems.warning(
                     origin,
                     key(name),

@@ -158,6 +158,9 @@ final class YamlReader {
             if (root.isEmpty()) {
                 return new YamlValue.Mapping(top, Map.of());
             }
+            if (at == null) {
+                noteBareKeys(text, source);
+            }
             Tree tree = new Tree(source, at);
             YamlValue value = tree.read(root.get(), top, "", 0);
             return tree.hasForeignTags ? null : value;
@@ -170,6 +173,15 @@ final class YamlReader {
                     error.expected());
         }
         return null;
+    }
+
+    private void noteBareKeys(String text, String source) {
+        List<String> lines = text.lines().toList();
+        for (int i = 0; i < lines.size(); i++) {
+            if (lines.get(i).strip().matches("\\w+:")) {
+                problems.noteBareKey(new Origin(source, i + 1));
+            }
+        }
     }
 
     /// Marks scalars that have no explicit tag, so that [Yaml11] can resolve them.

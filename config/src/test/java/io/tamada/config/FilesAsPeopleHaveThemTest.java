@@ -288,6 +288,20 @@ class FilesAsPeopleHaveThemTest {
     }
 
     @Test
+    void theSuperuserNeedsNoPasswordAsInDebiansFile() {
+        assertThat(SettingsText.warnings(with(LOGIN, login("") + "\n    # A comment."))).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"8GB", "8G", "8g", "8Gi", "8 GiB", "8192Mi"})
+    void theMemoryMayHaveTheUnitOfAContainersLimit(String size) {
+        assertThat(SettingsText.read(GOOD, Map.of("TAMADA_TUNING_MEMORY", size)))
+                .isInstanceOfSatisfying(
+                        SettingsResult.Loaded.class,
+                        it -> assertThat(it.settings().tamada().tuningMemoryMb()).isEqualTo(8192));
+    }
+
+    @Test
     void aPasswordThatYamlTakesForACommentIsMissed() {
         assertThat(SettingsText.warnings(with(LOGIN, login("#s3cret"))))
                 .singleElement()

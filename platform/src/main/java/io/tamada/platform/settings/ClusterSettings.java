@@ -833,9 +833,10 @@ public final class ClusterSettings {
         return LoadedClusterSchema.SCHEMA;
     }
 
-    /// Converts a value of [#NODE_MEMORY]. Returns zero if it is absent or invalid.
+    /// Converts a value of [#NODE_MEMORY]. Returns zero if it is absent or invalid. People copy the
+    /// value from a limit of Docker, systemd or Kubernetes, so their units are accepted too.
     public static long megabytes(@Nullable String size) {
-        Long bytes = size == null ? null : SettingType.SIZE.parse(size);
+        Long bytes = size == null ? null : ByteSizes.parseAnySpelling(size);
         return bytes == null ? 0 : bytes >> 20;
     }
 
